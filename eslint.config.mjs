@@ -4,11 +4,11 @@ import { readFileSync } from 'node:fs';
 import nx from '@nx/eslint-plugin';
 import tseslint from 'typescript-eslint';
 
-/** Deprecated upstream: its way out stays short as long as one package alone knows it (infra/cluster-stack/README.md). */
+/** CDK for Terraform is deprecated upstream. Confining it to one package keeps it easy to replace (infra/cluster-stack/README.md). */
 const onlyInTheStack = ['cdktf', '@cdktf/*'];
 const bannedFor = (sourceTag) => (sourceTag === 'layer:stack' ? [] : onlyInTheStack);
 
-/** Who may depend on whom: dependencies point one way, from the edge to the core. Tests may reach further. */
+/** The allowed dependencies between layers, which point from the edge to the core. Tests may use more layers. */
 const layers = Object.entries(JSON.parse(readFileSync(new URL('layers.json', import.meta.url), 'utf8')));
 const inProduction = layers.map(([sourceTag, { uses }]) => ({
   sourceTag,
@@ -26,7 +26,7 @@ const boundaries = (depConstraints, { buildable = true } = {}) => ({
     'error',
     {
       enforceBuildableLibDependency: buildable,
-      // Loaded late where a command may do without it, or is measured without it; others need it from the start.
+      // A package may be imported lazily in one place, for a faster start, and statically in another.
       checkDynamicDependenciesExceptions: ['@moult/**'],
       allow: ['^.*/eslint\\.config\\.mjs$', '^.*/vitest\\.shared\\.m[jt]s$'],
       depConstraints,
@@ -39,21 +39,21 @@ const noClock = {
   message: 'Time is an argument.',
 };
 
-/** It would only keep keys on one line, and the compiler does not look for misspelt properties in it. */
+/** Spreading an object literal only steers the formatter, and hides misspelt properties from the compiler. */
 const noSpreadLiteral = {
   selector:
     'ObjectExpression > SpreadElement > :matches(ObjectExpression, TSAsExpression[expression.type="ObjectExpression"])',
   message: 'Write the properties out: the compiler does not check those of a literal that is spread.',
 };
 
-/** The one place for it is the core, which every package but those that stand alone may use. */
+/** The core has `errorMessage()`, which every package except the standalone ones may use. */
 const noOwnErrorMessage = {
   selector:
     'ConditionalExpression[test.operator="instanceof"][test.right.name="Error"][consequent.property.name="message"][alternate.callee.name="String"]',
   message: 'Use errorMessage() of @moult/rolling-upgrade.',
 };
 
-/** What is pure never reads a clock, draws a random number or touches the outside. */
+/** Pure code has no clock, no randomness and no I/O. */
 const purity = {
   'no-restricted-imports': ['error', { patterns: [{ group: ['node:*'], message: 'No IO here.' }] }],
   'no-restricted-globals': ['error', 'process', 'performance'],
@@ -98,22 +98,18 @@ const workspace = [
 
 export default workspace;
 
-/** Everything below `src` is pure but the tests, and what is named: patterns from the project's own folder. */
+/** Applies the purity rules to `src`, except for tests and the given patterns, which are relative to the project's folder. */
 export const pureExcept = (...acting) => ({
   files: ['src/**/*.ts'],
   ignores: ['**/*.test.ts', '**/*.bench.ts', '**/*.campaign.ts', '**/test-support/**', ...acting],
   rules: purity,
 });
 
-/**
- * For the package of the core, whose own folder these patterns start from: ESLint reads them relative to the nearest
- * configuration file.
- */
+/** The rules for the core package. ESLint resolves these patterns relative to the nearest configuration file, which is in that package. */
 export const core = [
   pureExcept(),
   {
-    // The one place that acts, and what stands in for the world in tests: they wait, but take time and chance as
-    // arguments like everybody else.
+    // The executor and the test doubles may be async, but must still take time and randomness as arguments.
     files: ['src/{perform,simulator,testing,conformance}/*.ts'],
     ignores: ['**/*.test.ts', '**/perform/ports.ts', '**/perform/perform.ts', '**/perform/token.ts'],
     rules: { 'no-restricted-syntax': ['error', noClock, noSpreadLiteral, noOwnErrorMessage] },
@@ -121,8 +117,8 @@ export const core = [
 ];
 
 /**
- * An image makes no library that is built: its build target bakes it. It is tested on real machines, so all that stands
- * below `src` is of its tests, and may reach as far as they do.
+ * The rules for image projects. They build an image instead of a library, and everything in their `src` is test code, with the wider
+ * dependencies of tests.
  */
 export const imageDefinitions = () => [
   ...workspace,
@@ -146,7 +142,7 @@ export async function publishedPackage() {
               '{projectRoot}/vitest.*.mts',
               '{projectRoot}/src/**/*.{test,bench}.ts',
             ],
-            // Named by published declarations alone: whoever installs the package needs them to compile.
+            // Only published type declarations refer to it, but users need it to compile.
             ignoredDependencies: ['@types/dockerode'],
           },
         ],

@@ -4,16 +4,16 @@ import { defineConfig, type ViteUserConfig } from 'vitest/config';
 /** Workspace packages are tested from their sources, so that a test never runs against a stale build. */
 const conditions = ['@moult/source'];
 
-// Nx forces colours. Where a user has asked for none, every Node.js that a test starts would warn of both on standard error, which tests read.
+// Nx sets FORCE_COLOR. Together with NO_COLOR, it makes every Node.js child process print a warning to standard error, which tests read.
 if (process.env['NO_COLOR'] !== undefined) delete process.env['FORCE_COLOR'];
 
 /**
- * Unit tests: pure, no machine needed, milliseconds each. Files share the modules they load, since nothing in these
- * tests changes one: to load all of them anew for each file took three to five times as long as the tests themselves.
+ * Unit tests, which need no instance. Test files share loaded modules, because none changes them and isolation took three to five times as
+ * long as the tests.
  */
 export function unitTests(projectRoot: string): ViteUserConfig {
   const config = tests(projectRoot, ['src/**/*.test.ts'], ['src/**/*.int.test.ts']);
-  // Some start shells and servers, on a machine that may have other work: who takes this long hangs.
+  // Some tests start shells and servers, possibly on a busy host. Only a hung test takes this long.
   return { ...config, test: { ...config.test, isolate: false, testTimeout: 30_000 } };
 }
 
@@ -54,9 +54,9 @@ function tests(projectRoot: string, include: string[], exclude: string[]): ViteU
       environment: 'node',
       include,
       exclude,
-      // What a command said stands in the failure whole: why it failed comes last.
+      // Do not truncate values, because a command prints the reason for its failure last.
       chaiConfig: { truncateThreshold: 0 },
-      // What is polled for comes or hangs; the default of one second would measure the host.
+      // The default of one second would fail on a busy host.
       expect: { poll: { timeout: 20_000 } },
     },
   });

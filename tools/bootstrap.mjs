@@ -1,5 +1,5 @@
-// Runs before anything is installed, so it is plain JavaScript without imports from npm. It makes sure of Node and
-// the npm packages, then hands over to src/bootstrap/main.ts, which finds or installs the rest.
+// Runs before anything is installed, so it is plain JavaScript without imports from npm. It checks Node.js, installs the npm packages, and
+// then runs src/bootstrap/main.ts, which finds or installs the rest.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -28,7 +28,7 @@ function requireNode() {
   );
 }
 
-/** Whoever ran `npm ci` by hand need not wait for another one; a killed one is begun again. */
+/** Runs `npm ci` unless a complete installation exists. An interrupted one is repeated. */
 function installPackages() {
   if (isInstalled()) return;
   console.error('npm packages: installing what package-lock.json names …');
@@ -38,7 +38,7 @@ function installPackages() {
   if (npm.status !== 0) stop('npm ci failed; its message stands above.', 'npm ci');
 }
 
-/** npm's own list of what it installed, written last, has all that the lock file names but what is for other machines. */
+/** Compares the lock file with npm's list of installed packages, which npm writes last. Optional packages for other platforms may be absent. */
 function isInstalled() {
   const installed = join(root, 'node_modules/.package-lock.json');
   if (!existsSync(installed)) return false;
@@ -48,7 +48,7 @@ function isInstalled() {
     ([path, { version, integrity, link, optional }]) =>
       !path.includes('node_modules/') ||
       (optional && !(path in here)) ||
-      // A package of this workspace has neither version nor checksum there: what is missing must not count as equal.
+      // A workspace package has no version or checksum there, so require the entry: undefined would compare as equal.
       (path in here &&
         here[path].version === version &&
         here[path].integrity === integrity &&

@@ -1,5 +1,5 @@
-// npm starts this in a checkout after every installation, and there it has nothing to do. Before it packs the repository for somebody
-// who installs it by its git URL, it says where that checkout is, and the command `moult` is built.
+// npm's `prepare` script. It does nothing after an installation in a checkout. When the repository is installed from its git URL, npm sets
+// `npm_package_resolved`, and this bundles the `moult` command.
 import { spawnSync } from 'node:child_process';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -12,7 +12,7 @@ let child: ChildProcess | undefined;
 
 afterEach(() => void child?.kill('SIGKILL'));
 
-// Safety rule: whoever stops a rehearsal in the middle of the upgrade has nothing left of it.
+// Safety rule: interrupting a rehearsal during the upgrade leaves no resources behind.
 test('Ctrl-C in the middle of the upgrade ends with 130, and nothing is left', async () => {
   const program = ['--conditions=@moult/source', '--import', 'tsx', 'e2e/src/rehearse/main.ts', '--json'];
   const running = spawn(process.execPath, program, {

@@ -24,12 +24,12 @@ let report: RunReport;
 let isGreen = false;
 let printed = '';
 
-/** Which Consul an image holds depends on the archives that this machine reaches. */
+/** The Consul version in an image, which depends on the download sites that this host can reach. */
 function versionOf({ sources }: ImageFacts): string {
   return sources.find(({ name }) => name === 'consul')?.version ?? 'none';
 }
 
-/** One rehearsal of the default scenario: baking included where the machine has no images yet. */
+/** Runs one rehearsal of the default scenario, including the image builds if this host has no images yet. */
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'moult-rehearsal-'));
   const read = readRequest({}, { seed: 7, region: null });
@@ -52,12 +52,12 @@ beforeAll(async () => {
 }, 900_000);
 
 afterAll(async () => {
-  // What says why it was red is worth its room.
+  // Keep the files of a failed rehearsal for diagnosis.
   if (isGreen) await rm(folder, { recursive: true, force: true });
   else process.stderr.write(`what a rehearsal that was not green left is in ${folder}\n`);
 });
 
-test('the verdict is green and every check held, each on evidence, but for speed that a busy host hides', () => {
+test('the rehearsal passes every check with evidence, except speed checks left undecided by a busy host', () => {
   expect(report.verdict.kind).toBe('passed');
   const open = report.checks.filter(({ held }) => held !== 'yes');
   expect(report.verdict.causes).toHaveLength(open.length);
@@ -90,18 +90,18 @@ test('the verdict is green and every check held, each on evidence, but for speed
   ]);
 });
 
-test('clients were at work all the time, and a wait during a step has its name', () => {
+test('clients ran throughout, and a write pause during a step is attributed to it', () => {
   const { traffic } = report;
   expect(traffic?.verdict.kind).toMatch(/^(within|exceeded)$/);
   expect(traffic?.writes.acknowledged).toBeGreaterThan(500);
   const first = report.timeline.lanes.flatMap(({ spans }) => spans.map(({ from }) => from));
   expect(traffic?.from).toBeLessThan(Math.min(...first));
-  // On a busy host the longest wait may lie outside every step.
+  // On a busy host the longest write pause may fall outside every step.
   const during = traffic?.gaps.flatMap((gap) => gap.during.map(({ name }) => name));
   expect(during).toContainEqual(expect.stringMatching(/^consul-\d |^cluster /));
 });
 
-test('every node was out alone, for seconds, and was sampled while it was', () => {
+test('each node was down alone, for seconds, and was sampled meanwhile', () => {
   expect(report.nodes).toHaveLength(3);
   const { from, to } = report.changed.image;
   for (const { outMs, replacedMs, version } of report.nodes) {
@@ -109,7 +109,7 @@ test('every node was out alone, for seconds, and was sampled while it was', () =
     expect(replacedMs).toBeGreaterThan(0);
     expect(version).toEqual({ before: versionOf(from ?? to), after: versionOf(to) });
   }
-  // Fewer were heard where the host let nobody answer: whether that was our act is the verdict's question.
+  // On an overloaded host even fewer may respond. The verdict decides whether the upgrade caused that.
   expect(report.quorum?.fewestVoters.voters).toBeLessThanOrEqual(2);
 });
 
@@ -127,7 +127,7 @@ test('the output is short', () => {
   expect(lines.filter((line) => !line.includes('    ... ')).length).toBeLessThanOrEqual(60);
 });
 
-test('what changed is said: images with their digests and sources, and what Terraform did', () => {
+test('the report lists the images with their digests and sources, and Terraform’s changes', () => {
   const { image, release, terraform } = report.changed;
   expect(release).toEqual({ from: 'infra-v1', to: 'infra-v2' });
   expect(image.from?.digest).toMatch(/^[0-9a-f]{64}$/);
@@ -138,7 +138,7 @@ test('what changed is said: images with their digests and sources, and what Terr
   ]);
 });
 
-test('in a browser the page shows verdict, lanes and gaps, has no error and asks for nothing', async () => {
+test('in a browser the page shows the verdict, lanes and write pauses, without errors or network requests', async () => {
   await using looked = await lookAt(result.outcome.report.html);
   const { page, errors, requests } = looked;
   expect(await page.locator('h1').innerText()).toBe(`✓ Passed: ${headlineOf(report).versions}`);
@@ -151,12 +151,12 @@ test('in a browser the page shows verdict, lanes and gaps, has no error and asks
   expect((await gap.boundingBox())?.width).toBeGreaterThan(0);
   expect(errors).toEqual([]);
   expect(requests).toEqual([]);
-  // The picture in the README is made by naming its file.
+  // Set MOULT_SCREENSHOT to a file name to regenerate the README's picture.
   const path = process.env['MOULT_SCREENSHOT'];
   if (path !== undefined) await page.screenshot({ path });
   await page.keyboard.press('Tab');
   expect(await page.evaluate('document.activeElement !== document.body')).toBe(true);
-  // As at 400 % on a screen of 1280 pixels.
+  // The viewport of a 1280-pixel screen at 400 % zoom.
   await page.setViewportSize({ width: 320, height: 256 });
   const wide = await page.evaluate('document.documentElement.scrollWidth');
   expect(wide).toBeLessThanOrEqual(320);
@@ -166,13 +166,13 @@ test('the host had memory left', () => {
   expect(result.outcome.leastAvailableBytes).toBeGreaterThan(0);
 });
 
-test('what was kept can be judged again by anybody, lost writes included', async () => {
+test('the saved files can be checked again independently, including for lost writes', async () => {
   const { history, finalReads } = result.outcome.report;
   const parsed = parseHistory(await readFile(history, 'utf8'));
   const reads = parseFinalReads(await readFile(finalReads ?? '', 'utf8'));
   if (parsed.kind !== 'history' || reads.kind !== 'final-reads') throw new Error('it cannot be read');
   expect(judge(parsed.history, reads.members)).toMatchObject({ kind: 'ok', members: 3, findings: [] });
-  // The same with a member that holds nothing is a loss: the files do say something.
+  // Negative control: with one member's data removed, the checker must report a loss.
   const [member = ''] = reads.members.keys();
   const robbed = new Map(reads.members).set(member, new Map());
   expect(judge(parsed.history, robbed)).toMatchObject({ kind: 'violation', members: 3 });

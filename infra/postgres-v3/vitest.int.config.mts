@@ -1,4 +1,4 @@
 import { integrationTests } from '../../vitest.shared.mjs';
 
-/** What a conversion does when something fails takes its turn; the rehearsal shows the rest. */
+/** These tests cover the failures of a data conversion. The rehearsal covers a successful one. */
 export default integrationTests(import.meta.dirname);

@@ -3,7 +3,7 @@ import { accessTo } from '@moult/cli';
 import { expect, test } from 'vitest';
 import { accountParts } from './account.js';
 
-test('credentials that are no good are said before anything else, with what to do', async () => {
+test('invalid credentials are reported first, with the next step', async () => {
   const credentials = { accessKeyId: 'a', secretAccessKey: 's' };
   const access = accessTo({ endpoint: 'http://127.0.0.1:9', region: 'us-east-1', credentials });
   const clients = newClients(access.client);

@@ -5,34 +5,34 @@ import { markBaked } from './mark-baked.js';
 import { type AccountParts, removeKilledRuns, removeRun } from './remove-run.js';
 import { writeRecord } from './run-record.js';
 
-/** Longer than any rehearsal with both bakes (ms): after it whatever is left may be removed from any machine. */
+/** Lifetime of a rehearsal's resources (ms), longer than any rehearsal with both image builds. After it, any host may delete them. */
 const usualLifeMs = 4 * 3_600_000;
 
-/** An account of AWS for one rehearsal. */
+/** An AWS account, opened for one rehearsal. */
 export interface Account {
   readonly stateBucket: string;
-  /** What the rehearsal's environment is to be called. */
+  /** Name of the rehearsal's environment. */
   readonly environment: string;
-  /** Leaves the environment for whoever asked for that: then only its time ends it. */
+  /** Keeps the environment for inspection until it expires. */
   keep(): Promise<void>;
-  /** Removes everything of the rehearsal that is still there, unless it is kept. Rejects when something is left. */
+  /** Deletes the rehearsal's remaining resources, unless the environment is kept. Rejects if any are left over. */
   end(): Promise<void>;
 }
 
-/** How an account is reached. */
+/** The credentials, clients and settings for opening an account. */
 export interface WayToAccount extends Pick<AccountParts, 'reportsFolder'> {
   readonly access: CloudAccess;
   readonly clients: Clients;
   readonly region: string;
-  /** The bucket of the environment whose data is copied. */
+  /** State bucket of the environment whose data is copied. */
   readonly stateBucket?: string | undefined;
   readonly variables: Readonly<Record<string, string | undefined>>;
   readonly say: (line: string) => void;
 }
 
 /**
- * The account, and the bucket in which its rehearsals are written down: its own, unless the environment names another one.
- * @throws {CommandFailed} when the credentials are no good.
+ * Resolves the account id and the bucket for rehearsal records: the account's default state bucket, unless another is configured.
+ * @throws {CommandFailed} if the credentials are invalid.
  */
 export async function accountParts({
   access,
@@ -53,14 +53,14 @@ export async function accountParts({
     );
   });
   const stateBucket = given ?? variables['MOULT_STATE_BUCKET'] ?? defaultStateBucket(account, region);
-  // What only speaks like AWS begins without one; an account gets it by its setup.
+  // An AWS-compatible test endpoint starts without a bucket. A real account gets one from `moult setup`.
   if (access.kind === 'local') await ensureBucket(clients.s3, stateBucket);
   return { clients, stateBucket, reportsFolder, say, account };
 }
 
 /**
- * Begins a rehearsal in an account: removes what killed ones left, and writes this one down before it makes anything. What is baked
- * through `clients` from now on bears its tags.
+ * Starts a rehearsal in an account: cleans up after killed rehearsals, and records this one before it creates any resource. From then on,
+ * images built through `clients` carry its tags.
  */
 export async function openAccount(way: WayToAccount, lifeMs: number = usualLifeMs): Promise<Account> {
   const parts = await accountParts(way);

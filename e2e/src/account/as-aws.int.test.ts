@@ -34,7 +34,7 @@ import { readRecords, type RunRecord } from './run-record.js';
 
 const consul = await loadRehearsal('consul');
 
-// The very command that is typed for an account, with an endpoint that speaks like AWS: nothing here knows that it is the local cloud.
+// These tests run `rehearse --cloud aws` against an AWS-compatible endpoint. The command does not know that it is the local cloud.
 let cloud: LocalCloud;
 let clients: Clients;
 let bucket: string;
@@ -43,7 +43,7 @@ beforeAll(async () => {
   cloud = await LocalCloud.start({ seed: 11, imageStore, baseImage: 'at-launch' });
   clients = connect();
   bucket = defaultStateBucket((await callerIdentity(clients.sts)).account, cloud.region);
-  // As an account has them whose owner has baked before: they are found, and stay.
+  // Builds the images first, as in an account that has been used before. The rehearsal must reuse and keep them.
   const parts = { clients, watch: () => undefined, signal: new AbortController().signal };
   for (const { image } of [consul.from, consul.to])
     await provideImage(await consul.definition(image.version), parts);
@@ -74,7 +74,7 @@ function rehearse(...flags: readonly string[]): ChildProcess {
   });
 }
 
-/** Everything that a command says until it ends. */
+/** Waits for a command to exit, and returns its exit code and output. */
 async function ended(child: ChildProcess): Promise<{ code: number | null; out: string; err: string }> {
   const said = (stream: Readable | null): Promise<string> =>
     stream === null ? Promise.resolve('') : text(stream);
@@ -83,7 +83,7 @@ async function ended(child: ChildProcess): Promise<{ code: number | null; out: s
   return { code, out, err };
 }
 
-/** A rehearsal that is killed as soon as its cluster has a machine. */
+/** Starts a rehearsal and kills it as soon as its cluster has an instance. */
 async function killedRun(): Promise<RunRecord> {
   const child = rehearse('--yes');
   const end = ended(child);
@@ -104,7 +104,7 @@ async function killedRun(): Promise<RunRecord> {
   return record;
 }
 
-/** What a killed bake leaves: an image that was published, and a volume that bears the mark of its build. */
+/** Creates the leftovers of a killed image build: a published image, and a volume with the build tag. */
 async function bakeFor(record: RunRecord): Promise<{ readonly image: string; readonly volume: string }> {
   const baking = connect();
   markBaked(baking.ec2Reads, record);
@@ -115,7 +115,7 @@ async function bakeFor(record: RunRecord): Promise<{ readonly image: string; rea
     Name: 'baked-and-killed',
     TagSpecifications: [{ ResourceType: 'image', Tags: [{ Key: 'moult:image', Value: 'consul' }] }],
   });
-  // The machine is still starting.
+  // The instance is still starting.
   const { ImageId: image = '' } = await poll(
     async () => ({ kind: 'done', value: await baking.ec2Reads.send(capture) }),
     { what: 'an image', everyMs: 500, deadlineMs: 60_000 },
@@ -136,7 +136,7 @@ const imagesThere = async (): Promise<readonly string[]> => {
   return Images.flatMap(({ ImageId }) => ImageId ?? []).sort();
 };
 
-test('without a terminal and without --yes it says what it would cost, and makes nothing', async () => {
+test('without a terminal and without --yes, it prints the cost and creates nothing', async () => {
   const before = cloud.calls().length;
   const { code, err } = await ended(rehearse());
   expect([code, err]).toEqual([1, expect.stringMatching(/Estimate: [^]*--yes/)]);
@@ -146,8 +146,8 @@ test('without a terminal and without --yes it says what it would cost, and makes
   ).toEqual([]);
 });
 
-// Safety rule: what is removed is the killed rehearsal's, and nothing else.
-test('a rehearsal removes what a killed one left, passes on safety, and leaves what was there before it', async () => {
+// Safety rule: only the killed rehearsal's resources are deleted.
+test('a rehearsal cleans up after a killed one, passes its safety checks, and keeps existing resources', async () => {
   const stranger = { Key: tagKeys.environment, Value: 'test-0a0b0c0d' };
   const { VolumeId } = await clients.ec2Reads.send(
     new CreateVolumeCommand({
@@ -162,7 +162,7 @@ test('a rehearsal removes what a killed one left, passes on safety, and leaves w
   expect(left.length).toBeGreaterThan(10);
   expect(left.filter(({ expires }) => expires === undefined)).toEqual([]);
   const baked = await bakeFor(killed);
-  // What EC2 shows lags behind what it has done.
+  // EC2 reads are eventually consistent.
   await expect.poll(imagesThere, { timeout: 20_000 }).toContain(baked.image);
 
   const { out, err } = await ended(rehearse('--yes', '--json'));
@@ -172,7 +172,7 @@ test('a rehearsal removes what a killed one left, passes on safety, and leaves w
   expect(outcome.left).toEqual({ kind: 'nothing' });
   const parsed = parseReport(await readFile(outcome.report.json, 'utf8'));
   if (parsed.kind !== 'report') throw new Error(parsed.because);
-  // How fast it was is not judged here: of members in an account nobody knows how long their hosts kept them waiting.
+  // Speed checks are ignored: on AWS, the time that members wait for a CPU cannot be measured.
   const isSpeed = ({ name }: { readonly name: string }): boolean => /^at (least|most) /.test(name);
   expect(parsed.report.checks.filter((one) => one.held !== 'yes' && !isSpeed(one))).toEqual([]);
 

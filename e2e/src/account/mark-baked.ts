@@ -1,17 +1,17 @@
 import type { EC2Client, TagSpecification } from '@aws-sdk/client-ec2';
 import { tagKeys } from '@moult/aws';
 
-/** On everything that was made to bake images for a rehearsal, and on the images: the environment of that rehearsal. */
+/** Tag on a rehearsal's images and on the resources that build them. Its value is the rehearsal's environment. */
 export const rehearsalTag = 'moult:rehearsal';
 
-/** Whose it is, and when its time is over. */
+/** The rehearsal that owns a build resource, and when the resource expires. */
 export interface BakedFor {
   readonly environment: string;
   /** ISO 8601. */
   readonly expires: string;
 }
 
-/** Gives everything that is made with tags through this client the tags of a rehearsal too, from the moment of its creation. */
+/** Adds the rehearsal's tags to every request of this client that creates a tagged resource. */
 export function markBaked(ec2: EC2Client, { environment, expires }: BakedFor): void {
   const own = [
     { Key: rehearsalTag, Value: environment },

@@ -3,19 +3,19 @@ import { poll, tagKeys } from '@moult/aws';
 import { findMarked, imagesInUse, removeImage, removeLeftover } from '@moult/image-builder';
 import { rehearsalTag } from './mark-baked.js';
 
-/** What holds a thing ends within minutes (ms). */
+/** A dependency that blocks a deletion disappears within minutes (ms). */
 const patience = { everyMs: 1_000, deadlineMs: 300_000 };
 
 /**
- * Removes the images that were baked for a rehearsal, and what bakes that were killed left. An image that somebody else uses by now
- * is theirs: it stays, and does not end with the rehearsal any more.
+ * Deletes the images built for a rehearsal, and the leftovers of its killed builds. An image that is in use elsewhere is kept, and loses
+ * the rehearsal's tags.
  */
 export async function removeBaked(
   client: EC2Client,
   environment: string,
   say: (line: string) => void,
 ): Promise<void> {
-  // Published images bear the mark of a build no longer, so that these two lists have nothing in common.
+  // Published images no longer have the build tag, so this list and that of the images do not overlap.
   for (const leftover of await findMarked(client)) {
     if (leftover.tags[rehearsalTag] !== environment) continue;
     const { kind, id } = leftover;

@@ -4,26 +4,26 @@ import { removeBaked } from './remove-baked.js';
 import { removeSnapshots } from './remove-snapshots.js';
 import { isOver, readRecords, removeRecord } from './run-record.js';
 
-/** Where rehearsals of an account are written down, and how to get at what they made. */
+/** The location of an account's rehearsal records, and the clients for deleting their resources. */
 export interface AccountParts {
   readonly clients: Clients;
   readonly stateBucket: string;
-  /** The folder of this machine's reports, in which a killed rehearsal may have left data. */
+  /** This host's reports folder, in which a killed rehearsal may have left data. */
   readonly reportsFolder: string;
   readonly say: (line: string) => void;
 }
 
-/** A Terraform that outlived its killed rehearsal goes on for a while, and EC2 shows for a while what is gone already (ms). */
+/** Terraform may outlive its killed rehearsal for a while, and EC2 lists deleted resources for a while (ms). */
 const patience = { everyMs: 2_000, deadlineMs: 900_000 };
 
 /**
- * Removes everything of one rehearsal, whatever became of it: its environment, its images, and in the end its record. Rejects with an
- * Error that names what is left; the record stays then, so that the next call tries again.
+ * Deletes a rehearsal's environment, then its images, then its record. Rejects with an Error that names the leftover resources; the record
+ * is then kept, so that the next call retries.
  */
 export async function removeRun(parts: AccountParts, environment: string): Promise<void> {
   const { clients, stateBucket, say } = parts;
   const of = { environment, cluster: null };
-  // Whoever interrupts wants nothing kept either.
+  // The cleanup is never aborted: a user who interrupts also wants the resources deleted.
   const { signal } = new AbortController();
   await poll(
     async () => {
@@ -38,7 +38,7 @@ export async function removeRun(parts: AccountParts, environment: string): Promi
   await removeRecord(clients.s3, stateBucket, environment);
 }
 
-/** Removes what rehearsals have left that were killed, and nothing else. Gives their environments. */
+/** Deletes the resources of killed rehearsals only, and returns the names of their environments. */
 export async function removeKilledRuns(parts: AccountParts): Promise<readonly string[]> {
   const { clients, stateBucket, say } = parts;
   const world = { here: thisProcess(), now: new Date() };

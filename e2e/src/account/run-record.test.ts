@@ -6,10 +6,10 @@ const here = thisProcess();
 const now = new Date('2026-06-01T12:00:00Z');
 const [past, future] = ['2026-06-01T11:59:59Z', '2026-06-01T12:00:01Z'];
 const elsewhere = { ...here, host: 'elsewhere' };
-/** Of an earlier boot of this host, so that no process of it lives. */
+/** An owner from an earlier boot of this host, so its process cannot be running. */
 const dead = { ...here, boot: 'before', machine: 'm' };
 
-// Safety rule: without it a call removes a rehearsal that is under way, or an environment that was kept for inspection.
+// Safety rule: the cleanup must not delete a running rehearsal, or an environment that was kept for inspection.
 test.each<[string, RunRecord['owner'], string, boolean]>([
   ['of a process that lives here is not over, whatever its time', here, past, false],
   ['of a process that died here is over at once', dead, future, true],
@@ -22,12 +22,12 @@ test.each<[string, RunRecord['owner'], string, boolean]>([
   expect(isOver({ environment: 'test-0a1b2c3d', owner, expires }, world)).toBe(over);
 });
 
-// Safety rule: what a record names is removed with everything that bears its name.
+// Safety rule: the cleanup deletes every resource of the environment that a record names.
 test.each([
   ['prod', false],
   ['test-*', false],
   ['test-0a1b2c3d', true],
-])('a record that names %s is taken: %s', (environment, isTaken) => {
+])('a record that names %s is accepted: %s', (environment, isTaken) => {
   const text = JSON.stringify({ environment, owner: ownerText(here), expires: future });
   expect(parseRecord(text) !== null).toBe(isTaken);
 });
@@ -37,6 +37,6 @@ test.each([
   '{}',
   'null',
   '{"environment":"test-0a1b2c3d","owner":"who","expires":"2026-06-01T12:00:01Z"}',
-])('%j is no record', (text) => {
+])('%j is not a record', (text) => {
   expect(parseRecord(text)).toBeNull();
 });

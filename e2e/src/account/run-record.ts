@@ -10,17 +10,17 @@ import {
 } from '@moult/aws';
 import { z } from 'zod';
 
-/** A rehearsal in an account, written down before it makes anything, until everything of it is gone. */
+/** The record of a rehearsal in an account. It is written before any resource is created, and deleted after the last one. */
 export interface RunRecord {
   readonly environment: string;
-  /** The process that rehearses; null: the environment was kept for inspection, so only its time ends it. */
+  /** The rehearsal's process. Null if the environment was kept for inspection until it expires. */
   readonly owner: Owner | null;
-  /** ISO 8601: after it nobody rehearses there any more, wherever the owner is. */
+  /** ISO 8601. After this time the rehearsal counts as finished, on whichever host it ran. */
   readonly expires: string;
 }
 
 const schema = z.object({
-  // It becomes a filter of what is removed, so nothing but a name of ours is taken.
+  // The name selects the resources to delete, so only a throwaway environment's name is accepted.
   environment: z.string().regex(/^test-[0-9a-f]{8}$/),
   owner: z.string().nullable(),
   expires: z.iso.datetime(),
@@ -30,7 +30,7 @@ const folder = 'rehearsals/';
 
 const keyOf = (environment: string): string => `${folder}${environment}.json`;
 
-/** Writes the record, or writes it anew. */
+/** Creates or overwrites the record. */
 export async function writeRecord(s3: S3Client, bucket: string, record: RunRecord): Promise<void> {
   const { environment, owner, expires } = record;
   const text = { environment, owner: owner === null ? null : ownerText(owner), expires };
@@ -38,12 +38,12 @@ export async function writeRecord(s3: S3Client, bucket: string, record: RunRecor
   await s3.send(new PutObjectCommand({ Bucket: bucket, Key, Body: `${JSON.stringify(text)}\n` }));
 }
 
-/** Forgets a rehearsal of which nothing is left. */
+/** Deletes the record of a rehearsal that has no resources left. */
 export async function removeRecord(s3: S3Client, bucket: string, environment: string): Promise<void> {
   await removeObject(s3, { bucket, key: keyOf(environment) });
 }
 
-/** Every rehearsal that is written down. Rejects with an Error that names an object which is no record. */
+/** Reads all rehearsal records. Rejects with an Error that names any object that is not a valid record. */
 export async function readRecords(s3: S3Client, bucket: string): Promise<readonly RunRecord[]> {
   const keys = await listObjects(s3, { bucket, prefix: folder });
   return Promise.all(
@@ -58,7 +58,7 @@ export async function readRecords(s3: S3Client, bucket: string): Promise<readonl
   );
 }
 
-/** Null for anything else. Pure. */
+/** Parses a record; null if the text is invalid. Pure. */
 export function parseRecord(text: string): RunRecord | null {
   try {
     const { environment, owner, expires } = schema.parse(JSON.parse(text));
@@ -70,8 +70,8 @@ export function parseRecord(text: string): RunRecord | null {
 }
 
 /**
- * Whether a rehearsal is over, so that what it left may be removed: its process on this host has ended, or its time is over.
- * One that may be alive on another host is left alone until then.
+ * Whether a rehearsal's resources may be deleted: its process on this host has exited, or it has expired. A rehearsal that may be running
+ * on another host is kept until it expires.
  */
 export function isOver(
   { owner, expires }: RunRecord,

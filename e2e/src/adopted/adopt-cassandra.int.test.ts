@@ -41,7 +41,7 @@ test('a ring with authentication is adopted and upgraded', async () => {
   };
   const adopt = 'adopt ring --tag Role=cassandra --reached-at private --terraform ignores-ami --yes';
   expectReason(await moult(adopt, 4), 'not-let-in');
-  // The default of system_auth is one replica.
+  // By default, system_auth has one replica.
   expect((await moult(adopt, 4, 'cassandra')).said).toContain('system_auth');
 
   await client.execute(`ALTER KEYSPACE system_auth WITH ${threeReplicas}`);

@@ -34,7 +34,7 @@ const adopt = [
   ...['--terraform', 'ignores-ami', '--yes'],
 ];
 
-// Safety rule: without rights there is no snapshot, and nobody can tell whether the data is there.
+// Safety rule: without ACL permissions, Moult can neither take a snapshot nor verify the data.
 test('a token that the servers do not know is refused', async () => {
   const unknown = await owner.moult(adopt, undefined, { CONSUL_HTTP_TOKEN: randomUUID() });
   expect(unknown.code, unknown.said).toBe(4);
@@ -42,11 +42,11 @@ test('a token that the servers do not know is refused', async () => {
   expect(unknown.said).toContain('CONSUL_HTTP_TOKEN');
 });
 
-test('Consul servers that Terraform made, with tokens, are adopted by their names', async () => {
+test('Terraform-managed Consul servers with ACLs are adopted by name', async () => {
   expect(code(await owner.moult(adopt))).toBe('done');
 });
 
-test('whatever reads the variables of Consul’s own command line reaches them through a tunnel', async () => {
+test('a program that reads the Consul CLI’s variables reaches the servers through a tunnel', async () => {
   const look = `fetch(process.env.CONSUL_HTTP_ADDR + '/v1/status/peers').then(async (answer) => console.log(await answer.text()))`;
   const end = await owner.moult(['cluster', 'connect', 'kv', '--', process.execPath, '-e', look]);
   expect(code(end)).toBe('done');
@@ -54,7 +54,7 @@ test('whatever reads the variables of Consul’s own command line reaches them t
   expect((JSON.parse(end.data) as string[]).toSorted()).toEqual(servers.toSorted());
 });
 
-/** The firewall of the machine that tries an image, as it was seen last while there was one. */
+/** Returns the security group of the trial instance, as last seen before it was deleted. */
 async function trialGroup(until: Promise<unknown>): Promise<SecurityGroup | undefined> {
   let last: SecurityGroup | undefined;
   const over = new AbortController();
@@ -80,9 +80,9 @@ test('an image with the service enabled and no fstab line is refused before any 
   expect(refused.said).not.toContain('take-down');
 });
 
-// Safety rule: a machine with a copy of a member's data would speak for that member.
-test('an image is tried beside them, and no server hears of it', async () => {
-  // The image binds the address of the machine that it runs on, and the node's user data waits for the data volume.
+// Safety rule: an instance with a copy of a member's data would impersonate that member.
+test('an image is tested on a trial instance that never contacts the servers', async () => {
+  // The image binds to its instance's address, and the node's user data waits for the data volume.
   const ownAddress = `sed -i 's/-config-dir=.*/& -bind=\${OWN}/; /^User=/a EnvironmentFile=-/run/own\\nExecStartPre=+/usr/local/bin/own' ${unit}
 printf '%s\\n' '#!/bin/sh' '[ -e /run/own ] || echo "OWN=$(hostname -I | cut -d" " -f1)" >/run/own' >/usr/local/bin/own
 chmod 755 /usr/local/bin/own`;
@@ -99,11 +99,11 @@ chmod 755 /usr/local/bin/own`;
   expect(members.map(({ answer }) => answer.voters.length)).toEqual([3, 3, 3]);
 });
 
-test('they get another system below Consul, go back to the one that they had, and get it again', async () => {
+test('the servers get a new operating system, are rolled back, and are upgraded again', async () => {
   const out = writesWhileOut({ writes: () => application.writes });
   expect(await upgrade(out.onLine)).toBe('done');
   expect(out.counts).toHaveLength(3);
-  // This Consul cannot hand its leadership over: while it elects another leader, nobody can write.
+  // This Consul version cannot transfer leadership, so writes are unavailable during the election.
   expect(out.counts.filter((writes) => writes > 0).length).toBeGreaterThan(1);
   expect(code(await owner.moult(['cluster', 'rollback', 'kv']))).toBe('done');
   expect(await upgrade()).toBe('done');

@@ -29,7 +29,7 @@ afterAll(async () => {
   await owner[Symbol.asyncDispose]();
 });
 
-/** What every member says that it runs, once all of them answer: on a busy host one may be late. */
+/** Returns each member's version once all respond. On a busy host, one may be late. */
 async function versions(): Promise<readonly string[]> {
   for (;;) {
     const found = await versionsSeen();
@@ -49,7 +49,7 @@ const code = ({ code: exit, said }: Ended): string => (exit === 0 ? 'done' : `${
 const upgrade = (): readonly string[] =>
   ['cluster', 'upgrade', 'kv', '--image', owner.images.v2].concat('--service-version', '3.5.16');
 
-test('a cluster that Terraform made, of images that know nothing of Moult, is adopted by a tag', async () => {
+test('a Terraform-managed cluster with the team’s own images is adopted by tag', async () => {
   const adopted = await owner.moult([
     ...['adopt', 'kv', '--tag', 'Role=etcd', '--reached-at', 'private'],
     ...['--terraform', 'ignores-ami', '--yes'],
@@ -58,7 +58,7 @@ test('a cluster that Terraform made, of images that know nothing of Moult, is ad
   expect(await versions()).toEqual(['3.4.23', '3.4.23', '3.4.23']);
 });
 
-test('whatever reads the variables of etcdctl reaches every member through a tunnel', async () => {
+test('a program that reads etcdctl’s variables reaches every member through a tunnel', async () => {
   const look = `for (const url of process.env.ETCDCTL_ENDPOINTS.split(','))
     fetch(url + '/version').then(async (answer) => console.log((await answer.json()).etcdserver))`;
   const end = await owner.moult(['cluster', 'connect', 'kv', '--', process.execPath, '-e', look]);
@@ -66,7 +66,7 @@ test('whatever reads the variables of etcdctl reaches every member through a tun
   expect(end.data.split('\n')).toEqual(['3.4.23', '3.4.23', '3.4.23']);
 });
 
-test('it is upgraded under traffic, stopped after the first node, and goes back', async () => {
+test('it is upgraded under traffic, stopped after the first node, and rolled back', async () => {
   const stopped = await owner.moult(upgrade(), (line, stop) => {
     if (/retire-old +✓/.test(line)) stop();
   });
@@ -80,12 +80,12 @@ test('it is upgraded under traffic, stopped after the first node, and goes back'
 /** The halt of a node that passed `prove` on its old root volume. */
 const wentBack: ExpectedHalt = { step: 'retire-old', gate: 'new-root-kept', cause: 'check-failed' };
 
-/** Has the next root volume of a node end otherwise than asked. */
+/** Makes the next root volume replacement fail in the given way. */
 const nextRoot = (outcome: 'failed-detached' | 'not-booting') =>
   owner.place.local?.faults.add({ kind: 'root-replacement', outcome, count: 1 });
 
-// Safety rule: a node whose new system does not come up is back on its old root volume, and no other node is touched.
-test('a root volume that does not boot is gone back from', async () => {
+// Safety rule: a node whose new root volume does not boot returns to its old one, and no other node is touched.
+test('a root volume that does not boot is rolled back', async () => {
   nextRoot('not-booting');
   const soon = ['--settings', '{"deadlinesMs":{"test-replacement":60000}}'];
   const halted = await owner.moult([...upgrade(), ...soon]);
@@ -94,7 +94,7 @@ test('a root volume that does not boot is gone back from', async () => {
   expect(await versions()).toEqual(['3.4.23', '3.4.23', '3.4.23']);
 });
 
-/** Does what the halt says: gives the one instance without a root volume its old one. */
+/** Follows the halt's instructions: attaches the old root volume to the instance that has none. */
 async function attachOldRoot({ said }: Ended): Promise<void> {
   const { ec2, ec2Reads } = owner.place.clients;
   const [, InstanceId = '', Device = ''] =
@@ -106,7 +106,7 @@ async function attachOldRoot({ said }: Ended): Promise<void> {
   await ec2.send(new StartInstancesCommand({ InstanceIds: [InstanceId] }));
 }
 
-test('a replacement that leaves a node without a root volume halts with the commands that mend it', async () => {
+test('a replacement that leaves a node without a root volume halts with the commands that repair it', async () => {
   nextRoot('failed-detached');
   const resume = ['cluster', 'resume', 'kv', '--because', 'it is mended'];
   const halted = await owner.moult(resume);
@@ -118,7 +118,7 @@ test('a replacement that leaves a node without a root volume halts with the comm
   expectReasons(await owner.moult(['cluster', 'abort', 'kv', '--because', 'another day']), ['aborted']);
 });
 
-test('it is upgraded again, to the end, and its owner’s Terraform finds nothing to change', async () => {
+test('a second upgrade completes, and the owner’s Terraform plans no change', async () => {
   const out = writesWhileOut({ writes: () => application.writes });
   const upgraded = await owner.moult(upgrade(), out.onLine);
   expect(code(upgraded)).toBe('done');
@@ -135,7 +135,7 @@ test('no acknowledged write of its applications was lost', async () => {
   expect(await application.lost()).toEqual([]);
 });
 
-test('it is let go without a trace', async () => {
+test('after Moult forgets the cluster, none of its tags remain', async () => {
   expect(code(await owner.moult(['cluster', 'release', 'kv', '--delete-snapshots']))).toBe('done');
   await owner.onNodes('[ -z "$(etcdctl get --prefix moult/ --keys-only)" ]');
   const { Tags = [] } = await owner.place.clients.ec2Reads.send(
@@ -146,7 +146,7 @@ test('it is let go without a trace', async () => {
   const ofTrials = Tags.filter(({ Value }) => Value === trialEnvironment('kv')).map(
     ({ ResourceId }) => ResourceId,
   );
-  // The images were baked with Moult's own builder, whose machines are listed for a while after their end.
+  // The images were built with Moult's builder, whose instances stay listed for a while after termination.
   const others = Tags.filter(
     ({ Key = '', ResourceType = '', ResourceId }) =>
       !ofTrials.includes(ResourceId) &&

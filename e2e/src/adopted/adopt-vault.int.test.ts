@@ -28,7 +28,7 @@ const client: Client = {
     null,
 };
 
-/** Initializes the cluster, and returns its root token and a token with only the rights that the guide lists. */
+/** Initializes the cluster, and returns its root token and a token with only the permissions that the guide lists. */
 async function initialize(address: string): Promise<{ root: string; operator: string }> {
   await onceUp('Vault', () => request('GET', api(address, 'sys/init'), {}));
   const body = JSON.stringify({ recovery_shares: 1, recovery_threshold: 1 });

@@ -11,7 +11,7 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { type Ended, OwnersCluster } from './owners-cluster.js';
 import { OwnersTraffic } from './owners-traffic.js';
 
-// The adoption guide, for Consul servers in one Auto Scaling group that have their data on the root volumes.
+// These tests follow the adoption guide for Consul servers in one Auto Scaling group, with their data on the root volumes.
 
 let owner: OwnersCluster;
 let application: OwnersTraffic;
@@ -55,7 +55,7 @@ async function group(): Promise<{
   return { instances: inService.map(({ id }) => id).toSorted(), suspended };
 }
 
-/** The group as its owner left it. */
+/** The Auto Scaling group as its owner configured it. */
 const untouched = () => ({ instances: ids, suspended: ['AZRebalance'] });
 
 const adopt = [
@@ -88,7 +88,7 @@ test('the data is moved off the root volumes while the group is suspended', asyn
   expect(await group()).toEqual(untouched());
 });
 
-test('a failing install script shows its output and gives no image', async () => {
+test('a failing install script shows its output and produces no image', async () => {
   const failed = await build('echo first-line\necho second-line >&2\nexit 3\n');
   expectReason(failed, 'provisioning');
   expect(failed.said).toContain('first-line');
@@ -106,7 +106,7 @@ ConditionPathIsMountPoint=/opt/consul/data
 UNIT
 `;
 
-test('a stock image and a Bash script that was saved on Windows give an image, and the same script gives it again', async () => {
+test('a stock image and a Bash script saved on Windows produce an image, which the same script then reuses', async () => {
   const script =
     (await readFile(join(import.meta.dirname, 'consul-group/image/install.sh'), 'utf8')) + waitForData;
   const built = await build(`\uFEFF${script.replaceAll('\n', '\r\n')}`);

@@ -3,7 +3,7 @@ import { phrases } from '@moult/laboratory';
 import { expect, test } from 'vitest';
 import { OwnersCluster } from './owners-cluster.js';
 
-test('an adopted cluster takes the verbs of a defined one, and check-image stands in for its rehearsal', async () => {
+test('an adopted cluster accepts the commands of a defined one, and check-image replaces its rehearsal', async () => {
   await using owner = await OwnersCluster.make('etcd', (line) => process.stdout.write(`${line}\n`));
   const moult = async (line: string, expected = 0): Promise<string> => {
     const { code, said, data } = await owner.moult(line.split(' '));

@@ -15,7 +15,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { OwnersTraffic } from './owners-traffic.js';
 import { type Ended, OwnersCluster } from './owners-cluster.js';
 
-// What stands in the way of adopting a cluster, as its owner meets it, and how it is mended.
+// These tests cover the blockers of an adoption, and how the cluster's owner fixes each one.
 
 let owner: OwnersCluster;
 let application: OwnersTraffic;
@@ -52,7 +52,7 @@ function refused(ended: Ended, reason: Reason, detail = ''): void {
 
 const done = ({ code, said }: Ended): void => expect(code, said).toBe(0);
 
-/** Waits for the member; one that does not come up tells why. */
+/** Waits until the member is healthy, and prints the reason if it does not start. */
 const healthy = `tries=0
 until etcdctl endpoint health 2>/dev/null; do
   tries=$((tries + 1))
@@ -60,10 +60,10 @@ until etcdctl endpoint health 2>/dev/null; do
   sleep 1
 done`;
 
-/** Images outlive a cloud, in the store of this checkout. */
+/** Images to deregister afterwards: this checkout's image store outlives the local cloud. */
 const registered: string[] = [];
 
-/** The owner's second image once more, under another name and with a root volume of another kind. */
+/** Registers a copy of the owner's second image with another name, and another root volume size or architecture. */
 async function likeV2(name: string, of: { readonly GiB?: number; readonly arch?: 'arm64' }): Promise<string> {
   const { ec2, ec2Reads } = owner.place.clients;
   const { Images = [] } = await ec2Reads.send(new DescribeImagesCommand({ ImageIds: [owner.images.v2] }));
@@ -72,7 +72,7 @@ async function likeV2(name: string, of: { readonly GiB?: number; readonly arch?:
   const Ebs = { SnapshotId: root?.SnapshotId, VolumeSize: of.GiB ?? root?.VolumeSize };
   const { ImageId = '' } = await ec2.send(
     new RegisterImageCommand({
-      // A run that was killed has left its own there.
+      // The name is unique, because a killed test run may have left its image in the store.
       Name: `${name}-${randomUUID().slice(0, 8)}`,
       RootDeviceName,
       Architecture: of.arch ?? 'x86_64',
@@ -85,14 +85,14 @@ async function likeV2(name: string, of: { readonly GiB?: number; readonly arch?:
   return ImageId;
 }
 
-test('a member that does not answer', async () => {
+test('an unreachable member', async () => {
   await owner.onNodes('systemctl kill -s STOP etcd', ['etcd-c']);
   const ended = await owner.moult(adopt);
   await owner.onNodes(`systemctl kill -s CONT etcd\n${healthy}`, ['etcd-c']);
   refused(ended, 'api-unreachable', 'etcd-c');
 });
 
-/** Makes the member on this machine one without a vote. */
+/** Turns the member on this instance into a non-voting learner. */
 const toLearner = String.raw`set -e
 . /etc/default/etcd-node
 export ETCDCTL_ENDPOINTS=$(echo "$ETCD_INITIAL_CLUSTER" | tr , '\n' | grep -v "^$ETCD_NAME=" | sed 's/.*=//; s/2380/2379/' | paste -sd,)
@@ -113,14 +113,14 @@ export ETCDCTL_ENDPOINTS=$(echo "$ETCD_INITIAL_CLUSTER" | tr , '\n' | grep -v "^
 until etcdctl member promote "$(etcdctl member list | sed -n "s/^\([0-9a-f]*\), .*, $ETCD_NAME, .*/\1/p")"; do sleep 1; done
 `;
 
-test('a member without a vote', async () => {
+test('a non-voting member', async () => {
   await owner.onNodes(toLearner, ['etcd-c']);
   const ended = await owner.moult(adopt);
   await owner.onNodes(promoted, ['etcd-c']);
   refused(ended, 'learner', 'etcdctl member promote');
 });
 
-test('members that ask for a login, and know another one', async () => {
+test('members that require authentication and reject the given credentials', async () => {
   await owner.onNodes('etcdctl user add root:right && etcdctl auth enable', ['etcd-a']);
   const without = await owner.moult(adopt);
   const wrong = { ETCDCTL_USER: 'root', ETCDCTL_PASSWORD: 'wrong' };
@@ -130,7 +130,7 @@ test('members that ask for a login, and know another one', async () => {
   refused(unknown, 'not-let-in', 'ETCDCTL_USER');
 });
 
-test('data volumes that Terraform does not have as resources of their own', async () => {
+test('data volumes that are not separate Terraform resources', async () => {
   const state = JSON.parse(await owner.terraform('state', 'pull')) as { resources: { type: string }[] };
   const resources = state.resources.filter(({ type }) => type !== 'aws_volume_attachment');
   const file = await owner.keep('state.json', JSON.stringify({ ...state, resources }));
@@ -148,9 +148,9 @@ test('a drop-in that was written after the first boot', async () => {
   refused(ended, 'files-missing', `${dropIn} (etcd-a)`);
 });
 
-test('it is adopted once all of that is mended', async () => done(await owner.moult(adopt)));
+test('the cluster is adopted once all blockers are fixed', async () => done(await owner.moult(adopt)));
 
-test('a later command uses the saved route, and says so when it reaches no machine', async () => {
+test('a later command uses the saved route, and reports when it reaches no instance', async () => {
   const { s3 } = owner.place.clients;
   const { Buckets = [] } = await s3.send(new ListBucketsCommand({}));
   const Bucket = Buckets.find(({ Name }) => Name?.startsWith('moult-state'))?.Name;
@@ -183,7 +183,7 @@ test('an identity that may not replace root volumes gets a plan, and stops no me
   refused(upgraded, 'account-not-ready');
 });
 
-test('an image for another processor, and one whose root volume is too small', async () => {
+test('an image for another architecture, and one whose root volume is too small', async () => {
   refused(await owner.moult(plan(await likeV2('own-arm', { arch: 'arm64' }))), 'image-incompatible', 'arm64');
   const { ec2, ec2Reads } = owner.place.clients;
   const { 'etcd-a': { instance } = { instance: '' } } = await owner.nodes();
@@ -199,7 +199,7 @@ test('an image for another processor, and one whose root volume is too small', a
 const userData = (file: string) => readFile(join(import.meta.dirname, 'etcd', file), 'utf8');
 
 // Safety rule: user data runs on every new root volume, also where it was changed after the cluster was adopted.
-test('user data that formats the data disk since', async () => {
+test('user data that was changed to format the data disk', async () => {
   const formats = (await userData('user-data.sh')).replace('blkid /dev/sdf || ', '');
   await owner.changeUserData(formats, healthy, ['etcd-b']);
   const image = await likeV2('own-large', { GiB: 12 });
@@ -207,7 +207,7 @@ test('user data that formats the data disk since', async () => {
   refused(await owner.moult(upgrade), 'user-data-destroys-data', 'mkfs');
 });
 
-/** As owners have it who never gave the data a volume of its own. */
+/** Moves the data to the root volume, as in a cluster that never had data volumes. */
 const ontoRoot = `set -e
 systemctl stop etcd
 mkdir -p /srv/etcd
@@ -219,7 +219,7 @@ systemctl start etcd
 ${healthy}
 `;
 
-/** Does what `adopt` says: Terraform learns of the volumes that the data was moved to. */
+/** Follows the instructions of `adopt`: imports the new data volumes into Terraform. */
 async function importVolumes({ said }: Ended): Promise<void> {
   const blocks = said.match(/^import \{\n.*\n.*\n\}$/gm) ?? [];
   expect(blocks).toHaveLength(6);
@@ -228,13 +228,13 @@ async function importVolumes({ said }: Ended): Promise<void> {
   await owner.terraform('apply', '-input=false', '-auto-approve');
 }
 
-// Safety rule: data on a root volume would be gone with it.
-test('data on root volumes, which is moved to volumes of its own; then the nodes are upgraded', async () => {
+// Safety rule: data on a root volume would be lost when that volume is replaced.
+test('data on root volumes is moved to data volumes, and then the nodes are upgraded', async () => {
   done(await owner.moult(['cluster', 'release', 'kv', '--delete-snapshots']));
   await owner.changeUserData(await userData('user-data.sh'), healthy, ['etcd-b']);
   await owner.onNodes(ontoRoot);
   refused(await owner.moult([...adopt, '--yes-missing-files']), 'data-on-root');
-  // Without its state nobody knows whether Terraform bears another volume at its instances.
+  // Without the Terraform state, Moult cannot tell whether Terraform tolerates another volume on its instances.
   expectReasons(await owner.moult([...adopt, '--yes-missing-files', '--move-data']), [
     'terraform-state-required',
   ]);
@@ -244,9 +244,9 @@ test('data on root volumes, which is moved to volumes of its own; then the nodes
   done(moved);
   expect(moved.said).not.toMatch(/before-move|data-volume\.conf/);
   await importVolumes(moved);
-  // From now on a new root volume has to mount them.
+  // From now on, a new root volume must mount the data volume.
   const mounts = await userData('user-data-moved.sh');
-  // Where neither the image nor user data mounts them, Moult does; when the image is tried, too.
+  // If neither the image nor user data mounts the data volume, Moult does, also on the trial instance.
   await owner.changeUserData(mounts.replace(/^grep -q .*\n/m, ''), healthy);
   const image = await likeV2('own-with-mount', { GiB: 12 });
   done(await owner.moult(['cluster', 'check-image', 'kv', '--image', image]));

@@ -20,15 +20,15 @@ const nodesSchema = z.record(
   z.object({ instance: z.string(), address: z.string(), zone: z.string(), volume: z.string() }),
 );
 
-/** How a command ended that a person typed. */
+/** The exit code and output of a `moult` command. */
 export interface Ended {
   readonly code: number | undefined;
-  /** Everything that it said to a person. */
+  /** Standard error, which has the messages for the user. */
   readonly said: string;
   readonly data: string;
 }
 
-/** A cluster as its owner has made it, with Terraform alone and with images that know nothing of Moult. */
+/** A cluster that a team created without Moult, using plain Terraform and its own images. */
 export class OwnersCluster implements AsyncDisposable {
   /** The folder that `moult` runs in. */
   workingFolder: string = workspace;
@@ -56,8 +56,9 @@ export class OwnersCluster implements AsyncDisposable {
   }
 
   /**
-   * Bakes both images where no earlier run has, and applies the owner's configuration with the first. `service` names a folder beside this
-   * file, whose `.tf` files are added to `main.tf` or replace it. `beside`: in this cloud, which stays; else in one of its own.
+   * Builds both images unless they exist, and applies the owner's configuration with the first. `service` names a folder beside this file,
+   * whose `.tf` files are added to `main.tf` or replace it. `beside` is an existing cloud to use and leave running; by default a new one is
+   * started.
    */
   static async make(
     service: string,
@@ -91,7 +92,7 @@ export class OwnersCluster implements AsyncDisposable {
         image: images.v1,
         block: await unusedBlock(),
         public_key: publicKey,
-        // Consul takes no other as that of its first operator.
+        // Consul requires a UUID as its initial management token.
         token: randomUUID(),
       };
       const cluster = new OwnersCluster(place, { images, folder, variables, endsCloud: beside === null });
@@ -127,12 +128,12 @@ export class OwnersCluster implements AsyncDisposable {
     return baked(this.place, folder, () => undefined);
   }
 
-  /** File with the key that the machines let in. */
+  /** Path of the SSH private key that the instances accept. */
   get identity(): string {
     return join(this.#folder, 'team.key');
   }
 
-  /** The token of Consul's operators, who may do everything. */
+  /** Consul's management token. */
   get token(): string {
     return this.#variables['token'] ?? '';
   }
@@ -142,13 +143,13 @@ export class OwnersCluster implements AsyncDisposable {
     return nodesSchema.parse(JSON.parse(await this.terraform('output', '-json', 'nodes')));
   }
 
-  /** What the owner's Terraform would change: nothing, or its own words. */
+  /** The changes that the owner's Terraform plans: `nothing`, or the plan's output. */
   async drift(): Promise<'nothing' | { readonly says: string }> {
     const { exitCode, stdout } = await this.#terraform(['plan', '-input=false', '-detailed-exitcode']);
     return exitCode === 0 ? 'nothing' : { says: stdout };
   }
 
-  /** Runs a command of Terraform's, which must succeed. */
+  /** Runs a Terraform command, which must succeed. */
   async terraform(...args: readonly string[]): Promise<string> {
     const { exitCode, stdout, stderr } = await this.#terraform(args);
     if (exitCode !== 0) throw new Error(`terraform ${args.join(' ')}: ${stdout}${stderr}`);
@@ -156,8 +157,8 @@ export class OwnersCluster implements AsyncDisposable {
   }
 
   /**
-   * Types `moult …` as the owner would. `onLine` is told every line that it says, and may stop the command as Ctrl-C does. `env`: variables
-   * that are set otherwise.
+   * Runs `moult` as the owner would. `onLine` receives each line of standard error, and may interrupt the command as Ctrl-C does. `env`
+   * overrides environment variables.
    */
   async moult(
     args: readonly string[],
@@ -183,7 +184,7 @@ export class OwnersCluster implements AsyncDisposable {
     return { code: exitCode, said: stderr, data: stdout };
   }
 
-  /** Writes a file of the owner's, and gives its path. */
+  /** Writes a file into the owner's folder, and returns its path. */
   async keep(name: string, text: string): Promise<string> {
     const path = join(this.#folder, name);
     await writeFile(path, text);
@@ -191,8 +192,8 @@ export class OwnersCluster implements AsyncDisposable {
   }
 
   /**
-   * Gives nodes other user data, one after the other: Terraform stops an instance for it. `next`: a script that ends once the cluster bears
-   * the next one.
+   * Changes the user data of one node after the other, for which Terraform stops the instance. `next` is a script that exits once the
+   * cluster can tolerate the next stop.
    */
   async changeUserData(text: string, next: string, names?: readonly string[]): Promise<void> {
     await this.keep('user-data.sh', text);
@@ -202,7 +203,7 @@ export class OwnersCluster implements AsyncDisposable {
     }
   }
 
-  /** Has root run a shell script on nodes, all of them unless named, one after the other. Rejects when it fails. */
+  /** Runs a shell script as root on the named nodes (default: all), one after the other. Rejects if it fails. */
   async onNodes(script: string, names: readonly string[] | 'all' = 'all'): Promise<void> {
     const privateKey = await readFile(this.identity, 'utf8');
     await using sshPool = new RootSshPool({
@@ -236,10 +237,10 @@ export class OwnersCluster implements AsyncDisposable {
   }
 }
 
-/** etcdctl gives up after 5 s by itself, which measures how busy the host is. */
+/** etcdctl's default timeout of 5 s is too short on a busy host. */
 const patient = 'export ETCDCTL_COMMAND_TIMEOUT=60s ETCDCTL_DIAL_TIMEOUT=60s\n';
 
-/** A machine that Terraform has just started again serves SSH some moments later. */
+/** Retries, because an instance that Terraform has just restarted accepts SSH only a little later. */
 async function openOnceUp(sshPool: RootSshPool, instance: string): Promise<SshSession> {
   return poll(
     async () => {

@@ -1,13 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 
-/** How an application writes one key, and reads it from a member's own data, in base64. `token`: Consul's, which etcd does not ask for. */
+/**
+ * An application's client: writes one key, and reads it in base64 from a member's local data. `token` is Consul's ACL token; etcd ignores
+ * it.
+ */
 export interface Client {
   write(address: string, key: string, token: string): Promise<void>;
   read(address: string, key: string, token: string): Promise<string | null>;
 }
 
-/** A client that waits longer than this (ms) asks another member. */
+/** After this timeout (ms), a client tries another member. */
 const patienceMs = 2_000;
 
 const coded = (text: string): string => Buffer.from(text).toString('base64');
@@ -15,7 +18,7 @@ const values = z.array(z.object({ Value: z.string() }));
 const etcdRead = z.object({ kvs: z.array(z.object({ value: z.string() })).default([]) });
 const etcdWritten = z.object({ header: z.object({ revision: z.string() }) });
 
-/** Each service by its own interface. What a quorum answers says nothing of a single member, so none is asked for a read. */
+/** A client for each service's HTTP API. Reads are local, because a quorum read proves nothing about a single member. */
 const clients: Readonly<Record<'consul' | 'etcd', Client>> = {
   etcd: {
     write: async (address, key) => {
@@ -44,8 +47,8 @@ const clients: Readonly<Record<'consul' | 'etcd', Client>> = {
 };
 
 /**
- * An application of the cluster's owner: it writes one key after the other through whichever member takes it, as any client does, and
- * remembers what was acknowledged.
+ * An application of the cluster's owner. It writes one key after another to any member that accepts it, and records the acknowledged
+ * writes.
  */
 export class OwnersTraffic implements AsyncDisposable {
   readonly #client: Client;
@@ -67,12 +70,12 @@ export class OwnersTraffic implements AsyncDisposable {
     return this.#acknowledged.length;
   }
 
-  /** Waits until the cluster takes writes: its machines have just been made. */
+  /** Waits until the newly created cluster accepts writes. */
   async served(): Promise<void> {
     while (this.writes < 10) await sleep(200);
   }
 
-  /** Ends the writing. Keys that were acknowledged and are missing on a member, as `key on address`. */
+  /** Stops writing, and returns the acknowledged keys that a member lacks, as `key on address`. */
   async lost(): Promise<readonly string[]> {
     await this[Symbol.asyncDispose]();
     const each = this.#addresses.map(async (address) => {
@@ -106,7 +109,7 @@ export class OwnersTraffic implements AsyncDisposable {
   }
 }
 
-/** Counts, from what an upgrade says, the writes that were acknowledged while each node was out. */
+/** Counts the writes acknowledged while each node was down, by following the upgrade's output. */
 export function writesWhileOut({ writes }: { readonly writes: () => number }): {
   readonly counts: readonly number[];
   readonly onLine: (line: string) => void;

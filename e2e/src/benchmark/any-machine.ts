@@ -3,12 +3,12 @@ import { clusterInstances, type HostKey, type Pins, SshPool, type SshSession } f
 import type { ServiceReach } from '@moult/cli';
 import type { Procedure } from './nodes.js';
 
-/** How often new machines are looked for, and how long a look waits for a login (ms). */
+/** Polling interval for new instances, and the timeout of each SSH attempt (ms). */
 const everyMs = 500;
 
 /**
- * The way to a node's member on whichever of its machines it listens. The usual way leads to the machine at which EC2 shows the volume,
- * and EC2 shows that up to seconds late: they would count as an absence. So every machine is logged in to as soon as it has booted.
+ * Connects to a node's member on whichever of the node's instances it runs. The usual route follows the volume attachment, which EC2
+ * reports up to seconds late, and that delay would count as downtime. So every instance gets an SSH session as soon as it has booted.
  */
 export async function onAnyMachine({
   session,
@@ -40,7 +40,7 @@ export async function onAnyMachine({
   const looking = (async () => {
     while (!ended.signal.aborted) await Promise.all([look(everyMs), sleep(everyMs)]);
   })();
-  // Whoever ends this is told.
+  // Disposal reports the error.
   looking.catch(() => undefined);
   return {
     ...reach,

@@ -15,18 +15,18 @@ import { instancesByNode, openSsh, type Procedure, type Roll, runAsRoot, untilVo
 
 type Node = Procedure['description']['nodes'][number];
 
-/** A machine that stands ready for a node. */
+/** A booted instance that is ready to take over a node. */
 interface Replacement {
   readonly id: string;
   readonly networkInterface: string;
 }
 
 /**
- * The bare steps of a replacement, scripted in the best order that we know, without a look that is not needed: the floor that every
- * strategy is compared with. It has no journal, snapshot, health check or way back: nobody should upgrade a cluster with it.
+ * The baseline for every strategy: the minimal steps of a replacement, in the best known order. It has no journal, snapshot, health check
+ * or rollback, so never upgrade a real cluster with it.
  *
- * New machines boot beforehand. For each node, the leader last: stop the service and unmount its volume, move volume and address at the
- * same time, and wait until the node is a voter again. The image itself mounts the volume and starts the service once both have come.
+ * New instances boot beforehand. For each node, the leader last: stop the service and unmount its volume, move the volume and address
+ * concurrently, and wait until the node is a voter again. The image mounts the volume and starts the service once it has both.
  */
 export async function prepareByHand(procedure: Procedure): Promise<Roll> {
   const { description, session } = procedure;
@@ -57,7 +57,7 @@ export async function prepareByHand(procedure: Procedure): Promise<Roll> {
   };
 }
 
-/** Whoever leads goes last, so that leadership changes once. */
+/** The leader goes last, so that leadership changes only once. */
 async function leaderLast({ description, service, reach }: Procedure): Promise<readonly Node[]> {
   const [first] = description.nodes;
   const said = await service.quorumProbe(first?.name ?? '', reach).look(AbortSignal.timeout(5_000));
@@ -65,7 +65,7 @@ async function leaderLast({ description, service, reach }: Procedure): Promise<r
   return [...description.nodes].sort((a, b) => Number(a.name === leader) - Number(b.name === leader));
 }
 
-/** Launches a machine of the new image with the tags of the old one, and waits until it has booted and passed the image's test. */
+/** Launches an instance of the new image with the old instance's tags, and waits until it has booted and passed the image's test. */
 async function standBy(procedure: Procedure, node: Node, old: Instance): Promise<Replacement> {
   const { description, image, session } = procedure;
   const { launchTemplate } = description;
@@ -87,7 +87,7 @@ async function standBy(procedure: Procedure, node: Node, old: Instance): Promise
   return { id, networkInterface: NetworkInterfaces[0]?.NetworkInterfaceId ?? '' };
 }
 
-/** SSH may answer while EC2 still calls the instance pending, and attaches no volume to it. */
+/** SSH may respond while EC2 still reports the instance as pending and refuses to attach a volume. */
 async function untilRunning(ec2: EC2Client, id: string): Promise<void> {
   await poll(
     async () => {
@@ -132,7 +132,7 @@ async function replace(
   await Promise.all([address, moved]);
 }
 
-/** Tries until EC2 accepts: it does so before it describes the volume as free. */
+/** Retries the attachment, because EC2 accepts it before it reports the volume as available. */
 async function attachWhenFree(ec2: EC2Client, VolumeId: string, InstanceId: string): Promise<void> {
   await poll(
     async () => {

@@ -95,13 +95,12 @@ export function pauseTable(service: string, { upgradeMs, killedLeaderMs }: Write
 }
 
 /**
- * The longest time without an acknowledged write from the kill on, without standstills of the clients: what is compared with it is
- * not made to look better by them. Throws an Error when no write was acknowledged after the kill: such a cluster bears no upgrade.
- * Pure.
+ * The longest write pause after the kill. Stalls of the clients are excluded, because they would flatter the upgrade in the comparison.
+ * Throws an Error if no write was acknowledged after the kill. Pure.
  */
 export function costOfKill(record: TrafficRecord, killedAt: number): number {
   const after = observableGaps(record).filter(({ to }) => to > killedAt);
-  // The last gap ends with the traffic, by no acknowledgement.
+  // The last gap ends when the traffic stops, not with an acknowledgement.
   const ended = after.slice(0, -1);
   if (ended.length === 0) throw new Error('no write was acknowledged after the leader was killed');
   return longestObservable(ended);
@@ -135,7 +134,7 @@ async function measureUpgrade(
   return longestObservable(observableGaps(record).slice(1));
 }
 
-/** Kills the leader's machine, and does not bring it back. */
+/** Kills the leader's instance permanently, and returns the write pause (ms). */
 async function measureKill(
   { service, seed }: KilledLeaderOptions,
   cloud: LocalCloud,

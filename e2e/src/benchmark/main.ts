@@ -87,7 +87,7 @@ async function compareProcedures(place: RehearsalCloud): Promise<void> {
         say(`${procedure}: ${JSON.stringify(one)}`);
         measured.push(one);
       } catch (error) {
-        // The other rolls have taken up to an hour: their table is still printed.
+        // Continue, so that the other measurements, which took up to an hour, are still printed.
         say(`${procedure} is not measured: ${errorMessage(error)}`);
         process.exitCode = 1;
       }

@@ -29,7 +29,7 @@ import type { Measurement, ProcedureName } from './rows.js';
 import { splitOf } from './split.js';
 import { outOf, turnLines, turnOf } from './turn.js';
 
-/** What one roll is measured with. */
+/** The inputs for measuring one rolling upgrade. */
 export interface MeasureParts {
   readonly place: RehearsalCloud;
   readonly service: RehearsedService;
@@ -41,10 +41,10 @@ export interface MeasureParts {
   readonly say: (line: string) => void;
 }
 
-/** After so long a sweep may remove what was killed (ms). */
+/** After this time a sweep may remove the environment of a benchmark that was killed (ms). */
 const lifeMs = 2 * 3_600_000;
 
-/** Creates a cluster of three, replaces every node by one of the procedures while every member is sampled, removes it. */
+/** Creates a three-node cluster, replaces every node with one procedure while sampling the members, and removes the cluster. */
 export async function measure(
   procedure: Exclude<ProcedureName, 'replace-root-volume'>,
   parts: MeasureParts,
@@ -77,7 +77,7 @@ export async function measure(
   try {
     return await inEnvironment(procedure, parts, throwaway);
   } catch (error) {
-    // Said now: what goes wrong while everything is removed must not take its place.
+    // Report the error now, so that a failure during cleanup cannot hide it.
     say(`${procedure} failed: ${errorMessage(error)}`);
     throw error;
   } finally {
@@ -86,7 +86,7 @@ export async function measure(
   }
 }
 
-/** Without Terraform, whose `destroy` takes twenty seconds and is not what is measured. */
+/** Deletes the resources by tag, because `terraform destroy` takes twenty seconds and is not measured. */
 function removeByTags({ session }: Throwaway): Promise<void> {
   const { clients, stateBucket, say, config, interrupts } = session;
   const { environment } = config;
@@ -158,12 +158,12 @@ async function inEnvironment(
   };
 }
 
-/** What the last run has written down. */
+/** The journal entries of the last run. */
 async function entriesOf(session: ClusterSession): Promise<readonly Entry[]> {
   return (await readRun(session))?.entries ?? [];
 }
 
-/** The turns are in its journal. */
+/** Returns null, because the journal records when each node was replaced. */
 async function rollOut(session: ClusterSession): Promise<null> {
   const code = await upgrade(session);
   if (code !== 0) throw new Error(`the upgrade ended with ${String(code)}`);

@@ -5,7 +5,7 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import type { Stretch } from '@moult/report';
 import type { RehearsedService } from '../rehearsed-service.js';
 
-/** What a procedure without Moult works on. */
+/** The cluster and credentials for an upgrade procedure that does not use Moult's engine. */
 export interface Procedure {
   readonly session: ClusterSession;
   readonly description: ClusterDescription;
@@ -15,14 +15,14 @@ export interface Procedure {
   readonly image: string;
 }
 
-/** Replaces every node, and tells when each had its turn. */
+/** Replaces every node, and returns the time span of each replacement. */
 export type Roll = () => Promise<ReadonlyMap<string, Stretch>>;
 
-/** A replaced node is a voter again within this, or the procedure has failed (ms). */
+/** The procedure fails unless a replaced node is a voter again within this time (ms). */
 const backMs = 300_000;
 const sshMs = 60_000;
 
-/** The instance of every node, with all that EC2 says of it. */
+/** The full EC2 description of each node's instance. */
 export async function instancesByNode({
   session: clusterSession,
   description,
@@ -60,7 +60,7 @@ export async function runAsRoot(ssh: SshSession, command: string): Promise<void>
     throw new Error(`${ssh.target.name}: ${command} failed: ${stderr}`);
 }
 
-/** Waits until a node is by its own word a voter that follows a leader. */
+/** Waits until a node reports that it is a voter and knows a leader. */
 export async function untilVoter({ service, reach }: Procedure, node: string): Promise<void> {
   const quorumProbe = service.quorumProbe(node, reach);
   await poll(

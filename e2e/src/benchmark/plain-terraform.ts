@@ -23,10 +23,10 @@ export interface PlainVariables {
   readonly nodes: Readonly<Record<string, PlainNode>>;
 }
 
-/** Longer than the slowest machine boots (ms). */
+/** Timeout of a Terraform command (ms), longer than the slowest boot. */
 const applyMs = 900_000;
 
-/** Terraform with a configuration of instances and attachments and nothing else, state in the folder. */
+/** Runs Terraform with local state on a configuration that has only instances and volume attachments. */
 export class PlainTerraform {
   readonly #folder: string;
   readonly #env: Readonly<Record<string, string>>;
@@ -60,7 +60,7 @@ export class PlainTerraform {
     );
   }
 
-  /** What the procedure types for one node. */
+  /** Runs `terraform apply -target` for one node's instance and volume attachment. */
   async applyNode(node: string): Promise<void> {
     const targets = [`aws_instance.node["${node}"]`, `aws_volume_attachment.data["${node}"]`];
     await this.#run(

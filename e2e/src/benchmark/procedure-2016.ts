@@ -7,9 +7,9 @@ import { instancesByNode, openSsh, type Procedure, type Roll, runAsRoot, untilVo
 import { type PlainNode, PlainTerraform } from './plain-terraform.js';
 
 /**
- * Terraform takes the running cluster over, as if it had made it. Not part of what is measured.
- * Gives what is measured: for each node stop the service, `terraform apply -target` of its instance and its attachment with
- * the new image, wait until it is a voter again, next. That is the procedure of terraform-immutable-upgrades (2016).
+ * Imports the running cluster into Terraform, which is not measured, and returns the procedure of terraform-immutable-upgrades (2016). For
+ * each node, it stops the service, runs `terraform apply -target` on the instance and attachment with the new image, and waits until the
+ * node is a voter again.
  */
 export async function prepare2016(procedure: Procedure): Promise<Roll> {
   const { session: clusterSession, description } = procedure;
@@ -38,7 +38,7 @@ export async function prepare2016(procedure: Procedure): Promise<Roll> {
       if (node === undefined) continue;
       nodes[name] = { ...node, image: procedure.image };
       await plain.set({ ...settings, nodes });
-      // Unmounted too, so that Terraform can detach the volume.
+      // The volume is also unmounted, so that Terraform can detach it.
       await using ssh = await openSsh(procedure, instances.get(name)?.InstanceId ?? '');
       const from = processClock.now();
       await runAsRoot(ssh, `systemctl stop ${procedure.service.name} moult-data`);

@@ -14,25 +14,25 @@ import { writeSteadily } from './steady-writes.js';
 import type { Measurement } from './rows.js';
 import { outOf, turnOf } from './turn.js';
 
-/** What is measured with. */
+/** The inputs for measuring an upgrade by root volume replacement. */
 export interface RootParts {
   readonly place: RehearsalCloud;
   readonly service: RehearsedService;
   readonly latency: string;
-  /** What the cluster is adopted as: a cloud has each name once. */
+  /** The name under which the cluster is adopted. It must be unique in the cloud. */
   readonly name: string;
   readonly say: (line: string) => void;
 }
 
-/** The shortest bakes for members with Consul's own election timeout. */
+/** The shortest bake times allowed with Consul's default election timeout. */
 const bakes = { bakeMs: 10_000, canaryBakeMs: 10_000 };
 
-/** Members that found a cluster do so within this, or never (ms). */
+/** Timeout for the members to form a cluster (ms). */
 const foundedMs = 120_000;
 
 /**
- * Adopts a cluster of three that plain Terraform made of images that know nothing of Moult, and replaces the root volume of every node
- * while every member is sampled.
+ * Adopts a three-node cluster created with plain Terraform and a team's own images, and replaces every root volume while sampling the
+ * members.
  */
 export async function replaceRootVolumes({
   place,
@@ -90,7 +90,7 @@ export async function replaceRootVolumes({
   };
 }
 
-/** Members whose API listens on their address, as the owner's applications reach them. */
+/** Connects directly to the members' addresses, as the owner's applications do. */
 function directly(addresses: ReadonlyMap<string, string>, token: string): ServiceReach {
   return {
     nodes: [...addresses.keys()],

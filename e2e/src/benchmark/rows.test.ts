@@ -9,7 +9,7 @@ const measured = (procedure: Measurement['procedure'], wallMs: number, ...outMs:
   writeGapMs: wallMs / 10,
 });
 
-test('medians over the nodes of all rolls, and how many times the time by hand each takes', () => {
+test('the table has medians over the nodes of all upgrades, and each one’s ratio to the manual baseline', () => {
   const lines = table([
     measured('by-hand', 20_000, 1_000, 1_000, 1_000),
     measured('swap', 30_000, 2_000, 1_000, 3_000),

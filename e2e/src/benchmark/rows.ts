@@ -1,22 +1,25 @@
 import { secondsText } from '@moult/rolling-upgrade';
-/** The ways to replace every node of a cluster that are compared. */
+/** The upgrade procedures that the benchmark compares. */
 export const procedures = ['by-hand', 'swap', 'replace', 'replace-root-volume', 'terraform'] as const;
 
-/** One of them; `by-hand` has the bare steps alone, `terraform` is the procedure of 2016, `replace-root-volume` that of a cluster which somebody else made. */
+/**
+ * An upgrade procedure: `by-hand` is the minimal baseline, `terraform` the Terraform-only procedure of 2016, and `replace-root-volume`
+ * Moult's strategy for adopted clusters.
+ */
 export type ProcedureName = (typeof procedures)[number];
 
-/** One roll of three nodes. Milliseconds. */
+/** The measurement of one rolling upgrade of three nodes, in milliseconds. */
 export interface Measurement {
   readonly procedure: ProcedureName;
   readonly latency: string;
   readonly wallMs: number;
-  /** How long each node was out of the voters. */
+  /** How long each node was not a voter. */
   readonly outMs: readonly number[];
-  /** The longest time in which steady clients had no write acknowledged. */
+  /** The longest time without an acknowledged write under steady traffic. */
   readonly writeGapMs: number;
 }
 
-/** A table of medians, and of how many times the time by hand each takes. Pure. */
+/** A Markdown table of medians, with each procedure's ratio to `by-hand`. Pure. */
 export function table(measurements: readonly Measurement[]): readonly string[] {
   const latencies = [...new Set(measurements.map(({ latency }) => latency))];
   return [

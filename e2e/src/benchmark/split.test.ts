@@ -19,7 +19,7 @@ const step = (
   at(to, { kind: 'step-passed', subject, step: name, says: '' }),
 ];
 
-test('the node that is done last is the critical path; what lies between its steps is our own', () => {
+test('the last node to finish is the critical path, and the time between its steps is Moult’s overhead', () => {
   const entries = [
     ...step('a', 'launch', 0, 9),
     ...step('b', 'launch', 1, 5),
@@ -37,7 +37,7 @@ test('the node that is done last is the critical path; what lies between its ste
   expect(splitOf([])).toBeNull();
 });
 
-test('what two steps took at the same time is counted once', () => {
+test('time in which two steps overlap is counted once', () => {
   const entries = [
     ...step('a', 'attach-volume', 0, 4),
     ...step('a', 'move-address', 1, 3),

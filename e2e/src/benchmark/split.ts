@@ -1,15 +1,15 @@
 import type { Entry, StepName } from '@moult/rolling-upgrade';
 
-/** Where the time of one roll went, on its critical path: the node that was done last. Milliseconds. */
+/** The time of a run by category (ms), on its critical path: the node that finished last. */
 export interface Split {
   readonly node: string;
-  /** A machine boots and is tested. */
+  /** Booting and testing the instance. */
   readonly bootMs: number;
-  /** Volume and address come to it. */
+  /** Moving the data volume and the address. */
   readonly stateMs: number;
-  /** The service starts and is proved. */
+  /** Starting and verifying the service. */
   readonly serviceMs: number;
-  /** Between the end of one step and the begin of the next: nothing but this tool is at work. */
+  /** Moult's own overhead between steps. */
   readonly ownMs: number;
 }
 
@@ -40,7 +40,7 @@ const kinds: Readonly<Record<StepName, 'bootMs' | 'stateMs' | 'serviceMs' | null
   'restore-guard': null,
 };
 
-/** Adds up a journal's steps of the node that was done last; null when no node was done. Pure. */
+/** Sums the step durations of the node that finished last; null if no node finished. Pure. */
 export function splitOf(entries: readonly Entry[]): Split | null {
   const steps = stepsOf(entries);
   const last = steps.reduce<Step | null>((a, b) => (a === null || b.to > a.to ? b : a), null);
@@ -53,7 +53,7 @@ export function splitOf(entries: readonly Entry[]): Split | null {
   return { node: last.subject, bootMs, stateMs, serviceMs, ownMs: whole - covered(own) };
 }
 
-/** How long at least one of them lasted: the address moves while the volume does. */
+/** The time covered by at least one step. Steps overlap: the address and the volume move concurrently. */
 function covered(steps: readonly Step[]): number {
   let [ms, end] = [0, -Infinity];
   for (const { from, to } of [...steps].sort((one, other) => one.from - other.from)) {

@@ -3,7 +3,7 @@ import { processClock } from '../traffic/clock.js';
 import { defaultTraffic } from '../traffic/slots.js';
 import { Traffic } from '../traffic/traffic.js';
 
-/** Clients that write and read as in a rehearsal, by whichever member: none is told which of them is being replaced. */
+/** Starts a rehearsal's read and write traffic on all members. The clients do not know which node is being replaced. */
 export function writeSteadily(targets: readonly KvTarget[]): Traffic {
   const settings = { ...defaultTraffic, seed: 1, prefix: 'benchmark/', clients: { inPlace: 0, all: 6 } };
   return new Traffic(settings, { clock: processClock, targets, inPlace: () => [] });

@@ -12,7 +12,7 @@ const takeDown = (ms: number, subject: string): Entry =>
     effect: { kind: 'stop-instance', instance: 'i-1' },
   });
 
-test('a node’s turn lasts from the first intention to take it down to the proof that it is back', () => {
+test('a node’s replacement lasts from the first intent to take it down until it is verified', () => {
   const entries = [
     takeDown(10, 'a'),
     takeDown(12, 'a'),
@@ -23,7 +23,7 @@ test('a node’s turn lasts from the first intention to take it down to the proo
   expect(turnOf(entries, 'b')).toBeNull();
 });
 
-test('an absence that reaches into the turn counts whole, any other is told apart', () => {
+test('an absence that overlaps the replacement counts in full, and others are reported separately', () => {
   const absences = [
     { from: 0, to: 5 },
     { from: 9, to: 14 },
@@ -33,7 +33,7 @@ test('an absence that reaches into the turn counts whole, any other is told apar
   expect(outOf(absences, { from: 10, to: 30 })).toEqual({ inTurnMs: 9, elsewhereMs: 6 });
 });
 
-test('a turn is told by its facts, each with the time since the node was taken down', () => {
+test('a replacement is listed as its journal entries, each with the time since the node was taken down', () => {
   const entries = [
     at(5, { kind: 'step-passed', subject: 'a', step: 'launch', says: '' }),
     takeDown(10, 'a'),

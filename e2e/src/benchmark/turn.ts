@@ -1,9 +1,7 @@
 import type { Stretch } from '@moult/report';
 import type { Entry } from '@moult/rolling-upgrade';
 
-/**
- * From the moment a node was to be taken down until it was proved to be back, by the journal; null when it never was. Pure.
- */
+/** The time from the intent to take a node down until it passed `prove`, according to the journal; null if either is missing. Pure. */
 export function turnOf(entries: readonly Entry[], node: string): Stretch | null {
   const down = entries.find(
     ({ fact }) => fact.kind === 'effect-intended' && fact.subject === node && fact.step === 'take-down',
@@ -15,8 +13,8 @@ export function turnOf(entries: readonly Entry[], node: string): Stretch | null 
 }
 
 /**
- * How long a node was out during its turn, and how long besides (ms). Besides, all members of a busy host fall silent
- * together when the one that asks them gets no processor: that is nobody's absence, but it is told. Pure.
+ * How long a node was unreachable during its replacement, and at other times (ms). The latter is reported but is not downtime: on a busy
+ * host, all members seem unreachable when the sampler gets no CPU. Pure.
  */
 export function outOf(
   absences: readonly Stretch[],
@@ -30,7 +28,7 @@ export function outOf(
   };
 }
 
-/** What a journal says of one node from its take-down on, each with the seconds since then. Pure. */
+/** Lists a node's journal entries from `take-down` on, each with the elapsed seconds. Pure. */
 export function turnLines(entries: readonly Entry[], node: string): readonly string[] {
   const own = entries.flatMap(({ at, fact }) =>
     'subject' in fact && fact.subject === node ? [{ at, what: `${fact.step} ${fact.kind}` }] : [],

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { forced, judgedResult } from '../test-support/judged-result.js';
 import { runOf } from './outcome.js';
 
-test('a rehearsal with a verdict is noted with its figures, and the upgrade is known whatever it is called', async () => {
+test('a rehearsal with a verdict is recorded with its figures, whatever its upgrade phase is called', async () => {
   const { outcome } = await judgedResult(forced);
   const phases = outcome.phases.map((phase, index) => ({ ...phase, name: `phase ${String(index)}` }));
   expect(runOf({ ...outcome, phases })).toEqual({
@@ -15,7 +15,7 @@ test('a rehearsal with a verdict is noted with its figures, and the upgrade is k
   });
 });
 
-test('one without a verdict is noted with its own sentence, and no figure is made up', () => {
+test('a rehearsal without a verdict is recorded with its error and no figures', () => {
   const stopped = {
     outcome: 'stopped',
     error: 'it was interrupted',

@@ -1,9 +1,9 @@
 import type { RehearsalOutcome } from '../report/outcome-schema.js';
 
-/** One rehearsal of a campaign; figures are null where it ended before they could be told. */
+/** The result of one rehearsal in a campaign. A figure is null if the rehearsal ended before measuring it. */
 export interface CampaignRun {
   readonly verdict: string;
-  /** Why it is not green, a sentence each. */
+  /** The reasons why it did not pass, one sentence each. */
   readonly causes: readonly string[];
   readonly wholeMs: number | null;
   readonly upgradeMs: number | null;
@@ -11,13 +11,13 @@ export interface CampaignRun {
   readonly peakBytes: number | null;
 }
 
-/** One that ended before there was anything to judge. Pure. */
+/** The result of a rehearsal that ended without a verdict. Pure. */
 export function withoutReport(because: string): CampaignRun {
   const unknown = { wholeMs: null, upgradeMs: null, gapMs: null, peakBytes: null };
   return { ...unknown, verdict: 'ended without a report', causes: [because] };
 }
 
-/** What a campaign takes from the JSON that a rehearsal prints. Pure. */
+/** Extracts a campaign's figures from the output of `rehearse --json`. Pure. */
 export function runOf(outcome: RehearsalOutcome): CampaignRun {
   if (outcome.outcome !== 'told') return withoutReport(outcome.error);
   const { verdict, phases, ms, longestGapMs, peakBytes } = outcome;

@@ -3,7 +3,7 @@ import { versionRehearsals } from '../service/built-in.js';
 import { rehearsalNames } from '../service/rehearsals.js';
 import { rehearsalDeadlineMs, runRehearsal } from './run-rehearsal.js';
 
-// The scenarios campaign covers plain Consul, which is a release. A defined cluster takes other paths through these scenarios.
+// The scenarios campaign covers only Consul's ready-made release. A defined cluster takes other code paths through these scenarios.
 test.each<[string, string]>([
   ...rehearsalNames
     .filter((service) => !['consul', 'consul-os'].includes(service))

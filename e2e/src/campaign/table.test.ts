@@ -26,7 +26,7 @@ function rowsOf(document: string): readonly string[] {
   return lines.slice(2).map((line) => line.replaceAll(/ +/g, ' '));
 }
 
-test('a story makes a row, and the text around stays', () => {
+test('a scenario adds a row, and the surrounding text is kept', () => {
   const text = withStory(empty, story, [run()]);
   expect(text.startsWith('# Numbers\n\n<!-- campaign:begin -->\n\n| service | scenario |')).toBe(true);
   expect(rowsOf(text)).toEqual([
@@ -35,7 +35,7 @@ test('a story makes a row, and the text around stays', () => {
   expect(text.endsWith('<!-- campaign:end -->\n\nThe end.\n')).toBe(true);
 });
 
-test('all runs of a story count: how many passed, the worst gap, the middle of the times', () => {
+test('a row summarizes all runs: the number passed, the longest write pause, and the median durations', () => {
   const runs = [
     run({ gapMs: 9_000, verdict: 'failed' }),
     run({ wholeMs: 200_000 }),
@@ -46,7 +46,7 @@ test('all runs of a story count: how many passed, the worst gap, the middle of t
   ]);
 });
 
-test('a story that is measured again has one row still, and the others keep theirs', () => {
+test('measuring a scenario again replaces its row and keeps the others', () => {
   const others = [{ ...story, service: 'etcd' }, { ...story, profile: 'ec2' }, story];
   const before = others.reduce((text, one) => withStory(text, one, [run({ verdict: 'failed' })]), empty);
   const after = withStory(before, { ...story, commit: 'def5678' }, [run()]);
@@ -58,11 +58,11 @@ test('a story that is measured again has one row still, and the others keep thei
   expect(withStory(after, { ...story, commit: 'def5678' }, [run()])).toBe(after);
 });
 
-test('figures that nobody knows are no zeros', () => {
+test('unknown figures are not shown as zero', () => {
   const died = run({ verdict: 'ended without a report', wholeMs: null, peakBytes: null, gapMs: null });
   expect(rowsOf(withStory(empty, story, [died]))[0]).toContain('| 0 of 1 passed | - | 80.0 s | - | - |');
 });
 
-test('a document without a place for it is refused', () => {
+test('a document without the table markers is refused', () => {
   expect(() => withStory('# Numbers\n', story, [run()])).toThrow('no place between');
 });

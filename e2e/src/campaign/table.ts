@@ -17,19 +17,19 @@ const head = [
   'commit',
 ];
 
-/** What the runs of a row have in common. */
+/** The settings shared by all runs in one table row. */
 export interface Story {
   readonly service: string;
   readonly scenario: string;
   readonly profile: string;
-  /** Of the first run; each further one has the next. */
+  /** Seed of the first run. Each further run adds 1. */
   readonly seed: number;
   readonly commit: string;
 }
 
 /**
- * Puts all runs of a story, at one commit, into the table of a document, in place of the row that the story had. Throws an
- * Error when the document has no such table. Pure.
+ * Adds or replaces the row that summarizes these runs in a document's campaign table. Throws an Error if the document has no such table.
+ * Pure.
  */
 export function withStory(document: string, story: Story, runs: readonly CampaignRun[]): string {
   const [from, to] = [document.indexOf(begin), document.indexOf(end)];
@@ -41,7 +41,7 @@ export function withStory(document: string, story: Story, runs: readonly Campaig
   return `${document.slice(0, from)}${begin}\n\n${tableOf(rows)}\n\n${document.slice(to)}`;
 }
 
-/** The cells below the head of a table. */
+/** The body cells of a Markdown table. */
 function rowsOf(table: string): readonly (readonly string[])[] {
   const lines = table.split('\n').filter((line) => line.startsWith('|'));
   return lines.slice(2).map((line) =>
@@ -59,7 +59,7 @@ function tableOf(rows: readonly (readonly string[])[]): string {
   return [line(head), line(widths.map((width) => '-'.repeat(width))), ...rows.map(line)].join('\n');
 }
 
-/** The worst of what should be small, the middle one of what takes its time. */
+/** Summarizes runs: the maximum write pause and memory, and the median durations. */
 function rowOf(story: Story, runs: readonly CampaignRun[]): readonly string[] {
   const figures = (key: 'wholeMs' | 'upgradeMs' | 'gapMs' | 'peakBytes'): number[] =>
     runs.flatMap((run) => run[key] ?? []).toSorted((a, b) => a - b);

@@ -16,7 +16,7 @@ import { excusingWaits, rulesFor, type SpeedRules } from './speed.js';
 import { successCheck } from './success.js';
 import { versionChecks } from './versions.js';
 
-/** What was seen, summed up. */
+/** The plan, with summaries of the quorum samples and the client traffic. */
 export interface SummedUp {
   readonly plan: Plan;
   readonly quorum: QuorumSeen | null;
@@ -24,8 +24,8 @@ export interface SummedUp {
 }
 
 /**
- * Whether the upgrade was safe, beside what the report derives from the facts itself: this decides on any host. The verdict follows from
- * all checks, by `verdictOf` of the report. Pure.
+ * The safety checks that the report cannot derive itself. They apply however busy the host is. The report's `verdictOf` combines all
+ * checks. Pure.
  */
 export function safetyChecks(evidence: Evidence, { plan }: Pick<SummedUp, 'plan'>): readonly Check[] {
   const { watched, run, loaded, readBack: held, replicationFactor: factor } = evidence;
@@ -51,7 +51,7 @@ export function safetyChecks(evidence: Evidence, { plan }: Pick<SummedUp, 'plan'
   ];
 }
 
-/** Whether it was fast enough, as far as this host lets anybody tell. Pure. */
+/** The speed checks, which may be undecided on an overloaded host. Pure. */
 export function speedChecks(evidence: Evidence, { plan, quorum, traffic }: SummedUp): readonly Check[] {
   const { watched, run, followed, asked } = evidence;
   const { record } = watched;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { material } from '../test-support/material.js';
 import { samplingCheck } from './clients-active.js';
 
-test('members that are asked half as often as promised are no evidence: an absence may lie between two questions', async () => {
+test('sampling at half the configured rate is undecided, because an outage may fall between two samples', async () => {
   const { run, watched } = await material();
   const asked = { nodes: run.plan.nodes.map(({ name }) => name), entries: run.entries, maxGapMs: 5_000 };
   expect(samplingCheck({ ...asked, samples: watched.samples }).held).toBe('yes');

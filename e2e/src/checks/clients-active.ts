@@ -7,8 +7,8 @@ const atWork = 'clients were at work until the run had ended';
 const asked = 'every member was asked all the time';
 
 /**
- * Whether clients outlasted the run. They end by themselves after an hour or a quarter of a million operations, and what was done
- * after that nobody has seen: the longest gap is measured up to their end alone. Pure.
+ * Checks that the clients ran until the end of the run. They stop after an hour or 250,000 operations, and a later write pause would go
+ * unmeasured. Pure.
  */
 export function clientsActiveCheck(
   { schedule, operations, groups }: TrafficRecord,
@@ -30,19 +30,19 @@ export function clientsActiveCheck(
   };
 }
 
-/** Of the questions that were due this part may be missing, lost to standstills of whoever asks; above it the host is too busy to tell. */
+/** The share of scheduled samples that may be lost to stalls of the sampler. Above it, the check is undecided. */
 const mostMissing = 0.05;
 
-/** What members are sampled for. */
+/** The inputs of the sampling check. */
 export interface AskedParts {
   readonly nodes: readonly string[];
   readonly samples: readonly QuorumSample[];
   readonly entries: readonly Entry[];
-  /** An absence that is shorter than clients may go without a write anyway can do no harm that they would not show (ms). */
+  /** The longest allowed write pause (ms). A shorter sampling gap is tolerated, because the clients would reveal any harm in it. */
   readonly maxGapMs: number;
 }
 
-/** Whether nobody could be out unseen: questions that were lost here, or not asked, are no evidence of anything. Pure. */
+/** Checks that members were sampled often enough for no outage to go unnoticed. A lost or skipped sample is not evidence. Pure. */
 export function samplingCheck({ nodes, samples, entries, maxGapMs }: AskedParts): Check {
   const [first, last] = [entries[0]?.at, entries.at(-1)?.at];
   if (first === undefined || last === undefined)
@@ -63,7 +63,7 @@ export function samplingCheck({ nodes, samples, entries, maxGapMs }: AskedParts)
   };
 }
 
-/** The longest time between two of some instants, which come in order but for the first and the last one (ms). */
+/** The longest interval between consecutive timestamps (ms). They are sorted, except possibly the first and last. */
 function longestHole(instants: readonly number[]): number {
   return instants.reduce(
     (most, at, index) => (index === 0 ? most : Math.max(most, at - (instants[index - 1] ?? at))),

@@ -4,8 +4,8 @@ import type { QuorumSample } from '../traffic/sampler.js';
 const name = 'no member left or joined the cluster';
 
 /**
- * A member that leaves (`consul leave`, or `leave_on_terminate`) is taken out of raft's configuration, and back in as a
- * learner later. So every answer of every member must name the same ids. Pure.
+ * Checks that every sample lists the same member ids. A member that leaves (`consul leave`, or `leave_on_terminate`) is removed from the
+ * Raft configuration, and later rejoins as a learner. Pure.
  */
 export function configurationCheck(samples: readonly QuorumSample[]): Check {
   const seen = new Map<string, { readonly by: string; readonly at: number; count: number }>();

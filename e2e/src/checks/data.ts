@@ -13,10 +13,10 @@ import type { ReadBack } from '../traffic/read-back.js';
 const lost = 'no acknowledged write was lost';
 const order = 'the history is linearizable';
 
-/** Named in a check; who wants more reads the history beside the report. */
+/** The most findings that a check lists. The rest are in the history file beside the report. */
 const mostNamed = 3;
 
-/** Judges what clients were told against what members hold in the end and against one register per key. Pure. */
+/** Checks the clients' history against the members' final values, and for linearizability with one register per key. Pure. */
 export function dataChecks(
   operations: readonly Operation[],
   held: ReadBack,

@@ -3,7 +3,7 @@ import type { DetachSeen } from './evidence.js';
 
 const name = 'no volume was detached by force';
 
-/** A forced detach may lose what the file system had not written; the engine never asks for one. Pure. */
+/** Checks that no volume was force-detached, which may lose unflushed writes. The engine never requests it. Pure. */
 export function detachCheck(detaches: readonly DetachSeen[] | null): readonly Check[] {
   if (detaches === null) return [];
   const forced = detaches.filter((one) => one.forced === 'yes');

@@ -11,17 +11,17 @@ import type { ReadBack } from '../traffic/read-back.js';
 import type { ClientsResult } from '../clients/messages.js';
 import type { RunRead } from '../watch/journal.js';
 
-/** A call that took a volume off an instance, as the cloud saw it. */
+/** A DetachVolume call, as the cloud recorded it. */
 export interface DetachSeen {
   readonly time: string;
   readonly volume: string;
   readonly forced: 'yes' | 'no';
 }
 
-/** Everything that was seen of a rehearsal, before anybody judges it. */
+/** The raw observations of a rehearsal, which the checks evaluate. */
 export interface Evidence {
   readonly run: RunRead;
-  /** Another run that the scenario began after it; null: there was none. */
+  /** A second run that the scenario started afterwards; null if there was none. */
   readonly followed: RunRead | null;
   readonly expected: ExpectedEnd;
   readonly releaseBefore: string;
@@ -32,17 +32,17 @@ export interface Evidence {
   readonly faults: ReportParts['faults'];
   readonly watched: ClientsResult;
   readonly readBack: ReadBack;
-  /** Without a leader: how many nodes hold each key. `readBack` then has every node's whole copy. */
+  /** For a leaderless service: how many nodes hold each key. `readBack` then has every node's whole copy. */
   readonly replicationFactor?: number;
   readonly loaded: { readonly values: ReadonlyMap<string, string>; readonly readBack: ReadBack };
-  /** Null where the cloud keeps no record of calls that we may read. */
+  /** Null if the cloud has no readable log of API calls. */
   readonly detaches: readonly DetachSeen[] | null;
-  /** What the scenario itself saw, as checks. */
+  /** The scenario's own checks. */
   readonly scenario: ReportParts['checks'];
-  /** Whether the scenario itself takes leaders away; where it does, nobody counts terms. */
+  /** Whether the scenario disrupts leaders on purpose. If so, terms are not counted. */
   readonly leadership: 'planned' | 'disturbed';
   readonly maxOutageMs: number;
-  /** The budgets that decide however busy the host was. */
+  /** The speed budgets that apply however busy the host was. */
   readonly asked: AskedSpeed;
   readonly environment: Environment;
 }

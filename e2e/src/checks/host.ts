@@ -1,7 +1,7 @@
 import type { Check, Stretch } from '@moult/report';
 import { type HostSeen, seconds, waitsIn } from '../host/waits.js';
 
-/** How long this host kept everybody waiting, with its figures. Empty where nothing could be measured. Pure. */
+/** Reports how long each process waited for the host's CPU or disk. Empty if nothing could be measured. Pure. */
 export function hostCheck({ measured, waits, pressure }: HostSeen, window: Stretch): readonly Check[] {
   if (measured.length === 0) return [];
   const each = [...measured].sort().map(

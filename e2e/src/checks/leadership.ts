@@ -2,12 +2,12 @@ import type { Check, QuorumSeen } from '@moult/report';
 import { describeWaits } from '../host/waits.js';
 import { type SpeedRules, tooBusy } from './speed.js';
 
-/** A voter that hears of no leader stands for election after one second, and after two at most (ms): raft's randomised timeout. */
+/** Raft's randomized election timeout (ms): a voter that hears from no leader starts an election after one to two seconds. */
 const electionMs = { least: 1_000, most: 2_000 };
 
 /**
- * Where leadership can be handed over, the leader's turn costs one term, and nobody else's costs any. A further term is the host's where
- * at least half of the shortest time after which a voter stands was spent waiting right before it began. Pure.
+ * With leadership transfer, an upgrade must cost exactly one term. An extra term is attributed to the host if processes waited for at least
+ * half of the minimum election timeout just before it. Pure.
  */
 export function handoverCheck(quorum: QuorumSeen | null, rules: SpeedRules): readonly Check[] {
   if (quorum === null) return [];

@@ -3,7 +3,7 @@ import type { Leftovers } from '../leftovers/leftovers.js';
 
 const name = 'no resources are left over';
 
-/** Whether anything outlived the rehearsal; what was kept on purpose is no matter for a check. Pure. */
+/** Checks that no resource outlived the rehearsal. An environment that was kept on purpose is not checked. Pure. */
 export function leftoversCheck(left: Leftovers): readonly Check[] {
   switch (left.kind) {
     case 'nothing':

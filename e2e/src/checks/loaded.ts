@@ -3,7 +3,7 @@ import type { Evidence } from './evidence.js';
 
 const name = 'what was loaded before is on every member';
 
-/** Whether every member holds what was written before the upgrade began: an empty volume shows here. Pure. */
+/** Checks that every member holds the values written before the upgrade, which detects an empty volume. Pure. */
 export function loadedCheck({ values, readBack }: Evidence['loaded']): Check {
   if (readBack.kind === 'unreadable') {
     const { member, key, because } = readBack;

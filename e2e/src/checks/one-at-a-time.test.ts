@@ -2,7 +2,7 @@ import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { oneAtATime } from './one-at-a-time.js';
 
-test('two nodes taken down within one millisecond are two, though no sample shows it', async () => {
+test('two nodes taken down within one millisecond fail the check, although no sample shows it', async () => {
   const scenario = new Scenario({ seed: 3, nodes: 3 });
   const plan = await scenario.mustPlan('upgrade', '2');
   await scenario.runToEnd(plan);

@@ -3,7 +3,7 @@ import { type Entry, hasLeader, type Plan } from '@moult/rolling-upgrade';
 import { absencesOf } from '../traffic/absences.js';
 import type { QuorumSample } from '../traffic/sampler.js';
 
-/** What the rule is judged from. */
+/** The inputs of the check that only one node is down at a time. */
 export interface TakenDown {
   readonly entries: readonly Entry[];
   readonly samples: readonly QuorumSample[];
@@ -11,9 +11,8 @@ export interface TakenDown {
 }
 
 /**
- * Lays every act of taking a node down beside what the members said of themselves, and beside the journal: who was taken down
- * before must be proved to be back. What went out by itself less than `freshMs` before is not held against the engine: it may
- * rest on observations that old, and on no older ones. Pure.
+ * Checks each `take-down` against the members' samples and the journal: every node taken down earlier must have passed `prove`. An
+ * unrelated outage that began less than `freshMs` before is tolerated, because the engine may act on observations of that age. Pure.
  */
 export function oneAtATime({ entries, samples, plan }: TakenDown): Check {
   const acts = entries.flatMap(({ at, fact }) =>
@@ -50,7 +49,7 @@ export function oneAtATime({ entries, samples, plan }: TakenDown): Check {
   return { name, held: 'yes', evidence: `${acts.length} nodes taken down, ${others} each time` };
 }
 
-/** Who was taken down while the journal had no proof yet of another that was; in its order, as two may have one time. */
+/** Finds nodes taken down before the previous one passed `prove`. It uses the journal's order, because timestamps may be equal. */
 function takenDownTooSoon(
   entries: readonly Entry[],
   areApart: (one: string, other: string) => boolean,

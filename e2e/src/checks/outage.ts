@@ -4,7 +4,7 @@ import { seconds } from '../host/waits.js';
 import type { TrafficRecord } from '../traffic/traffic.js';
 import { overBudget, type SpeedRules, type Timed } from './speed.js';
 
-/** What clients did, and what went on meanwhile. */
+/** The clients' traffic, and the steps that ran meanwhile. */
 export interface OutageParts {
   readonly record: TrafficRecord;
   readonly traffic: TrafficSeen;
@@ -12,8 +12,8 @@ export interface OutageParts {
 }
 
 /**
- * Judges the longest time without an acknowledged write. Empty where there was too little traffic to measure one, which the report says
- * by itself and which is no pass. Pure.
+ * Checks the longest time without an acknowledged write. Empty if there was too little traffic to measure it; the report then withholds a
+ * pass. Pure.
  */
 export function outageCheck(
   { record, traffic, intervals }: OutageParts,

@@ -9,7 +9,7 @@ import { quorumCheck } from './quorum-held.js';
 import { downTimes, rulesFor } from './speed.js';
 
 let seen: Evidence;
-/** When the run had one node down. */
+/** The time span in which the run had one node down. */
 let down: Stretch & { readonly node: string };
 
 beforeAll(async () => {
@@ -19,7 +19,7 @@ beforeAll(async () => {
   down = first;
 });
 
-/** The node that is being replaced, and another one that is silent meanwhile. */
+/** Runs the check with one node being replaced and another unreachable. */
 function judged(
   silent: Stretch,
   {
@@ -60,7 +60,7 @@ function judged(
 
 const after = (ms: number): Stretch => ({ from: down.from + 200, to: down.from + 200 + ms });
 
-test('a voter that was not let run for a second, while another was replaced, is no loss by an act of ours', () => {
+test('a voter that got no CPU for a second during another’s replacement is not a quorum loss caused by the upgrade', () => {
   expect(judged(after(1_500), { waitedMs: 600 })).toMatchObject({
     held: 'undecided',
     evidence: expect.stringMatching(
@@ -69,28 +69,28 @@ test('a voter that was not let run for a second, while another was replaced, is 
   });
 });
 
-test('the same on a quiet host is red, for nothing explains it', () => {
+test('the same outage on an idle host fails the check', () => {
   expect(judged(after(1_500))).toMatchObject({ held: 'no' });
   expect(judged(after(1_500), { waitedMs: 400 })).toMatchObject({ held: 'no' });
 });
 
-test('a silence that is no longer than a voter is given to answer is no loss', () => {
+test('an outage within the sampling timeout is not a quorum loss', () => {
   expect(judged(after(900))).toMatchObject({ held: 'yes' });
 });
 
-test('a standby that votes while it follows nobody costs no quorum, and still no other node may be taken down', () => {
+test('a standby that votes without a leader keeps the quorum, but no other node may be taken down', () => {
   expect(judged(after(1_500), { votes: true })).toMatchObject({ held: 'yes' });
   const before = { from: down.from - seen.run.plan.settings.freshMs - 100, to: down.from + 500 };
   expect(judged(before, { votes: true })).toMatchObject({ held: 'no' });
 });
 
-test('a node that is taken down while another is out costs the quorum by our act, however busy the host was', () => {
+test('taking a node down while another is out is a quorum loss caused by the upgrade, however busy the host was', () => {
   const freshMs = seen.run.plan.settings.freshMs;
   const before = { from: down.from - freshMs - 100, to: down.from + 500 };
   expect(judged(before, { waitedMs: 60_000 })).toMatchObject({
     held: 'no',
     evidence: expect.stringContaining('caused by the upgrade') as string,
   });
-  // Nobody can act on what is only just happening.
+  // The engine cannot react to an outage that has only just begun.
   expect(judged({ ...before, from: down.from - 100 }, { waitedMs: 600 }).held).not.toBe('no');
 });

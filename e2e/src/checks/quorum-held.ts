@@ -9,7 +9,7 @@ import { downTimes, overBudget, type SpeedRules, type Timed } from './speed.js';
 
 const name = 'the quorum held throughout';
 
-/** What the quorum is judged from. */
+/** The inputs of the quorum check. */
 export interface QuorumParts {
   readonly quorum: QuorumSeen;
   readonly plan: Plan;
@@ -18,16 +18,16 @@ export interface QuorumParts {
 }
 
 /**
- * Whether there was a quorum all the time. Below it by an act of ours is a failure whatever the host did: two nodes down by our steps,
- * or one taken down while another was out. A voter that went silent by itself may be a voter that was not let run: it is given a second
- * to answer, so without a quorum clients must have gone without a write for longer than that, waiting for the host not counted. Pure.
+ * Checks that the cluster always had a quorum. A loss caused by the upgrade fails on any host: two nodes taken down, or one taken down
+ * while another was out. Any other unreachable voter may just have had no CPU, so it counts only if writes also paused for longer than the
+ * one-second sampling timeout, excluding host waits. Pure.
  */
 export function quorumCheck({ quorum, plan, runs, record }: QuorumParts, rules: SpeedRules): Check {
   const { members, fewestVoters, samples, nodes } = quorum;
   const needed = quorumOf(members);
   const count = (voters: number): string => `${voters} of ${members} voters`;
   const isBelow = ({ voters }: { readonly voters: number }): boolean => voters < needed;
-  // First, because a node that our steps have down may vote already.
+  // Checked first, because a node that the run has not yet verified may already vote.
   const ours = voterCounts(oursAmong(nodes, runs, plan.settings.freshMs), members, quorum).find(isBelow);
   if (ours !== undefined) {
     const evidence = `${count(ours.voters)} for ${seconds(ours.to - ours.from)} caused by the upgrade, ${needed} needed`;
@@ -51,7 +51,7 @@ export function quorumCheck({ quorum, plan, runs, record }: QuorumParts, rules: 
   return overBudget([first, ...rest], defaultSampling.deadlineMs, { name, what: 'the voters', rules });
 }
 
-/** The absences that the run answers for: of a node that its steps had down, and of one that was out when it took another down. */
+/** The outages that the run is responsible for: of a node that it took down, and of a node that was out when it took another down. */
 function oursAmong(
   nodes: QuorumSeen['nodes'],
   runs: QuorumParts['runs'],
@@ -67,7 +67,7 @@ function oursAmong(
   );
 }
 
-/** The times within a stretch in which clients went without a write for longer than a voter is given to answer. */
+/** The write pauses within a time span that exceed the sampling timeout. */
 function unanswered({ from, to }: Stretch, { operations, schedule }: TrafficRecord): readonly Stretch[] {
   return silences(operations, { ...schedule, from, to }).filter(
     (one) => one.to - one.from > defaultSampling.deadlineMs,

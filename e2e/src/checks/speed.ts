@@ -4,25 +4,25 @@ import { parties, type Wait, type WaitSummary, waitsIn, describeWaits } from '..
 import type { ClientsResult } from '../clients/messages.js';
 import { standstills } from '../traffic/observable-gaps.js';
 
-/** Budgets of speed that hold on any host, because a user asked for them; the others do not decide on a busy one. */
+/** The speed budgets that the user set explicitly. They apply on any host; the defaults can be undecided on a busy one. */
 export interface AskedSpeed {
   /** The longest time without an acknowledged write. */
   readonly outage: boolean;
-  /** Every other one. */
+  /** All other budgets. */
   readonly rest: boolean;
 }
 
-/** How time that is over its budget is judged. */
+/** The rules for evaluating a duration that exceeds its budget. */
 export interface SpeedRules {
-  /** How long the host kept somebody waiting on whom an answer depends, within a stretch. */
+  /** How long the processes that serve a request waited for the host within a time span. */
   readonly waited: (stretch: Stretch) => WaitSummary;
-  /** `clock`: whatever the host did. `without-waiting`: what is left when the waiting is taken off. */
+  /** `clock` uses the elapsed time. `without-waiting` subtracts the time spent waiting for the host. */
   readonly by: 'clock' | 'without-waiting';
 }
 
 /**
- * What may excuse time: measured waits, and when clients stood still. A node that is down for its replacement serves nobody, so
- * its machine's boot excuses nothing. Pure.
+ * The waits that can excuse a delay: measured host waits and stalls of the clients. A node that is down for replacement serves no client,
+ * so its waits are excluded. Pure.
  */
 export function excusingWaits(
   { host, record }: Pick<ClientsResult, 'host' | 'record'>,
@@ -40,7 +40,7 @@ export function excusingWaits(
   return [...host.waits.filter(serves), ...still];
 }
 
-/** When a step of the run had a node down: from when it was taken down until it was proved to be back. Pure. */
+/** The time spans in which the run had a node down, from `take-down` until it was verified. Pure. */
 export function downTimes(entries: readonly Entry[]): readonly (Stretch & { readonly node: string })[] {
   return replacementsOf(entries).flatMap(({ node, to }) => {
     const down = entries.find(
@@ -50,20 +50,20 @@ export function downTimes(entries: readonly Entry[]): readonly (Stretch & { read
   });
 }
 
-/** The rules for waits that were measured. Pure. */
+/** Creates the rules from the measured waits. Pure. */
 export function rulesFor(waits: readonly Wait[], by: SpeedRules['by']): SpeedRules {
   return { by, waited: (stretch) => waitsIn(waits, stretch) };
 }
 
-/** A time that may be over its budget. */
+/** A time span that may exceed its budget. */
 export interface Timed extends Stretch {
-  /** What was seen, with its figures. */
+  /** A description of the observation, with its figures. */
   readonly says: string;
 }
 
 /**
- * Judges times that are over a budget (ms): the host is to blame only where each is within it once the waiting in it is taken off.
- * What is left above the budget is slowness of our own. `what` a busy host keeps from being judged. Pure.
+ * Evaluates durations that exceed a budget (ms). The check is undecided if each is within budget after subtracting host waits, and fails
+ * otherwise. `what` names the subject in the message about a busy host. Pure.
  */
 export function overBudget(
   over: readonly [Timed, ...Timed[]],
@@ -81,7 +81,7 @@ export function overBudget(
     : { name, held: 'undecided', evidence: tooBusy(what, worst.says) };
 }
 
-/** The sentence for what a busy host keeps from being judged. */
+/** The message for a check that an overloaded host left undecided. */
 export function tooBusy(what: string, says: string): string {
   return `this host was too busy to judge ${what}: ${says}`;
 }

@@ -10,7 +10,7 @@ const groups: TrafficRecord['groups'] = new Map([
   ['all-1@kv-1', 'all'],
 ]);
 
-/** So many writes of a client, the first ones answered. */
+/** A traffic record of one client's writes, of which the first ones were answered. */
 function record(
   client: string,
   { sent, answered, withheld }: { sent: number; answered: number; withheld: number },
@@ -42,16 +42,16 @@ const held = (
   rules = quiet,
 ): string | undefined => successCheck(record(client, counts), rules)[0]?.held;
 
-test('four of five answered writes to members in place pass, one less is red', () => {
+test('the check passes if four of five writes to in-service members are answered, and fails below that', () => {
   expect(held('in-place-1@kv-1', { sent: 100, answered: 80, withheld: 0 })).toBe('yes');
   expect(held('in-place-1@kv-1', { sent: 100, answered: 79, withheld: 0 })).toBe('no');
 });
 
-test('a write that was never sent, because too many were unanswered, counts as one that got no answer', () => {
+test('a write that was withheld because too many were pending counts as unanswered', () => {
   expect(held('in-place-1@kv-1', { sent: 100, answered: 90, withheld: 20 })).toBe('no');
 });
 
-test('a read that was never sent is no write, and one to a member that is being replaced is no matter', () => {
+test('withheld reads, and withheld writes to a member being replaced, do not count', () => {
   const all = record('in-place-1@kv-1', { sent: 100, answered: 100, withheld: 0 });
   const withheld = Array.from({ length: 100 }, (_, at) => [
     { at, kind: 'read', group: 'in-place' } as const,
@@ -80,15 +80,15 @@ test('a compare-and-set that was refused was answered', () => {
   ]);
 });
 
-test('members that are being replaced are no matter for it, and without a write to another there is no verdict', () => {
+test('members being replaced are ignored, and without a write to another member there is no result', () => {
   const none = { sent: 100, answered: 0, withheld: 0 };
   expect(held('all-1@kv-1', none)).toBeUndefined();
   expect(clientsActiveCheck(record('all-1@kv-1', none), []).held).toBe('undecided');
 });
 
-test('writes that got no answer while the host kept somebody waiting leave it open, unless somebody asked', () => {
+test('writes that went unanswered during host waits leave the check undecided, unless the budget is explicit', () => {
   const counts = { sent: 100, answered: 50, withheld: 0 };
-  // The second half got no answer; half of each one's time is enough, and less is not.
+  // The second half went unanswered. Host waits must cover at least half of each write's time to excuse it.
   const waits = (ms: number) => [{ who: 'kv-1', from: 50, to: 101, ms }];
   expect(held('in-place-1@kv-1', counts, rulesFor(waits(26), 'without-waiting'))).toBe('undecided');
   expect(held('in-place-1@kv-1', counts, rulesFor(waits(25), 'without-waiting'))).toBe('no');

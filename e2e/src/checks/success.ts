@@ -5,16 +5,16 @@ import type { TrafficRecord } from '../traffic/traffic.js';
 import { type SpeedRules, tooBusy } from './speed.js';
 
 /**
- * Of the writes to members that nobody was replacing, this part must have been answered. They too wait for an election; a cluster
- * that serves four of five through all of that was never down for long. The longest gap is judged on its own.
+ * The minimum share of answered writes to members that are not being replaced. It is below 1 because they also wait for elections. The
+ * longest write pause is checked separately.
  */
 const leastAnswered = 0.8;
 
 const name = `at least ${leastAnswered * 100} % of the writes to members in place were answered`;
 
 /**
- * Judges the part of the writes that was answered; a compare-and-set that was told "no" was answered. One without an answer is the
- * host's where at least half of the time that it was given was spent waiting. Empty where none was due, which is no pass ({@link clientsActiveCheck}). Pure.
+ * Checks the share of answered writes; a refused compare-and-set counts as answered. An unanswered write is attributed to the host if host
+ * waits covered at least half of its time. Empty if no write was due, which {@link clientsActiveCheck} reports. Pure.
  */
 export function successCheck(
   { operations, groups, withheld }: TrafficRecord,
@@ -33,7 +33,7 @@ export function successCheck(
   if (rules.by === 'clock') return [{ name, held: 'no', evidence }];
   const given = [
     ...writes.filter(({ outcome }) => outcome !== 'ok').map(timeGiven),
-    // It was withheld because those before it were still unanswered.
+    // These writes were withheld because earlier ones were still pending.
     ...neverSent.map(({ at }) => ({ from: at - defaultTraffic.deadlineMs, to: at })),
   ];
   const excused = given.filter((one) => rules.waited(one).ms >= (one.to - one.from) / 2).length;
@@ -43,7 +43,7 @@ export function successCheck(
     : [{ name, held: 'no', evidence: rest }];
 }
 
-/** One that was refused at once waited for nobody, and a stretch without a length excuses nothing. */
+/** A write's time span. It is at least 1 ms long, so that a write that was refused at once is not excused. */
 function timeGiven({ start, end }: Operation): Stretch {
   return { from: start, to: Math.max(end ?? 0, start + 1) };
 }

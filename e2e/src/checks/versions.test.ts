@@ -10,7 +10,7 @@ beforeAll(async () => {
   ({ samples } = (await material()).watched);
 });
 
-/** The samples with other answers, by their place among all of them. */
+/** Copies the samples, changing their answers by index. */
 function answering(change: (answer: QuorumAnswer, index: number) => Partial<QuorumAnswer>): QuorumSample[] {
   return samples.map((one, index) =>
     one.answer.kind === 'answered'
@@ -22,13 +22,13 @@ function answering(change: (answer: QuorumAnswer, index: number) => Partial<Quor
 const heldOf = (these: readonly QuorumSample[]): readonly string[] =>
   versionChecks(these, '2').map(({ held }) => held);
 
-test('members that go to the new version one after the other pass, each named with its time', () => {
+test('members that move to the new version one by one pass, and each is listed with its time', () => {
   const [check] = versionChecks(samples, '2');
   expect(check?.held).toBe('yes');
   expect(check?.evidence).toMatch(/^all 1, then 2 on kv-1 at .*, kv-2 at .*, kv-3 at /);
 });
 
-test('a version that stays the same shows nothing', () => {
+test('an unchanged version produces no check', () => {
   expect(
     versionChecks(
       answering(() => ({ version: '2' })),
@@ -38,7 +38,7 @@ test('a version that stays the same shows nothing', () => {
   expect(versionChecks([], '2')).toEqual([]);
 });
 
-test('a member that goes back, runs a third version or stays behind is red', () => {
+test('a member that reverts, runs a third version or stays on the old one fails', () => {
   const last = samples.findLastIndex(({ node }) => node === 'kv-1');
   expect(heldOf(answering((_, index) => (index === last ? { version: '1' } : {})))).toEqual(['no']);
   expect(heldOf(answering((_, index) => (index === last ? { version: '3' } : {})))).toEqual(['no']);
@@ -48,7 +48,7 @@ test('a member that goes back, runs a third version or stays behind is red', () 
   expect(heldOf(behind)).toEqual(['no']);
 });
 
-test('the common version rises after the last member, never before and never not at all', () => {
+test('the cluster version must rise, and only after the last member is upgraded', () => {
   const all = samples.findLastIndex(({ answer }) => answer.kind === 'answered' && answer.version === '1');
   const rising = (from: number): QuorumSample[] =>
     answering((_, index) => ({ spoken: index > from ? '2.0' : '1.0' }));

@@ -5,7 +5,7 @@ import type { QuorumSample } from '../traffic/sampler.js';
 const path = 'members went to the new version one by one, and none went back';
 const spoken = 'the cluster took up the new version once every member ran it';
 
-/** What a member said of versions, and when it answered. */
+/** A member's reported version and cluster version (`spoken`), and the time of the response. */
 interface Said {
   readonly node: string;
   readonly at: number;
@@ -13,10 +13,7 @@ interface Said {
   readonly spoken: string | null;
 }
 
-/**
- * Lays out what every member said of its own version while the cluster was upgraded. Empty where the version stays the same: then
- * there is no way to show. Pure.
- */
+/** Checks the versions that members reported during the upgrade. Empty if the version does not change. Pure. */
 export function versionChecks(samples: readonly QuorumSample[], to: string): readonly Check[] {
   const said = samples
     .flatMap(({ node, answered: at, answer }): Said[] =>
@@ -55,13 +52,13 @@ function minorOf(version: string): string {
   return version.split('.').slice(0, 2).join('.');
 }
 
-/** A service without a common version says nothing of one. */
+/** Checks the cluster-wide version. Empty for a service that has none. */
 function spokenCheck(said: readonly Said[], to: string): readonly Check[] {
   const words = said.flatMap((one) => (one.spoken === null ? [] : [{ ...one, spoken: one.spoken }]));
   const [first, last] = [words[0], words.at(-1)];
   if (first === undefined || last === undefined) return [];
   const risen = words.find((one) => one.spoken !== first.spoken);
-  // The common version names a minor release, so a patch upgrade leaves it unchanged.
+  // The cluster version is a minor version, so a patch upgrade leaves it unchanged.
   if (risen === undefined && minorOf(first.spoken) === minorOf(to)) return [];
   if (risen === undefined || last.spoken === first.spoken)
     return [{ name: spoken, held: 'no', evidence: `it was ${first.spoken} in the end` }];

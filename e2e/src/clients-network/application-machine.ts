@@ -6,17 +6,17 @@ import { execa } from 'execa';
 import { z } from 'zod';
 import { workspace } from '../cloud/workspace.js';
 
-/** Where the application lives on its machine. */
+/** The application's folder on its instance. */
 const home = '/srv/orders';
 
-/** What npm has for applications of a service. */
+/** The npm client library of each service. */
 const libraries = { consul: 'consul', etcd: 'etcd3' } as const;
 
-/** Node.js itself has a hundred megabytes (ms). */
+/** Upload timeout (ms). The Node.js binary is about 100 MB. */
 const uploadMs = 120_000;
 const commandMs = 30_000;
 
-/** A program that may connect has written its first orders within this (ms). */
+/** Timeout for an authorized application's first writes (ms). */
 const beginsMs = 30_000;
 
 const progressSchema = z.object({
@@ -27,12 +27,12 @@ const progressSchema = z.object({
 const resultSchema = z.object({
   writes: z.int(),
   longestPauseMs: z.number(),
-  /** When no order was acknowledged, in milliseconds since 1970. */
+  /** The write pauses, in epoch milliseconds. */
   pauses: z.array(z.object({ from: z.number(), to: z.number() })),
   lost: z.array(z.string()),
 });
 
-/** An application on a machine of its own, with the client library from npm as it is published there. */
+/** An application on its own instance, which uses the unmodified client library from npm. */
 export class ApplicationMachine {
   readonly #session: SshSession;
 
@@ -40,7 +40,7 @@ export class ApplicationMachine {
     this.#session = session;
   }
 
-  /** Installs Node.js, the library and the program, and starts it. `files`: what it is configured with. */
+  /** Installs Node.js, the library and the program, and starts the program. `files` are its configuration files. */
   async start(service: keyof typeof libraries, files: Readonly<Record<string, string>>): Promise<void> {
     await this.#place('/usr/local/bin/node', await readFile(process.execPath), 0o755);
     await this.#place(`${home}/library.tar`, await packed(libraries[service]), 0o644);
@@ -55,7 +55,7 @@ export class ApplicationMachine {
     );
   }
 
-  /** Waits until so many orders were acknowledged. Rejects with what refuses them. */
+  /** Waits until this many orders were acknowledged. On timeout, rejects with the application's last error. */
   async hasWritten(orders: number): Promise<void> {
     await poll(
       async () => {
@@ -67,7 +67,7 @@ export class ApplicationMachine {
     );
   }
 
-  /** Runs another program of its team once, beside the first one, and gives what it prints. */
+  /** Runs another of the application's programs once, and returns its output. */
   async runOnce(
     program: string,
     args: readonly string[],
@@ -77,19 +77,19 @@ export class ApplicationMachine {
     return this.run(`cd ${home} && node ${[program, ...args].map(quoted).join(' ')}`);
   }
 
-  /** Whether a port of another machine answers. */
+  /** Tests whether a TCP port of another instance is reachable. */
   async reaches(host: string, port: number): Promise<'open' | 'shut'> {
     const tried = `timeout 3 bash -c '</dev/tcp/${host}/${String(port)}' 2>/dev/null`;
     return (await this.run(`${tried} && echo open || echo shut`)) === 'open' ? 'open' : 'shut';
   }
 
-  /** How far it is; null before its first order. */
+  /** The application's progress; null before its first order. */
   async progress(): Promise<z.infer<typeof progressSchema> | null> {
     const text = await this.run(`cat ${home}/progress.json 2>/dev/null || true`);
     return text === '' ? null : progressSchema.parse(JSON.parse(text));
   }
 
-  /** Ends it, and gives what it found in the end. */
+  /** Stops the application, and returns its final result. */
   async stop(): Promise<z.infer<typeof resultSchema>> {
     await this.run(`touch ${home}/stop`);
     const text = await this.run(
@@ -98,7 +98,7 @@ export class ApplicationMachine {
     return resultSchema.parse(JSON.parse(text));
   }
 
-  /** What a shell says that root runs there. Rejects when it fails. */
+  /** Runs a shell script as root on the instance, and returns its output. Rejects if it fails. */
   async run(script: string): Promise<string> {
     const { ended, stdout, stderr } = await this.#session.exec(`sudo -n sh -c ${quoted(script)}`, {
       deadlineMs: commandMs,
@@ -107,7 +107,7 @@ export class ApplicationMachine {
     throw new Error(`${script}: ${JSON.stringify(ended)} ${stderr}`);
   }
 
-  /** Puts files beside the program, by name. */
+  /** Uploads files into the application's folder. */
   async #give(files: Readonly<Record<string, string>>): Promise<void> {
     for (const [name, text] of Object.entries(files))
       await this.#place(`${home}/${name}`, Buffer.from(text), 0o600);
@@ -118,12 +118,12 @@ export class ApplicationMachine {
   }
 }
 
-/** A program of the application's own team. */
+/** Reads the source of one of the application's programs. */
 function written(name: string): Promise<string> {
   return readFile(join(import.meta.dirname, 'application', name), 'utf8');
 }
 
-/** A package with all that it depends on, as npm has installed them, in a tar archive. */
+/** Packs an installed npm package and all its dependencies into a tar archive. */
 async function packed(library: string): Promise<Uint8Array> {
   const folders = new Set<string>();
   const visit = async (name: string, from: string): Promise<void> => {
@@ -141,7 +141,7 @@ async function packed(library: string): Promise<Uint8Array> {
   return stdout;
 }
 
-/** The nearest `node_modules` that has a package, as Node.js looks for it. */
+/** Finds a package in the nearest `node_modules`, as Node.js resolves it. */
 async function folderOf(name: string, from: string): Promise<string> {
   for (const at of createRequire(join(from, 'index.js')).resolve.paths(name) ?? []) {
     const folder = await realpath(join(at, name)).catch(() => null);

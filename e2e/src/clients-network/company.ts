@@ -23,19 +23,19 @@ const networkSchema = z.object({
 
 const outputsSchema = z.record(z.string(), z.object({ value: z.unknown() }));
 
-/** How a command ended that an operator typed. */
+/** The exit code and output of an operator's command. */
 export interface Ended {
   readonly code: number | undefined;
   readonly said: string;
   readonly data: string;
 }
 
-/** The same in one text, for an expectation. */
+/** Formats a command's result as one string, for an assertion. */
 export function outcome({ code, said }: Ended): string {
   return code === 0 ? 'done' : `${String(code)}: ${said}`;
 }
 
-/** A company on the local cloud: a VPC with private subnets that its own Terraform made, a bastion, and operators who come that way. */
+/** A company on the local cloud: a VPC with private subnets, created by its own Terraform, and a bastion for its operators. */
 export class Company implements AsyncDisposable {
   readonly place: RehearsalCloud;
   readonly network: z.infer<typeof networkSchema>;
@@ -59,7 +59,7 @@ export class Company implements AsyncDisposable {
     this.#variables = made.variables;
   }
 
-  /** Applies the network's configuration, and accepts the bastion's host key as an operator does who logs in there. */
+  /** Applies the network's configuration, and trusts the bastion's host key as an operator would at the first login. */
   static async make(say: (line: string) => void): Promise<Company> {
     const place = await openCloud({
       cloud: 'local',
@@ -78,7 +78,7 @@ export class Company implements AsyncDisposable {
       const variables = {
         block,
         image: place.local?.baseImageId ?? '',
-        // The host of a local cloud stands in the VPC itself.
+        // The host of a local cloud has an address inside the VPC.
         operator: block.replace('.0.0/16', '.0.1/32'),
         public_key: login.publicKey,
       };
@@ -98,7 +98,7 @@ export class Company implements AsyncDisposable {
     return `admin@${this.network.bastion.address}`;
   }
 
-  /** Types a command of a release (`infra/etcd-v2`) as an operator would. */
+  /** Runs a command of a release (such as `infra/etcd-v2`) as an operator would. */
   async type(release: string, args: readonly string[]): Promise<Ended> {
     const { exitCode, stdout, stderr } = await execa(process.execPath, [`${release}/dist/main.js`, ...args], {
       cwd: workspace,
@@ -119,13 +119,13 @@ export class Company implements AsyncDisposable {
     return { code: exitCode, said: stderr, data: stdout };
   }
 
-  /** What the last run of a cluster has done. */
+  /** The journal of a cluster's last run. */
   async journal(release: string): Promise<readonly Entry[]> {
     const { data } = await this.type(release, ['journal', '--json']);
     return data.split('\n').flatMap((line) => (line === '' ? [] : [parseEntry(line)]));
   }
 
-  /** Applies the configuration of the applications of a service, which their own team has written, and gives its outputs. */
+  /** Applies the application team's Terraform configuration for a service, and returns its outputs. */
   async applyApplications(service: 'consul' | 'etcd'): Promise<Readonly<Record<string, unknown>>> {
     const { folder } = this.#applications;
     await mkdir(folder);
@@ -134,7 +134,7 @@ export class Company implements AsyncDisposable {
     return applied(this.#applications);
   }
 
-  /** Ends their machines again. */
+  /** Terminates the applications' instances. */
   async endApplications(): Promise<void> {
     await succeeded(this.#applications, ['destroy', '-auto-approve', '-input=false']);
   }
@@ -150,7 +150,7 @@ export class Company implements AsyncDisposable {
     return { folder: join(this.#folder, 'application'), variables, env: this.place.access.env };
   }
 
-  /** Public addresses of the machines of a cluster that run; null for one that has none. */
+  /** The public address of each running instance of a cluster; null if it has none. */
   async publicAddresses(cluster: string): Promise<readonly (string | null)[]> {
     const of = { environment: 'prod', cluster };
     const machines = await clusterInstances(this.place.clients.ec2Reads, of);
@@ -159,13 +159,13 @@ export class Company implements AsyncDisposable {
       .map(({ publicAddress }) => publicAddress ?? null);
   }
 
-  /** Pages that commands have shown in the operator's browser. */
+  /** The URLs that commands have opened in the operator's browser. */
   async shownPages(): Promise<readonly string[]> {
     const text = await readFile(join(this.#folder, shownPages), 'utf8').catch(() => '');
     return text.split('\n').filter((line) => line !== '');
   }
 
-  /** What the Terraform of the network's owner would change: nothing, or its own words. */
+  /** The changes that the network's own Terraform plans: `nothing`, or the plan's output. */
   async drift(): Promise<string> {
     const at = {
       folder: join(this.#folder, 'network'),
@@ -180,7 +180,7 @@ export class Company implements AsyncDisposable {
     return exitCode === 0 ? 'nothing' : `${stdout}${stderr}`;
   }
 
-  /** Logs in on a machine of the company, over the bastion. */
+  /** Opens an SSH session to one of the company's instances through the bastion. */
   async logIn(instance: string): Promise<SshSession> {
     const { ec2Reads } = this.place.clients;
     const asked = new DescribeInstancesCommand({ InstanceIds: [instance] });
@@ -206,7 +206,7 @@ export class Company implements AsyncDisposable {
   }
 }
 
-/** Applies a configuration, and gives its outputs by name. */
+/** Applies a configuration, and returns its outputs by name. */
 async function applied(at: OwnersConfiguration): Promise<Readonly<Record<string, unknown>>> {
   for (const args of [['init'], ['apply', '-auto-approve']]) await succeeded(at, [...args, '-input=false']);
   const outputs = outputsSchema.parse(JSON.parse(await succeeded(at, ['output', '-json'])));

@@ -30,7 +30,7 @@ let applied: z.infer<typeof appliedSchema>;
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
-/** Blocks that are set aside in the company's subnets. */
+/** The CIDR reservations in the company's subnets. */
 async function reservations(): Promise<readonly string[]> {
   const asked = company.network.subnets.map(async (SubnetId) => {
     const command = new GetSubnetCidrReservationsCommand({ SubnetId });
@@ -40,7 +40,7 @@ async function reservations(): Promise<readonly string[]> {
   return (await Promise.all(asked)).flat();
 }
 
-/** What the guide has an operator write for an agent of the application's own. */
+/** The configuration that the guide's commands write for the application's own Consul agent. */
 async function ownAgent(): Promise<string> {
   const read = async (cluster: string, name: string): Promise<string> => {
     const of = new ClusterSecrets(company.place.clients.ssm, { environment: 'prod', cluster });
@@ -89,7 +89,7 @@ test('a cluster is created in private subnets, with names in the company’s zon
   expect(await company.publicAddresses('consul')).toEqual([null, null, null]);
 });
 
-test('an application writes through an agent of its own, and one in another group is let in nowhere', async () => {
+test('an application writes through its own agent, and one in another security group cannot connect', async () => {
   applied = appliedSchema.parse(await company.applyApplications('consul'));
   const { addresses } = applied;
   expect((await reservations()).toSorted()).toEqual(addresses.map((one) => `${one}/32`).toSorted());
@@ -111,7 +111,7 @@ test('an application writes through an agent of its own, and one in another grou
     }
 });
 
-test('an agent that Moult’s image has configured is a client too, and neither counts as a node', async () => {
+test('an agent configured by Moult’s image is a client too, and neither counts as a node', async () => {
   const members = await application.run(`consul members | awk 'NR > 1 { print $1, $3, $4 }' | sort`);
   expect(members.split('\n')).toEqual([
     ...['consul-1', 'consul-2', 'consul-3'].map((name) => `${name} alive server`),
@@ -120,10 +120,10 @@ test('an agent that Moult’s image has configured is a client too, and neither 
   expect(await company.publicAddresses('consul')).toHaveLength(3);
 });
 
-test('it writes all the while the cluster is upgraded and rolled back, and no acknowledged write is lost', async () => {
+test('the application keeps writing during an upgrade and a rollback, and no acknowledged write is lost', async () => {
   expect(outcome(await company.type(after, ['upgrade']))).toBe('done');
   const upgrade = await company.journal(after);
-  // In v3 the servers themselves let in whoever has a certificate.
+  // In v3 the servers accept any client that has a certificate.
   const issued = await company.type(after, ['access', 'issue', 'till', '--json', '--yes']);
   expect(outcome(issued)).toBe('done');
   const { files } = issuedSchema.parse(JSON.parse(issued.data));
@@ -141,8 +141,8 @@ test('it writes all the while the cluster is upgraded and rolled back, and no ac
   expect(await company.publicAddresses('consul')).toEqual([null, null, null]);
 });
 
-test('Consul’s page is shown to the operator over the bastion', async () => {
-  // As one text: a number would be coloured where a runner of tests asks for colours.
+test('Consul’s web UI opens through the bastion', async () => {
+  // Logs a single string, because a number would be coloured when the test runner forces colours.
   const look = `fetch('http://' + process.env.CONSUL_HTTP_ADDR + '/ui/').then(async (page) => console.log(page.status + ' ' + await page.text()))`;
   const end = await company.type(before, ['connect', '--ui', '--', process.execPath, '-e', look]);
   expect(outcome(end)).toBe('done');

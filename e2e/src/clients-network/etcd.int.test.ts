@@ -38,14 +38,14 @@ beforeAll(async () => {
 
 afterAll(() => company[Symbol.asyncDispose]());
 
-test('a cluster is created in the private subnets of a company, by an operator who comes over its bastion', async () => {
+test('an operator creates a cluster in a company’s private subnets through its bastion', async () => {
   const subnets = company.network.subnets.join(',');
   const created = await company.type(before, ['create', '--subnets', subnets, '--clients', 'group']);
   expect(outcome(created)).toBe('done');
   expect(await company.publicAddresses('etcd')).toEqual([null, null, null]);
 });
 
-test('an application is let in by what its own Terraform reads, and one in another group is not', async () => {
+test('an application connects with the values that its Terraform reads, and one in another security group cannot', async () => {
   const issued = await company.type(before, ['access', 'issue', 'orders', '--json', '--yes']);
   expect(outcome(issued)).toBe('done');
   const { files } = issuedSchema.parse(JSON.parse(issued.data));
@@ -62,7 +62,7 @@ test('an application is let in by what its own Terraform reads, and one in anoth
   }
 });
 
-test('it writes all the while the cluster is upgraded and rolled back, and no acknowledged write is lost', async () => {
+test('the application keeps writing during an upgrade and a rollback, and no acknowledged write is lost', async () => {
   expect(outcome(await company.type(after, ['upgrade']))).toBe('done');
   const upgrade = await company.journal(after);
   expect(outcome(await company.type(after, ['rollback']))).toBe('done');
@@ -81,6 +81,6 @@ test('the operator uses the service’s own variables over the bastion', async (
   expect(end.code, end.said).toBe(3);
 });
 
-test('the company’s own Terraform finds its network as it was', async () => {
+test('the company’s own Terraform plans no change to its network', async () => {
   expect(await company.drift()).toBe('nothing');
 });

@@ -6,7 +6,7 @@ import { agentConfiguration, guideBlocks } from './guide.js';
 test.each([
   ['etcd', 'guides/connect-applications'],
   ['consul', 'services/consul'],
-])('the Terraform in the guide is what the application with %s is made by', async (service, page) => {
+])('the guide’s Terraform matches that of the test application for %s', async (service, page) => {
   const shown = (await guideBlocks('hcl', page)).find((text) =>
     text.includes(`aws_ssm_parameter" "${service}"`),
   );

@@ -11,7 +11,7 @@ export async function guideBlocks(language: string, page: string): Promise<reado
 }
 
 /**
- * What the guide's own lines write into `agent.json`. A shell runs them whose `aws` has these parameters, by their names below
+ * Runs the guide's commands and returns the `agent.json` that they write. A stub `aws` serves `parameters`, keyed by their names below
  * `/moult/ENVIRONMENT/`.
  */
 export async function agentConfiguration(parameters: Readonly<Record<string, string>>): Promise<string> {

@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { readHostKeys } from '@moult/aws';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 
-/** A machine that runs shows its host keys within this (ms). */
+/** Timeout for a running instance to print its host keys on the console (ms). */
 export const consoleMs = 60_000;
 
-/** Where the pages are noted that a command has shown. */
+/** The file that lists the URLs that commands have opened. */
 export const shownPages = 'shown-pages';
 
-/** An operator's `ssh`, whose `known_hosts` is one of this test's own: that of whoever runs it stays as it is. */
+/** Installs an `ssh` wrapper that trusts the bastion in a private `known_hosts`, so that the real user's file is untouched. */
 export async function acceptBastion(
   { clients }: RehearsalCloud,
   folder: string,
@@ -22,7 +22,7 @@ export async function acceptBastion(
   await program(folder, 'ssh', `exec /usr/bin/ssh ${options} "$@"`);
 }
 
-/** The operator's desktop: it shows no page, and notes which it was to show. */
+/** Installs stubs of `xdg-open` and `open` that record the URL instead of opening it. */
 export async function noteShownPages(folder: string): Promise<void> {
   for (const opener of ['xdg-open', 'open'])
     await program(folder, opener, `printf '%s\\n' "$1" >>${join(folder, shownPages)}`);

@@ -5,7 +5,7 @@ import { silentTurns } from './silent-turns.js';
 const entry = (at: number, fact: object): Entry =>
   parseEntry(JSON.stringify({ seq: 0, id: 'one', at, by: 'ada', fact }));
 
-/** A node that is out from one moment to another. */
+/** Journal entries for a node that is down between two times. */
 const out = (subject: string, from: number, to: number): readonly Entry[] => {
   const effect = { kind: 'stop-instance', instance: 'i-1' };
   return [
@@ -16,7 +16,7 @@ const out = (subject: string, from: number, to: number): readonly Entry[] => {
 const entries = [...out('consul-1', 10, 20), ...out('consul-2', 30, 40)];
 const nodes = ['consul-1', 'consul-2'];
 
-test('an application that writes while each node is out has written all the while', () => {
+test('no node is reported if the application writes while each node is down', () => {
   expect(silentTurns(entries, nodes, [])).toEqual([]);
   expect(
     silentTurns(entries, nodes, [
@@ -26,7 +26,7 @@ test('an application that writes while each node is out has written all the whil
   ).toEqual([]);
 });
 
-test('a pause as long as a node is out is a silent turn, and a node that was not replaced has none', () => {
+test('a node is reported if a write pause spans its downtime, or if it was not replaced', () => {
   expect(silentTurns(entries, nodes, [{ from: 10, to: 20 }])).toEqual(['consul-1']);
   expect(silentTurns(entries, nodes, [{ from: 5, to: 50 }])).toEqual(nodes);
   expect(silentTurns(entries, ['consul-3'], [])).toEqual(['consul-3']);

@@ -3,8 +3,8 @@ import type { Entry } from '@moult/rolling-upgrade';
 import { turnOf } from '../benchmark/turn.js';
 
 /**
- * Nodes that were out without a single acknowledged write of an application, by the pauses between its writes. A node that the run has not
- * replaced is one of them: nobody has shown anything of its turn. Pure.
+ * The nodes during whose replacement the application had no write acknowledged. A node that the run did not replace is included, because
+ * nothing was shown for it. Pure.
  */
 export function silentTurns(
   entries: readonly Entry[],

@@ -91,7 +91,7 @@ export async function launchClientsMachine(
   }
 }
 
-/** A machine has its public address, if it gets one, only once it runs. */
+/** An instance gets its public address, if any, only once it is running. */
 async function addressesOf(ec2: EC2Client, id: string): Promise<ClientsPlace['addresses']> {
   const { Reservations = [] } = await ec2.send(new DescribeInstancesCommand({ InstanceIds: [id] }));
   const machine = Reservations[0]?.Instances?.[0];

@@ -120,7 +120,7 @@ function giveUp(error: unknown): void {
   process.exit(1);
 }
 
-/** Hands over every message until the one that says to stop. */
+/** Passes each message to `hear`, and resolves at the stop message. */
 function stopped(hear: (message: ToClients) => void): Promise<void> {
   return new Promise((resolve) => {
     process.on('message', (message: ToClients) => {

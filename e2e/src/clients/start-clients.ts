@@ -11,25 +11,25 @@ export function trafficBelow(prefix: string): string {
   return `${prefix}traffic/`;
 }
 
-/** Clients at work, and a watcher of the quorum, in a process of their own. Disposing of them ends it at once. */
+/** The running clients and quorum sampler, in a separate process. Disposal kills the process. */
 export interface RunningClients extends Disposable {
-  /** How it went when they last said so. */
+  /** The clients' most recently reported status. */
   readonly live: () => LiveStatus;
   /** Names the members that are not being replaced. */
   readonly inPlace: (nodes: readonly string[]) => void;
-  /** Says which container is which node's machine, so that its waiting can be measured. */
+  /** Maps containers to nodes, so that their CPU waits can be measured. */
   readonly machines: (containers: ReadonlyMap<string, string>) => void;
-  /** Sends nothing more and hands over everything. Rejects when the process has ended before. */
+  /** Stops the traffic and returns the results. Rejects if the process has already exited. */
   readonly stop: () => Promise<ClientsResult>;
 }
 
-/** To start and to end (ms): loading the sources takes seconds on a busy host. */
+/** Timeout for starting and for stopping (ms). Loading the sources takes seconds on a busy host. */
 const patienceMs = 60_000;
 
-/** The process of the clients, which waits for its order. Disposing of it ends it at once. */
+/** The clients' process, waiting for its instructions. Disposal kills it. */
 export interface ClientsProcess extends Disposable {
   readonly child: ChildProcess;
-  /** Rejects with its last words when it ends. */
+  /** Rejects with the end of the process's standard error when it exits. */
   readonly died: Promise<never>;
 }
 
@@ -40,9 +40,9 @@ export function forkClients(): ClientsProcess {
     cwd: workspace,
     env: sourcesEnvironment(process.env),
     execArgv: [...execArgv],
-    // A session of its own: Ctrl-C is for who started it, and the scheduler may give it a share of its own.
+    // A separate session: Ctrl-C reaches only the parent, and the scheduler may give it its own CPU share.
     detached: true,
-    // What JSON does not know, such as maps, arrives all the same.
+    // Structured cloning, so that messages can contain maps.
     serialization: 'advanced',
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   });
@@ -50,8 +50,8 @@ export function forkClients(): ClientsProcess {
 }
 
 /**
- * Puts clients to work in a process of their own: what plans, replaces and plays the cloud must not keep them from asking, nor from
- * hearing the answer. Resolves when they are at work; rejects when they cannot begin.
+ * Starts the clients in a separate process, so that the engine and the local cloud cannot block their event loop. Resolves once they are
+ * running; rejects if they cannot start.
  */
 export async function startClients(
   order: ClientsOrder,
@@ -97,7 +97,7 @@ async function hear<Kind extends FromClients['kind']>(
   }
 }
 
-/** Rejects with the last words of a process when it ends. */
+/** Rejects with the end of a process's standard error when it exits. */
 function deathOf(child: ChildProcess): Promise<never> {
   const words = child.stderr === null ? Promise.resolve('') : text(child.stderr);
   const died = new Promise<never>((_, reject) => {
@@ -107,12 +107,12 @@ function deathOf(child: ChildProcess): Promise<never> {
       void words.then((said) => reject(new Error(`${how}: ${said.trim().split('\n').slice(-6).join(' ')}`)));
     });
   });
-  // Nobody may be waiting for a word just then; who asks later is told.
+  // Avoids an unhandled rejection. A later caller still gets the error.
   died.catch(() => undefined);
   return died;
 }
 
 function tell(child: ChildProcess, message: ToClients): void {
-  // One that is gone hears nothing; who waits for its answer is told so.
+  // A message to an exited process is dropped. The caller learns of the exit when it waits for the reply.
   if (child.connected) child.send(message);
 }

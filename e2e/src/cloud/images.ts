@@ -10,19 +10,19 @@ import {
 import type { ImageFacts } from '@moult/report';
 import { home } from './workspace.js';
 
-/** What baking needs beside the folder. */
+/** The inputs of an image build, apart from the definition. */
 export interface BakeParts {
   readonly clients: Clients;
   readonly watch: (version: string, event: BuildEvent) => void;
   readonly signal: AbortSignal;
   readonly onSources?: BuildSettings['onSources'];
-  /** `debian`: nobody but Debian's archive is asked for the service. */
+  /** `debian` downloads the service only from Debian's archive. */
   readonly sourceKind?: 'debian';
   /** Omit to build in the default VPC, whose address block only one cloud on a host can use at a time. */
   readonly subnetId?: string;
 }
 
-/** Finds the image of a definition, or bakes and tests it when the definition has changed. */
+/** Finds the image of a definition, or builds and tests it if the definition has changed. */
 export async function provideImage(
   definition: LoadedDefinition,
   { clients, watch, signal, onSources, sourceKind, subnetId }: BakeParts,

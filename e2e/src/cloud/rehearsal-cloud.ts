@@ -5,30 +5,30 @@ import type { CopySource } from '@moult/operator';
 import { type Account, openAccount } from '../account/account.js';
 import { imageStore, reportsFolder } from './workspace.js';
 
-/** Which cloud a rehearsal happens on. */
+/** The cloud to run a rehearsal on, and its settings. */
 export interface CloudRequest {
   readonly cloud: 'local' | 'aws';
   readonly latency: 'fast' | 'ec2';
   readonly seed: number;
   readonly region: string;
-  /** Instead of the profile's own figure. */
+  /** Overrides the latency profile's delay for stale reads. */
   readonly staleReadsMs?: number | undefined;
   /** With `--data-from`: the account of the copied environment, and how long (ms) the copy may live. */
   readonly copy?: (Pick<CopySource, 'cloud' | 'stateBucket'> & { readonly lifeMs: number }) | undefined;
   readonly say: (line: string) => void;
 }
 
-/** A cloud for one rehearsal. Disposing of it ends a local cloud, and removes from AWS what the rehearsal made there. */
+/** A cloud for one rehearsal. Disposal stops a local cloud, or deletes the rehearsal's resources from AWS. */
 export interface RehearsalCloud extends AsyncDisposable {
   readonly access: CloudAccess;
   readonly clients: Clients;
-  /** What only the local cloud can do; null on AWS. */
+  /** The local cloud's controls, such as fault injection; null on AWS. */
   readonly local: LocalCloud | null;
-  /** Null for a local cloud, which ends with all that was made in it. */
+  /** Null for a local cloud, whose resources disappear when it stops. */
   readonly account: Account | null;
 }
 
-/** Opens the cloud: a local one of its own, which knows the images of earlier ones, or AWS with the standard credentials. */
+/** Starts a new local cloud with the shared image store, or connects to AWS with the standard credentials. */
 export async function openCloud(request: CloudRequest): Promise<RehearsalCloud> {
   const local = request.cloud === 'local' ? await startLocal(request) : null;
   const access =
@@ -73,7 +73,7 @@ async function inAccount(
   }
 }
 
-/** Its bases are made when a bake needs them, side by side: one that finds both images needs none. */
+/** Base images are created on demand, so a rehearsal that finds both of its images needs none. */
 async function startLocal({ seed, latency, region, staleReadsMs }: CloudRequest): Promise<LocalCloud> {
   const stale = staleReadsMs === undefined ? {} : { staleReads: { maxMs: staleReadsMs } };
   return LocalCloud.start({ seed, latency, region, imageStore, baseImage: 'at-launch', ...stale });

@@ -1,15 +1,15 @@
 import { findTerraform } from '@moult/cli';
 import { execa } from 'execa';
 
-/** A configuration that somebody else than Moult has written. */
+/** A Terraform configuration that Moult did not generate. */
 export interface OwnersConfiguration {
   readonly folder: string;
   readonly variables: Readonly<Record<string, string>>;
-  /** Leads to the cloud. */
+  /** Environment variables with the cloud's endpoint and credentials. */
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** How terraform ended. */
+/** The exit code and output of Terraform. */
 export interface TerraformEnd {
   readonly exitCode?: number;
   readonly stdout: string;

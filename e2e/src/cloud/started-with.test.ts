@@ -16,14 +16,14 @@ const shell = {
   GREP_OPTIONS: '-v',
 };
 
-/** The variables that a small program says it has. */
+/** The names of the environment variables that a child process receives. */
 async function seenWith(env: Record<string, string>): Promise<readonly string[]> {
   const script = 'console.log(JSON.stringify(Object.keys(process.env)))';
   const { stdout } = await execa(process.execPath, ['-e', script], { env, extendEnv: false });
   return JSON.parse(stdout) as string[];
 }
 
-test('a program of a rehearsal sees what it needs and nothing that is meant for other work', async () => {
+test('a rehearsal’s child process gets only the variables that it needs', async () => {
   expect(await seenWith(toolEnvironment(shell))).toEqual(['PATH']);
   expect((await seenWith(sourcesEnvironment(shell))).toSorted()).toEqual([
     'DOCKER_HOST',

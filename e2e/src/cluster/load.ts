@@ -1,12 +1,12 @@
 import type { KvTarget } from '@moult/service';
 
-/** Written before the upgrade and left alone: what lay on the volumes must lie there afterwards. */
+/** Number of keys written before the upgrade and never changed, to verify that the volumes keep their data. */
 const loadedKeys = 200;
 
-/** Writers side by side: through tunnels, one write after the other takes a busy host half a minute. */
+/** Concurrent writers. Sequential writes through tunnels take half a minute on a busy host. */
 const writers = 10;
 
-/** A member that was just proved answers in milliseconds; ten seconds are for a busy host. */
+/** Write timeout. A verified member responds in milliseconds; ten seconds allow for a busy host. */
 const tryMs = 10_000;
 
 /** Writes the values that every member must still hold in the end. Throws an Error when one is not acknowledged. */
@@ -23,7 +23,7 @@ export async function load(
   return new Map(values);
 }
 
-/** Of many lengths, so that values do not all lie alike on the volume. */
+/** Values vary in length, so that their layout on the volume varies too. */
 function valueOf(prefix: string, seed: number, index: number): readonly [string, string] {
   const key = `${prefix}loaded/${String(index).padStart(4, '0')}`;
   return [key, `${String(seed)}-${String(index)}-${'m'.repeat(index % 97)}`];

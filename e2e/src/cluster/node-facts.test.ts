@@ -28,7 +28,7 @@ function instance(id: string, volumes: readonly string[], addresses: readonly st
   };
 }
 
-test('a node stands on its volume and address', () => {
+test('a node is reported with its volume and address', () => {
   expect(standsOn(node, [instance('i-1', ['vol-1'], ['10.0.0.20'])])).toEqual({
     instance: 'i-1',
     volume: 'vol-1',
@@ -36,7 +36,7 @@ test('a node stands on its volume and address', () => {
   });
 });
 
-test('a node that stands on a volume or an address of somebody else is seen with it', () => {
+test('a node that has another node’s volume or address is reported with it', () => {
   expect(standsOn(node, [instance('i-1', ['vol-9'], ['10.0.0.29'])])).toEqual({
     instance: 'i-1',
     volume: 'vol-9',

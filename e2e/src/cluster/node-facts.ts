@@ -8,7 +8,7 @@ import type { RehearsedService } from '../rehearsed-service.js';
 /** A member that has just passed its health checks responds at once (ms). */
 const identifyMs = 10_000;
 
-/** What is asked, and whom. */
+/** The clients and the cluster for observing its nodes. */
 export interface NodeQuestions {
   readonly clients: Clients;
   readonly service: RehearsedService;
@@ -17,8 +17,8 @@ export interface NodeQuestions {
 }
 
 /**
- * Looks at every node: which instance is tagged as it, which volume and address that one really has, and what its member says
- * of itself. Asked of EC2 and of the members directly, not of the engine, and not by what the plan wants to be there.
+ * Observes every node: its tagged instance, that instance's actual volume and address, and its member's identity. It queries EC2 and the
+ * members directly, independently of the engine and the plan.
  */
 export async function seeNodes({
   clients,
@@ -41,7 +41,7 @@ export async function seeNodes({
 
 type NodeWanted = ClusterDescription['nodes'][number];
 
-/** The cluster's instances that run: a few, so one page has them all. */
+/** The cluster's running instances. There are few, so one page has them all. */
 async function runningOf(
   ec2: Clients['ec2Reads'],
   { environment, cluster }: ClusterDescription,
@@ -56,8 +56,8 @@ async function runningOf(
 }
 
 /**
- * What a node stands on. What is wanted comes first only where there is a choice: of two instances of a node the one that has
- * its volume, of several volumes or addresses the node's own. One that has something else is seen with that. Pure.
+ * A node's actual instance, volume and address. The expected ones are preferred only if there are several candidates, so an unexpected
+ * volume or address is still reported. Pure.
  */
 export function standsOn(
   { volumeId, serviceAddress }: Pick<NodeWanted, 'volumeId' | 'serviceAddress'>,

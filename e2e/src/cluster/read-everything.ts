@@ -5,19 +5,19 @@ import { type ReadBack, readBack } from '../traffic/read-back.js';
 import { defaultTraffic } from '../traffic/slots.js';
 import { trafficBelow } from '../clients/start-clients.js';
 
-/** What the members hold in the end: the keys of the traffic, and what was loaded before. */
+/** The members' final values, for the traffic's keys and for the preloaded keys. */
 export interface ReadEverything {
   readonly traffic: ReadBack;
   readonly loaded: ReadBack;
 }
 
-/** A member that was just proved answers in milliseconds; five seconds are for a busy host. */
+/** A verified member responds in milliseconds; five seconds allow for a busy host. */
 const limits = { clock: processClock, deadlineMs: 5_000, patienceMs: 15_000 };
 
-/** Readers side by side: one after the other, a few hundred keys of five members take a minute through tunnels. */
+/** Concurrent readers. Read sequentially through tunnels, a few hundred keys on five members take a minute. */
 const readers = 8;
 
-/** Reads every key that the rehearsal wrote below `prefix` from every member itself. */
+/** Reads every key that the rehearsal wrote below `prefix` from each member's local data. */
 export async function readEverything(
   targets: readonly KvTarget[],
   loadedKeys: readonly string[],
@@ -37,7 +37,7 @@ async function sideBySide(targets: readonly KvTarget[], keys: readonly string[])
   return together(await Promise.all(shares.map((share) => readBack(targets, share, limits))));
 }
 
-/** All readings as one; one that could not be had makes the whole unreadable. Pure. */
+/** Merges the results. If any part is unreadable, so is the whole. Pure. */
 function together(parts: readonly ReadBack[]): ReadBack {
   const members = new Map<string, Map<string, Held>>();
   for (const part of parts) {

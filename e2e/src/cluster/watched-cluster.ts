@@ -6,10 +6,10 @@ import { launchClientsMachine, withApplication } from '../clients/clients-machin
 import type { ClusterRoute } from '../clients/messages.js';
 import type { RehearsedService } from '../rehearsed-service.js';
 
-/** The way to a cluster's members that clients and watchers use: sessions of their own, none of the engine's. */
+/** The connection of a rehearsal's clients and samplers to the members. It shares no SSH session with the engine. */
 export interface WatchedCluster extends AsyncDisposable {
   readonly reach: WorkloadConnection;
-  /** The same way for another process. */
+  /** The same route, serializable for another process. */
   readonly way: ClusterRoute;
 }
 

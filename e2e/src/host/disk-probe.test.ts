@@ -12,7 +12,7 @@ beforeEach(async () => {
   return () => rm(folder, { recursive: true, force: true });
 });
 
-/** A clock by which the writes take these times (ms), and all later ones none. */
+/** A fake clock on which the first writes take these durations (ms), and later ones take none. */
 function clockOf(writes: readonly number[]) {
   const instants = writes.flatMap((ms, at) => [at * 1_000, at * 1_000 + ms]);
   return { instants, now: () => instants.shift() ?? 60_000, after: () => () => undefined };

@@ -4,26 +4,26 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { TrafficClock } from '../traffic/clock.js';
 import { parties, type Wait } from './waits.js';
 
-/** Between two writes (ms): members write forty times a second, so this is little beside them. */
+/** Interval between writes (ms). Members write forty times a second, so this adds little load. */
 const everyMs = 250;
 
-/** An idle disk takes about a millisecond; a member that waits for longer than this waits for the host (ms). */
+/** A write that takes longer than this (ms) counts as waiting for the host. An idle disk takes about a millisecond. */
 const slowMs = 20;
 
 const block = Buffer.alloc(4096, 'm');
 
-/** Writes beside the volumes as members do, and notes when that was slow. */
+/** Measures disk latency by syncing small writes to the disk that holds the volumes, and records the slow ones. */
 export class DiskProbe {
   readonly #waits: Wait[] = [];
   readonly #over = new AbortController();
   readonly #writing: Promise<void>;
 
-  /** `folder`: on the disk that the volumes are on. */
+  /** `folder` must be on the disk that holds the volumes. */
   constructor(folder: string, clock: TrafficClock) {
     this.#writing = this.#write(folder, clock);
   }
 
-  /** Ends it, and says when a write was slow. Never rejects. */
+  /** Stops the probe, and returns the slow writes. Never rejects. */
   async stop(): Promise<readonly Wait[]> {
     this.#over.abort();
     await this.#writing;
@@ -34,7 +34,7 @@ export class DiskProbe {
     const path = join(folder, 'disk-probe');
     try {
       await using file = await open(path, 'w');
-      // Without a name nothing of it is left, whatever becomes of this process.
+      // Unlink the open file, so that nothing is left if this process is killed.
       await rm(path);
       await flush(file);
       while (!this.#over.signal.aborted) {
@@ -45,12 +45,12 @@ export class DiskProbe {
         await sleep(everyMs, undefined, { signal: this.#over.signal }).catch(() => undefined);
       }
     } catch {
-      // A disk that cannot be written to excuses nothing.
+      // If the disk is not writable, no wait is recorded, so no delay is excused.
     }
   }
 }
 
-/** In place: a file that does not grow costs no entry in the file system's journal. */
+/** Overwrites in place, because a file that does not grow needs no write to the file system's log. */
 async function flush(file: FileHandle): Promise<void> {
   await file.write(block, 0, block.length, 0);
   await file.datasync();

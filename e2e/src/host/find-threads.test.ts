@@ -40,12 +40,12 @@ const sought = {
   programs: ['consul', 'sshd'],
 };
 
-/** Who is served by which thread. */
+/** Lists each thread found, with the node or process that it belongs to. */
 function found(finder: ThreadFinder): readonly string[] {
   return [...finder.find(sought)].map(([path, who]) => `${path.slice(root.length)} ${who}`).sort();
 }
 
-test('all threads of a member and of the tunnel to it are found, of other processes of its machine none', async () => {
+test('all threads of a member and of its tunnel are found, and none of the instance’s other processes', async () => {
   await runs({ pid: 20, program: 'consul', container: ours, threads: [21] });
   await runs({ pid: 30, program: 'sshd', container: ours });
   await runs({ pid: 40, program: 'systemd', container: ours });
@@ -54,12 +54,12 @@ test('all threads of a member and of the tunnel to it are found, of other proces
   const finder = new ThreadFinder(root);
   const member = ['/20/task/20/schedstat kv-1', '/20/task/21/schedstat kv-1', '/30/task/30/schedstat kv-1'];
   expect(found(finder)).toEqual(member);
-  // What a process runs may change, as when a unit of systemd begins.
+  // A process may exec another program, as when a systemd unit starts.
   await runs({ pid: 40, program: 'consul', container: ours });
   expect(found(finder)).toEqual([...member, '/40/task/40/schedstat kv-1']);
 });
 
-test('of clients and engine the main thread alone counts, and another process of Node.js may carry the upgrade out', async () => {
+test('only the main threads of the clients and the engine count, and the engine may be a child Node.js process', async () => {
   await runs({ pid: 10, program: 'node', threads: [12] });
   await runs({ pid: 11, program: 'node', parent: 10, threads: [13] });
   await runs({ pid: 14, program: 'node', parent: 10 });

@@ -2,26 +2,26 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parties } from './waits.js';
 
-/** Whose threads are looked for. */
+/** The processes whose threads to find. */
 export interface Sought {
-  /** The process that carries the upgrade out. */
+  /** Process id of the upgrade engine. */
   readonly engine: number;
   readonly clients: number;
-  /** Nodes by the ids of the containers that are their machines; none on AWS. */
+  /** Maps container ids to nodes; empty on AWS. */
   readonly machines: ReadonlyMap<string, string>;
-  /** The programs of a machine that an answer depends on. */
+  /** The programs on an instance that serve a client's request. */
   readonly programs: readonly string[];
 }
 
 interface Process {
-  /** Of the container that it runs in; null: it runs on the host. */
+  /** Id of the process's container; null if it runs on the host. */
   readonly container: string | null;
   readonly parent: number;
 }
 
 /**
- * Finds the threads that the answer to a client depends on. What containers run is seen in the host's /proc like everything else.
- * Of a process of Node.js the main thread alone counts, for it does all the work.
+ * Finds the threads that serve a client's request. The host's /proc also lists processes in containers. For a Node.js process only the main
+ * thread counts, because it does all the work.
  */
 export class ThreadFinder {
   readonly #root: string;
@@ -32,7 +32,7 @@ export class ThreadFinder {
     this.#root = root;
   }
 
-  /** The schedstats of the threads, each with whom it serves. Empty where there is no procfs. */
+  /** Maps each thread's schedstat path to its node or process name. Empty without procfs. */
   find({ engine, clients, machines, programs }: Sought): ReadonlyMap<string, string> {
     const found = new Map<string, string>();
     const main = (pid: number, who: string): void => {
@@ -41,7 +41,7 @@ export class ThreadFinder {
     for (const [pid, { container, parent }] of this.#list()) {
       const node = container === null ? undefined : machines.get(container);
       if (pid === clients) main(pid, parties.clients);
-      // A scenario may let another process carry the upgrade out.
+      // A scenario may run the upgrade in a child process.
       else if (pid === engine || (parent === engine && this.#isNode(pid))) main(pid, parties.engine);
       else if (node !== undefined && programs.includes(this.#program(pid)))
         for (const thread of this.#names(`${pid}/task`))
@@ -50,7 +50,7 @@ export class ThreadFinder {
     return found;
   }
 
-  /** Where a process runs never changes, so it is read once; what it runs may. */
+  /** A process's container never changes, so it is cached. Its program may change. */
   #list(): ReadonlyMap<number, Process> {
     const pids = this.#names('').filter((name) => /^\d+$/.test(name));
     this.#processes = new Map(
@@ -64,7 +64,7 @@ export class ThreadFinder {
 
   #process(pid: number): Process {
     const [container = null] = /[0-9a-f]{64}/.exec(this.#text(`${pid}/cgroup`)) ?? [];
-    // The program's name is in brackets and may hold anything: proc_pid_stat(5).
+    // The program's name is in parentheses and may contain any character: see proc_pid_stat(5).
     const [, parent] = /\) \S (\d+)/.exec(this.#text(`${pid}/stat`)) ?? [];
     return { container, parent: Number(parent ?? 0) };
   }
@@ -89,7 +89,7 @@ export class ThreadFinder {
     try {
       return readFileSync(join(this.#root, file), 'utf8');
     } catch {
-      // It has ended meanwhile.
+      // The process has exited.
       return '';
     }
   }

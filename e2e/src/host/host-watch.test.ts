@@ -4,14 +4,14 @@ import { HostWatch } from './host-watch.js';
 import { scheduledIn } from './thread-waits.js';
 import { parties } from './waits.js';
 
-/** How long this thread has run or wanted to (ms). */
+/** How long this thread has run or waited for a CPU (ms). */
 function busyMs(): number {
   const own = scheduledIn(readFileSync(`/proc/self/task/${String(process.pid)}/schedstat`, 'utf8'));
   if (own === null) throw new Error('this kernel has no schedstat');
   return own.ranMs + own.waitedMs;
 }
 
-/** The standstills that are seen when the watch, which asks for 100 ms of sleep, is woken after so long. */
+/** The stalls that are recorded when the watcher's 100 ms timer fires after `ms`. */
 async function standstillsAfter(ms: number, meanwhile: () => void = () => undefined) {
   let now = 0;
   const clock = { now: () => now, after: () => () => undefined };
@@ -22,19 +22,19 @@ async function standstillsAfter(ms: number, meanwhile: () => void = () => undefi
   return waits.filter(({ who }) => who === parties.host);
 }
 
-test('a sleeper that wakes in time excuses nothing', async () => {
+test('a timer that fires on time records no stall', async () => {
   expect(await standstillsAfter(110)).toEqual([]);
 });
 
-test('one that wakes late was on a host that stood still, for no longer than it was late', async () => {
+test('a late timer records a host stall no longer than its delay', async () => {
   const seen = await standstillsAfter(600_100);
   expect(seen).toMatchObject([{ from: 0, to: 600_100 }]);
   expect(seen[0]?.ms).toBeGreaterThan(500_000);
   expect(seen[0]?.ms).toBeLessThanOrEqual(600_000);
 });
 
-// Safety rule: our own slowness is no excuse.
-test('one that is late by its own work excuses nothing', async () => {
+// Safety rule: Moult's own slowness never excuses a delay.
+test('a timer that is late because of the process’s own work records no stall', async () => {
   const work = (): void => {
     const until = busyMs() + 200;
     while (busyMs() < until);

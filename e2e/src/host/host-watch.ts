@@ -5,7 +5,7 @@ import { type Sought, ThreadFinder } from './find-threads.js';
 import { Schedstat, ThreadWaits } from './thread-waits.js';
 import { type HostSeen, parties, type Wait } from './waits.js';
 
-/** What the process that measures must be told. */
+/** The settings for measuring the host's load. */
 export interface HostOrder {
   readonly engine: number;
   readonly programs: readonly string[];
@@ -13,23 +13,23 @@ export interface HostOrder {
   readonly disk: string | null;
 }
 
-/** Between two readings (ms): about sixty small files, less than a hundredth of one processor. */
+/** Interval between readings (ms). Each reads about sixty small files, which costs under 1 % of a CPU. */
 const everyMs = 100;
 
-/** Between two searches for threads (ms): to search costs more than to read. */
+/** Interval between searches for threads (ms). A search costs more than a reading. */
 const searchMs = 1_000;
 
-/** A sleeper that wakes so much too late, and was not waiting for a processor, was on a host that stood still (ms). */
+/** A timer that is this late (ms), beyond any wait for a CPU, indicates that the whole host stalled. */
 const lateMs = 20;
 
-/** Measures how long the host kept everybody waiting whom an answer depends on, until it is stopped. */
+/** Measures how long the processes that serve a request wait for the host's CPU and disk, until it is stopped. */
 export class HostWatch {
   readonly #order: HostOrder;
   readonly #clock: TrafficClock;
   readonly #finder = new ThreadFinder();
   readonly #threads: ThreadWaits;
   readonly #disk: DiskProbe | null;
-  /** Of this very thread; null where there is no procfs. */
+  /** This thread's schedstat; null without procfs. */
   readonly #own: Schedstat | null;
   readonly #waits: Wait[] = [];
   readonly #measured = new Set<string>();
@@ -51,7 +51,7 @@ export class HostWatch {
     this.#tick();
   }
 
-  /** Which containers are the nodes' machines from now on. */
+  /** Updates the mapping of containers to nodes. */
   set machines(machines: Sought['machines']) {
     this.#machines = machines;
     this.#searched = -Infinity;
@@ -90,7 +90,7 @@ export class HostWatch {
     this.#threads.follow(found);
   }
 
-  /** This process sleeps for no longer than from one reading to the next, unless nobody wakes it. */
+  /** Detects a host stall: otherwise this process never sleeps for longer than one reading interval. */
   #standstill(to: number): readonly Wait[] {
     const busyMs = this.#busyMs();
     const { at: from, busyMs: before } = this.#last;
@@ -100,7 +100,7 @@ export class HostWatch {
     return ms > lateMs ? [{ who: parties.host, from, to, ms }] : [];
   }
 
-  /** How long this thread ran or wanted to (ms). */
+  /** How long this thread has run or waited for a CPU (ms). */
   #busyMs(): number | null {
     const own = this.#own?.read() ?? null;
     return own === null ? null : own.ranMs + own.waitedMs;
@@ -116,8 +116,8 @@ function ownSchedstat(): Schedstat | null {
 }
 
 /**
- * For how long something on this host wanted a processor and had none (ms); null where the kernel does not say.
- * https://docs.kernel.org/accounting/psi.html: the total is in microseconds.
+ * The total time in which some task on this host waited for a CPU (ms); null if the kernel does not report it. The kernel's total is in
+ * microseconds: https://docs.kernel.org/accounting/psi.html
  */
 function stalledMs(): number | null {
   const [, total] = /^some .*total=(\d+)/m.exec(textOf('/proc/pressure/cpu')) ?? [];

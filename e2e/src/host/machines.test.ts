@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { machinesOfNodes } from './machines.js';
 
-test('a node is on the machine that has its volume, and on none while its volume is on its way', () => {
+test('a node maps to the instance that has its volume, and to none while the volume is detached', () => {
   const node = (name: string, volumeId: string) => ({ name, volumeId });
   const machines = [
     { instanceId: 'i-old', volumes: [] },

@@ -2,13 +2,13 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import type { LocalCloud, MachineSummary } from '@moult/local-cloud';
 import Docker from 'dockerode';
 
-/** Between two looks (ms): a node has its new machine for seconds before that one serves anybody. */
+/** Polling interval (ms). A new instance has its node's volume for seconds before it serves clients. */
 const everyMs = 1_000;
 
-/** What a machine is recognised by as a node's. */
+/** A node and the data volume that identifies its instance. */
 type Embodied = Pick<ClusterDescription['nodes'][number], 'name' | 'volumeId'>;
 
-/** Which machine has which node's volume now, by the machines' ids. Pure. */
+/** Maps instance ids to the nodes whose data volumes they have. Pure. */
 export function machinesOfNodes(
   nodes: readonly Embodied[],
   machines: readonly Pick<MachineSummary, 'instanceId' | 'volumes'>[],
@@ -22,7 +22,7 @@ export function machinesOfNodes(
   );
 }
 
-/** Says which containers are the nodes' machines, again whenever a node has got another one, until it is disposed of. */
+/** Reports the mapping of containers to nodes, initially and whenever a node changes its instance, until disposed. */
 export function followMachines(
   cloud: Pick<LocalCloud, 'machines'>,
   { nodes }: { readonly nodes: readonly Embodied[] },
@@ -37,13 +37,13 @@ export function followMachines(
     if (containers.size === machines.size) told = now;
     tell(containers);
   };
-  // An engine that does not answer is asked again; without it no member's waiting is known, and that excuses nothing.
+  // If Docker does not respond, the next poll retries. Until then no member's waits are measured, so no delay is excused.
   const timer = setInterval(() => void look().catch(() => undefined), everyMs).unref();
   void look().catch(() => undefined);
   return { [Symbol.dispose]: () => clearInterval(timer) };
 }
 
-/** Names of containers say their machine's id. */
+/** A container's name ends with its instance id. */
 async function containersOf(machines: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, string>> {
   const listed = await new Docker().listContainers();
   return new Map(

@@ -12,19 +12,19 @@ beforeEach(async () => {
 
 afterEach(() => rm(folder, { recursive: true, force: true }));
 
-/** A thread as the kernel shows it, with what it has waited so far (ms). */
+/** Writes a schedstat file for a thread that has waited this long (ms). */
 async function thread(name: string, waitedMs: number): Promise<string> {
   const path = join(folder, name);
   await writeFile(path, `145386280 ${String(waitedMs * 1e6)} 536\n`);
   return path;
 }
 
-test('a schedstat is read in milliseconds, and what is none is not', () => {
+test('a schedstat is parsed into milliseconds, and other text is rejected', () => {
   expect(scheduledIn('145386280 28026662 536\n')).toEqual({ ranMs: 145.38628, waitedMs: 28.026662 });
   expect(scheduledIn('')).toBeNull();
 });
 
-test('of the threads that serve somebody the one that waited longest since the last reading counts', async () => {
+test('of a party’s threads, the one that waited longest since the last reading counts', async () => {
   using waits = new ThreadWaits(1_000);
   const [one, two, other] = [await thread('1', 500), await thread('2', 700), await thread('3', 0)];
   waits.follow(
@@ -34,7 +34,7 @@ test('of the threads that serve somebody the one that waited longest since the l
       [other, 'kv-2'],
     ]),
   );
-  // What was waited before anybody looked says nothing of now.
+  // Waits from before the first reading are ignored.
   expect(waits.read(1_100)).toEqual([]);
   await Promise.all([thread('1', 540), thread('2', 730), thread('3', 10)]);
   expect(waits.read(1_200)).toEqual([
@@ -44,7 +44,7 @@ test('of the threads that serve somebody the one that waited longest since the l
   expect(waits.read(1_300)).toEqual([]);
 });
 
-test('a wait that is counted when it is over began before the last reading', async () => {
+test('a wait longer than the reading interval starts before the last reading', async () => {
   using waits = new ThreadWaits(1_000);
   waits.follow(new Map([[await thread('1', 0), 'kv-1']]));
   await thread('1', 800);
@@ -53,7 +53,7 @@ test('a wait that is counted when it is over began before the last reading', asy
   expect(waits.read(2_100)).toEqual([{ who: 'kv-1', from: 1_300, to: 2_100, ms: 800 }]);
 });
 
-test('a thread that has ended, or is not followed any more, waits for nothing', async () => {
+test('a thread that has exited or is no longer followed reports no wait', async () => {
   using waits = new ThreadWaits(1_000);
   const path = await thread('1', 0);
   waits.follow(

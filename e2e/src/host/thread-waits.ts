@@ -1,7 +1,7 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import type { Wait } from './waits.js';
 
-/** A thread's accounts with the scheduler, as far as they are needed (ms). */
+/** A thread's total run time and total wait for a CPU (ms). */
 export interface Scheduled {
   readonly ranMs: number;
   readonly waitedMs: number;
@@ -20,7 +20,7 @@ export function scheduledIn(text: string): Scheduled | null {
 
 const text = Buffer.alloc(64);
 
-/** A thread's schedstat that stays open: to open it for every look costs ten times as much as to read it. */
+/** A thread's schedstat file. It is kept open, because opening it costs ten times as much as reading it. */
 export class Schedstat implements Disposable {
   readonly #file: number;
 
@@ -29,7 +29,7 @@ export class Schedstat implements Disposable {
     this.#file = openSync(path, 'r');
   }
 
-  /** Null when the thread has ended. */
+  /** Null if the thread has exited. */
   read(): Scheduled | null {
     try {
       return scheduledIn(text.toString('latin1', 0, readSync(this.#file, text, 0, text.length, 0)));
@@ -43,7 +43,7 @@ export class Schedstat implements Disposable {
   }
 }
 
-/** Waits that are shorter say nothing, and there are thousands of them (ms). */
+/** Shorter waits (ms) are ignored: they are insignificant, and there are thousands of them. */
 const leastMs = 1;
 
 interface Thread {
@@ -52,7 +52,7 @@ interface Thread {
   waitedMs: number;
 }
 
-/** How long threads waited for a processor since they were read last. */
+/** Tracks how long threads waited for a CPU since the last reading. */
 export class ThreadWaits implements Disposable {
   readonly #threads = new Map<string, Thread>();
   #read: number;
@@ -62,7 +62,7 @@ export class ThreadWaits implements Disposable {
     this.#read = now;
   }
 
-  /** From now on these are read, by the paths of their schedstats; one that is new says nothing of the time before. */
+  /** Sets the threads to read, by schedstat path. Earlier waits of a new thread are ignored. */
   follow(threads: ReadonlyMap<string, string>): void {
     for (const [path, { schedstat, who }] of this.#threads) {
       if (threads.get(path) === who) continue;
@@ -72,7 +72,7 @@ export class ThreadWaits implements Disposable {
     for (const [path, who] of threads) if (!this.#threads.has(path)) this.#open(path, who);
   }
 
-  /** What everybody waited since the last reading. Of the threads that serve somebody the one that waited longest counts. */
+  /** Returns each party's wait since the last reading: that of its longest-waiting thread. */
   read(now: number): readonly Wait[] {
     const longest = new Map<string, number>();
     for (const thread of this.#threads.values()) {
@@ -83,7 +83,7 @@ export class ThreadWaits implements Disposable {
     }
     const since = this.#read;
     this.#read = now;
-    // The kernel counts a wait when it is over, so one that took longer than a reading ago began before it.
+    // The kernel counts a wait when it ends, so a wait longer than the interval began before the last reading.
     return [...longest].map(([who, ms]) => ({ who, from: Math.min(since, now - ms), to: now, ms }));
   }
 
@@ -96,7 +96,7 @@ export class ThreadWaits implements Disposable {
       const schedstat = new Schedstat(path);
       this.#threads.set(path, { who, schedstat, waitedMs: schedstat.read()?.waitedMs ?? 0 });
     } catch {
-      // It has ended since it was found.
+      // The thread has exited since it was found.
     }
   }
 }

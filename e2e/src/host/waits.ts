@@ -1,6 +1,6 @@
 import type { Stretch } from '@moult/report';
 
-/** Who may be kept waiting by the host: nodes go by their names. */
+/** The names of the parties, other than nodes, that can wait for the host. */
 export const parties = {
   clients: 'the clients',
   engine: 'the engine',
@@ -8,28 +8,28 @@ export const parties = {
   host: 'the whole host',
 } as const;
 
-/** Somebody waited for so long (ms) within a stretch; when exactly in it is not known. */
+/** A party waited for `ms` at some unknown point within this time span. */
 export interface Wait extends Stretch {
   readonly who: string;
   readonly ms: number;
 }
 
-/** How busy the host was while clients were at work. */
+/** The host's load while the clients ran. */
 export interface HostSeen {
-  /** Everybody whose waiting could be read. */
+  /** The parties whose waits could be measured. */
   readonly measured: readonly string[];
   readonly waits: readonly Wait[];
   /**
-   * The share of the time in which something on this host wanted a processor and had none, 0 to 1; null where the kernel does not
-   * say. It is shown and decides nothing: it grows with work that has nothing to do with the cluster.
+   * The share of time (0 to 1) in which some task on this host waited for a CPU; null if the kernel does not report it. It is informational
+   * only, because unrelated work raises it too.
    */
   readonly pressure: number | null;
 }
 
-/** Where nothing could be measured; no gap is excused by it. */
+/** The result if nothing could be measured. It excuses no write pause. */
 export const nothingMeasured: HostSeen = { measured: [], waits: [], pressure: null };
 
-/** How long a stretch was spent waiting, and who waited most in it. */
+/** The total wait within a time span, and each party's share. */
 export interface WaitSummary {
   readonly ms: number;
   /** The longest first. */
@@ -37,8 +37,8 @@ export interface WaitSummary {
 }
 
 /**
- * The part of a stretch in which the host kept somebody waiting. Where several waited at once the one that waited longest counts and
- * the others do not: a sum would excuse the same moment twice. A wait that reaches over an edge counts by its part inside. Pure.
+ * How much of a time span was spent waiting for the host. Of concurrent waits only the longest counts, because a sum would excuse the same
+ * moment twice. A wait that overlaps the span's edge counts proportionally. Pure.
  */
 export function waitsIn(waits: readonly Wait[], stretch: Stretch): WaitSummary {
   const inside = waits.filter(({ from, to }) => from < stretch.to && stretch.from < to);
@@ -54,11 +54,11 @@ export function waitsIn(waits: readonly Wait[], stretch: Stretch): WaitSummary {
   return { ms: longestAtATime(inside, stretch), by: by.sort((a, b) => b.ms - a.ms) };
 }
 
-/** One wait may lie over another of the same party, too: the kernel counts a long one when it is over. */
+/** Waits of one party may overlap too, because the kernel counts a long wait only when it ends. */
 function longestAtATime(waits: readonly Wait[], stretch: Stretch): number {
   const inside = waits.flatMap((wait) => {
     const [from, to] = [Math.max(wait.from, stretch.from), Math.min(wait.to, stretch.to)];
-    // Nobody waits for longer than the time that passes.
+    // A wait cannot exceed the elapsed time.
     const share = Math.min(1, wait.ms / (wait.to - wait.from));
     return to > from && share > 0 ? [{ from, to, share }] : [];
   });
@@ -87,7 +87,7 @@ function lowest(sorted: readonly number[], value: number): number {
   return low;
 }
 
-/** `1.9 s of waiting, most of it by consul-2 (1.2 s) and the clients (0.4 s)`. Pure. */
+/** Describes a wait: `1.90 s of it waiting for this host (consul-2 1.20 s, the clients 0.40 s)`. Pure. */
 export function describeWaits({ ms, by }: WaitSummary): string {
   const who = by.slice(0, 2).map((one) => `${one.who} ${seconds(one.ms)}`);
   return who.length === 0
@@ -95,7 +95,7 @@ export function describeWaits({ ms, by }: WaitSummary): string {
     : `${seconds(ms)} of it waiting for this host (${who.join(', ')})`;
 }
 
-/** `0.35 s`. */
+/** Formats milliseconds as seconds: `0.35 s`. */
 export function seconds(ms: number): string {
   return `${(ms / 1000).toFixed(ms < 10_000 ? 2 : 1)} s`;
 }

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type EndedCloud, hostLeftovers } from './host-leftovers.js';
 
 let cloud: EndedCloud;
-/** Takes away what was planted, last first. */
+/** Commands that remove the planted leftovers, in reverse order. */
 let undo: (readonly string[])[];
 
 beforeEach(async () => {
@@ -25,19 +25,19 @@ afterEach(async () => {
   await rm(cloud.stateDir, { recursive: true, force: true });
 });
 
-/** Puts something on this host that looks as if a cloud had left it. */
+/** Creates a resource on this host that looks like a leftover of a local cloud. */
 async function plant(program: string, args: readonly string[], takeAway: readonly string[]): Promise<string> {
   const { stdout } = await execa(program, args);
   undo.push(takeAway.map((word) => (word === '@' ? stdout : word)));
   return stdout;
 }
 
-test('of a cloud that left nothing, nothing is found', async () => {
+test('nothing is found for a cloud without leftovers', async () => {
   await rm(cloud.stateDir, { recursive: true });
   expect(await hostLeftovers(cloud)).toEqual([]);
 });
 
-test('whatever a cloud leaves is found, of each kind', async () => {
+test('every kind of leftover is found', async () => {
   const { cloudId, stateDir, routeMetric, blocks } = cloud;
   const blackhole = ['route', 'add', 'blackhole', '198.18.254.254/32', 'metric', String(routeMetric)];
   await plant('ip', blackhole, ['ip', 'route', 'del', ...blackhole.slice(2)]);

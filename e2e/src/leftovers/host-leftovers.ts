@@ -3,21 +3,20 @@ import Docker from 'dockerode';
 import { execa } from 'execa';
 import { toolEnvironment } from '../cloud/started-with.js';
 
-/** A cloud whose leavings are looked for. */
+/** A stopped local cloud whose leftovers to search for. */
 export interface EndedCloud {
   readonly cloudId: string;
-  /** Where it kept its files. */
+  /** The cloud's state folder. */
   readonly stateDir: string;
-  /** The blocks of the networks it had. */
+  /** The CIDR blocks of its networks. */
   readonly blocks: readonly string[];
-  /** Of its blackhole routes: those to public addresses are in no block of its networks. */
+  /** The metric of its blackhole routes, which identifies routes to public addresses outside its CIDR blocks. */
   readonly routeMetric: number;
 }
 
 /**
- * Everything on this host that still bears the name of a cloud: containers, networks and images of the engine, loop devices and
- * mounts on its files, routes to its networks, packet filter rules, files. Looked for by other means than those by which
- * the cloud cleans up: its own idea of what it made is what is in question.
+ * Lists a local cloud's leftovers on this host: Docker containers, networks and images, loop devices, mounts, routes, packet filter rules
+ * and files. It shares no code with the cloud's own cleanup, which is what it verifies.
  */
 export async function hostLeftovers(cloud: EndedCloud): Promise<readonly string[]> {
   const found = await Promise.all([
@@ -39,7 +38,7 @@ export async function hostLeftovers(cloud: EndedCloud): Promise<readonly string[
   return found.flat();
 }
 
-/** Whatever the engine has whose name says the cloud's id. */
+/** The Docker containers, networks and images whose names contain the cloud's id. */
 async function inEngine({ cloudId }: EndedCloud): Promise<readonly string[]> {
   const engine = new Docker();
   const [containers, networks, images] = await Promise.all([

@@ -11,7 +11,7 @@ import {
 const nothing: Leftovers = { kind: 'nothing' };
 const blind: Leftovers = { kind: 'not-looked', because: 'no losetup here' };
 
-test('what one look found counts, whatever the others say', () => {
+test('leftovers from one search count, whatever the others found', () => {
   expect(mergeLeftovers([nothing, leftoversOf(['a']), blind, leftoversOf(['b'])])).toEqual({
     kind: 'some',
     what: ['a', 'b'],
@@ -19,19 +19,19 @@ test('what one look found counts, whatever the others say', () => {
   expect(leftoversCheck(leftoversOf(['a', 'b']))).toMatchObject([{ held: 'no', evidence: 'a; b' }]);
 });
 
-test('a look that failed is no look that found nothing', async () => {
+test('a failed search is not reported as finding nothing', async () => {
   const failed = await lookForLeftovers(() => Promise.reject(new Error('no losetup here')));
   expect(failed).toEqual(blind);
   expect(mergeLeftovers([nothing, failed, { kind: 'kept' }])).toEqual(blind);
   expect(leftoversCheck(blind)).toMatchObject([{ held: 'undecided', evidence: 'no losetup here' }]);
 });
 
-test('what was kept on purpose is not called forgotten, unless something else was', () => {
+test('a kept environment is not reported as leftovers, but other leftovers are', () => {
   expect(leftoversCheck(mergeLeftovers([{ kind: 'kept' }, nothing]))).toEqual([]);
   expect(mergeLeftovers([{ kind: 'kept' }, leftoversOf(['a'])]).kind).toBe('some');
 });
 
-test('only who has looked says that nothing is left', () => {
+test('only a completed search reports that nothing is left', () => {
   expect(describeLeftovers(mergeLeftovers([nothing, nothing]))).toMatch(/^no leftover resources/);
   expect(describeLeftovers(blind)).toContain('could not be searched for: no losetup here');
   expect(describeLeftovers(leftoversOf(['container x']))).toBe('leftover resources: container x');

@@ -1,20 +1,20 @@
 import { errorMessage } from '@moult/rolling-upgrade';
 
-/** What there still is after everything was to be gone. */
+/** The result of searching for leftover resources after the cleanup. */
 export type Leftovers =
   | { readonly kind: 'nothing' }
   | { readonly kind: 'some'; readonly what: readonly string[] }
-  /** On purpose, for a look: nobody says that it was forgotten. */
+  /** The environment was kept on purpose, for inspection. */
   | { readonly kind: 'kept' }
-  /** Nobody can say. */
+  /** The search failed, so the result is unknown. */
   | { readonly kind: 'not-looked'; readonly because: string };
 
-/** A list of what was found, as what is left. Pure. */
+/** Converts a list of found resources to a result. Pure. */
 export function leftoversOf(what: readonly string[]): Leftovers {
   return what.length === 0 ? { kind: 'nothing' } : { kind: 'some', what };
 }
 
-/** Looks, and says so where that could not be done: not to have looked is not to have found nothing. */
+/** Runs a search. A failed search is reported as such, never as having found nothing. */
 export async function lookForLeftovers(look: () => Promise<readonly string[]>): Promise<Leftovers> {
   try {
     return leftoversOf(await look());
@@ -23,7 +23,7 @@ export async function lookForLeftovers(look: () => Promise<readonly string[]>): 
   }
 }
 
-/** What is left by several looks: what was found counts before what could not be looked for, and that before all else. Pure. */
+/** Merges several searches. Found resources take precedence, then a failed search, then a kept environment. Pure. */
 export function mergeLeftovers(looks: readonly Leftovers[]): Leftovers {
   const what = looks.flatMap((one) => (one.kind === 'some' ? one.what : []));
   if (what.length > 0) return { kind: 'some', what };
@@ -31,7 +31,7 @@ export function mergeLeftovers(looks: readonly Leftovers[]): Leftovers {
   return blind ?? looks.find(({ kind }) => kind === 'kept') ?? { kind: 'nothing' };
 }
 
-/** In a sentence. Pure. */
+/** Describes the result in one sentence. Pure. */
 export function describeLeftovers(left: Leftovers): string {
   switch (left.kind) {
     case 'nothing':

@@ -1,6 +1,6 @@
 import { ListObjectsV2Command, NoSuchBucket, type S3Client } from '@aws-sdk/client-s3';
 
-/** State, journals, pins and leases that an environment has left in the state bucket. */
+/** Lists an environment's leftover Terraform state, journals, pinned host keys and leases in the state bucket. */
 export async function stateLeftovers(
   s3: S3Client,
   { bucket, environment }: { readonly bucket: string; readonly environment: string },
@@ -12,7 +12,7 @@ export async function stateLeftovers(
 
 async function keysBelow(s3: S3Client, bucket: string, prefix: string): Promise<readonly string[]> {
   try {
-    // One page is enough to say that something is there.
+    // One page is enough to detect leftovers.
     const { Contents = [] } = await s3.send(new ListObjectsV2Command({ Bucket: bucket, Prefix: prefix }));
     return Contents.flatMap(({ Key }) => Key ?? []);
   } catch (error) {

@@ -26,7 +26,7 @@ import { recordResult } from './record.js';
 import { copySourceOf, type Start, startOf } from './start.js';
 import { rehearsedRollout, substitute, type Substituted, substituteForCopy } from './substitutions.js';
 
-/** The options as they were typed, before defaults apply. */
+/** The options as given on the command line, before defaults apply. */
 export interface TypedOptions {
   readonly environment?: string | undefined;
   readonly cluster?: string;

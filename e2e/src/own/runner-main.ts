@@ -1,4 +1,5 @@
-// Upgrades the cluster of a rehearsal in a process of its own, which the scenario `crash-runner` kills. The order comes on standard input.
+// Upgrades a rehearsal's cluster in a separate process, which the scenario `crash-runner` kills. It reads its instructions from standard
+// input.
 import { json } from 'node:stream/consumers';
 import { say, upgrade, withSession } from '@moult/operator';
 import { errorMessage } from '@moult/rolling-upgrade';

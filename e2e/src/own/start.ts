@@ -27,8 +27,8 @@ export interface Start {
 }
 
 /**
- * Chooses the start: the revision `from`, or else the definition that the environment runs, or else the last commit. If the latter two do not
- * exist, it is the working tree's definition.
+ * Chooses the starting definition: that of the revision `from`, or else the one that the environment runs, or else that of the last commit.
+ * If the latter two do not exist, it is the working tree's definition.
  * @throws {CommandFailed}
  */
 export async function startOf(

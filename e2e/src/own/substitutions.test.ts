@@ -58,7 +58,7 @@ test('AWS runs the real base, architecture and instance type, but not in the rea
   expect(substitutions).toHaveLength(4);
 });
 
-test('a rehearsal uses the rollout settings, except for bakes and the number of nodes that may be out', () => {
+test('a rehearsal uses the rollout settings, except for bake times and the number of nodes that may be down', () => {
   expect(rehearsedRollout({ bakeMs: 600_000, maxUnavailable: 2, maxLag: 10 })).toEqual({
     settings: { maxLag: 10 },
     substitutions: ['The rehearsal used its own rollout.bakeMs, rollout.maxUnavailable.'],

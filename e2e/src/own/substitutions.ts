@@ -7,7 +7,7 @@ export interface Substituted {
   readonly substitutions: readonly string[];
 }
 
-/** The engine's settings that a rehearsal chooses itself: its bakes are short, and its checks allow one node out at a time. */
+/** The engine settings that a rehearsal overrides: its bake times are short, and its checks allow one node down at a time. */
 const ownSettings: readonly string[] = ['bakeMs', 'canaryBakeMs', 'maxUnavailable'];
 
 const localType = 't3.small';

@@ -22,12 +22,12 @@ import { removeKilledRuns } from '../account/remove-run.js';
 
 type Variables = Readonly<Record<string, string | undefined>>;
 
-/** What is made by the rehearsal itself, so that it is no matter whether the account has it. */
+/** Preflight subjects to ignore, because the rehearsal creates these itself. */
 const ownSubjects: readonly string[] = ['image', 'key pair'];
 
 /**
- * Says what a rehearsal takes and what speaks against it, and asks a person before anything is made.
- * @throws {CommandFailed} when it is not to be: nothing was made then.
+ * Prints the estimated duration, cost and blockers of a rehearsal, and asks for confirmation before creating anything.
+ * @throws {CommandFailed} if it is blocked or declined.
  */
 export async function confirmCost(
   request: RehearsalRequest,
@@ -58,7 +58,7 @@ export async function confirmCost(
   });
 }
 
-/** Removes what killed rehearsals have left in an account, and nothing else. */
+/** Deletes the leftover resources of killed rehearsals from an account, and nothing else. */
 export async function cleanUp(
   request: RehearsalRequest,
   variables: Variables,

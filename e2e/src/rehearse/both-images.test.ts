@@ -13,14 +13,14 @@ import { bothImages, type BothImages } from './both-images.js';
 const consul = await loadRehearsal('consul');
 const consulOs = await loadRehearsal('consul-os');
 
-/** A builder that builds nothing, and a record of what it was asked for and what was shown. */
+/** A fake image builder that records its requests and the printed lines. */
 class Builder {
   readonly said: string[] = [];
   readonly details: string[] = [];
   readonly order: string[] = [];
-  /** The Consul that images v1 and v2 get. */
+  /** The Consul version of images v1 and v2. */
   released = '1.8.7';
-  /** The failure of any image with another Consul. */
+  /** The error for any image with another Consul version. */
   olderFails: Error | null = null;
   freeBytes = 2 ** 40;
 

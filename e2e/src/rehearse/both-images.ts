@@ -16,7 +16,7 @@ import { releaseTo, type Scenario } from '../scenario/scenario.js';
 import { followsAnother, withinOneStep } from '../service/one-step.js';
 import type { Show } from '../show/show.js';
 
-/** The images of the release that stands before and of the one that is upgraded to. */
+/** The starting image and the target image of a rehearsal. */
 export interface BothImages {
   readonly from: BuildResult;
   readonly to: BuildResult;
@@ -43,10 +43,10 @@ type Provide = (
   options?: Pick<BakeParts, 'onSources'> & { readonly optional?: true },
 ) => Promise<BuildResult>;
 
-/** Two builds at once want two machines and two archives in the making (bytes). */
+/** Free memory needed for two concurrent builds, each with an instance and an archive in progress (bytes). */
 const sideBySideBytes = 4 * 2 ** 30;
 
-/** Finds or bakes both images, side by side where there is room for that and the newer one does not depend on the older. */
+/** Finds or builds both images. They are built concurrently if there is enough memory and the newer one does not depend on the older. */
 export async function bothImages(
   parts: ImageParts,
   { clients }: Pick<RehearsalCloud, 'clients'>,
@@ -80,7 +80,7 @@ export async function bothImages(
   const built = target.then(({ sources }) => sources);
   const ready = isSideBySide ? Promise.race([obtained, built]) : built;
   const both = [ready.then((sources) => startingImage(parts, provide, plain, sources)), target] as const;
-  // One that fails ends the other, and both have ended before their cloud is removed.
+  // A failed build aborts the other, and both must settle before their cloud is removed.
   for (const one of both) one.catch((error: unknown) => failed.abort(error));
   await Promise.allSettled(both);
   failed.signal.throwIfAborted();

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { estimateLines, estimateOf } from './estimate.js';
 
-test('more nodes take longer and cost more, and either is cents, not dollars', () => {
+test('more nodes take longer and cost more, but still less than a dollar', () => {
   const [three, five] = [estimateOf({ nodes: 3 }), estimateOf({ nodes: 5 })];
   expect(five.minutes).toBeGreaterThan(three.minutes);
   expect(five.cost).toBeGreaterThan(three.cost);
@@ -9,7 +9,7 @@ test('more nodes take longer and cost more, and either is cents, not dollars', (
   expect(five.cost).toBeLessThan(2);
 });
 
-test('a person reads where it happens, what is made, and of which region and month the prices are', () => {
+test('the estimate names the account, the resources, and the region and month of its prices', () => {
   const text = estimateLines({ nodes: 3, region: 'eu-central-1' }, '123456789012').join('\n');
   expect(text).toContain('AWS account 123456789012, region eu-central-1');
   expect(text).toMatch(

@@ -2,47 +2,47 @@ import type { RehearsalRequest } from '../request/request.js';
 
 /**
  * US dollars in us-east-1, April 2026: https://aws.amazon.com/ec2/pricing/on-demand/, https://aws.amazon.com/ebs/pricing/ and
- * https://aws.amazon.com/vpc/pricing/. For an estimate that a person reads; nothing is decided by them.
+ * https://aws.amazon.com/vpc/pricing/. They are used only for the printed estimate.
  */
 const prices = {
   region: 'us-east-1',
   asOf: 'April 2026',
-  /** An instance `t3.small`, by the hour. */
+  /** One `t3.small` instance, per hour. */
   instance: 0.0208,
-  /** What such an instance computes above its share, by its two processors and the hour. */
+  /** Surplus CPU credits for its two vCPUs, per hour. */
   surplus: 2 * 0.05,
-  /** A public IPv4 address, by the hour. */
+  /** One public IPv4 address, per hour. */
   address: 0.005,
-  /** Volumes `gp3`, by GiB and month. */
+  /** `gp3` storage, per GiB-month. */
   volume: 0.08,
 } as const;
 
 const hoursAMonth = 730;
 
-/** Root volumes of images have 8 GiB, and the data volumes of a rehearsal one. */
+/** Volume sizes in a rehearsal (GiB). */
 const gibibytes = { root: 8, data: 1 };
 
-/** Minutes: both images side by side, a cluster from nothing, one node's replacement, and the removal of everything. */
+/** Minutes to build both images concurrently, create the cluster, replace one node, and delete everything. */
 const minutes = { images: 25, create: 8, replacement: 5, destroy: 7 };
 
-/** What a rehearsal on AWS takes. */
+/** The estimated duration and cost of a rehearsal on AWS. */
 export interface Estimate {
   readonly minutes: number;
   /** US dollars. */
   readonly cost: number;
 }
 
-/** Estimates a rehearsal that has to bake both images, with every instance busy all the time: an upper bound of an ordinary one. Pure. */
+/** An upper bound for an ordinary rehearsal: it assumes that both images are built and that every instance is always busy. Pure. */
 export function estimateOf({ nodes }: Pick<RehearsalRequest, 'nodes'>): Estimate {
   const cluster = minutes.create + nodes * minutes.replacement + minutes.destroy;
   const hourly = prices.instance + prices.surplus + prices.address;
   const stored = (prices.volume * (gibibytes.root + gibibytes.data)) / hoursAMonth;
-  // Two images with one instance each at a time; then the nodes, and one more while a node is replaced.
+  // Each image build uses one instance at a time. The cluster has one extra instance while a node is replaced.
   const instanceHours = (2 * minutes.images + (nodes + 1) * cluster) / 60;
   return { minutes: minutes.images + cluster, cost: instanceHours * (hourly + stored) };
 }
 
-/** What a person reads before anything is made. Pure. */
+/** The estimate that is printed before the confirmation prompt. Pure. */
 export function estimateLines(
   request: Pick<RehearsalRequest, 'nodes' | 'own' | 'region'>,
   account: string,
@@ -67,7 +67,7 @@ export function estimateLines(
   ];
 }
 
-/** The next ten cents. */
+/** Rounds up to ten cents. */
 function dollars(cost: number): string {
   return `$${(Math.ceil(cost * 10) / 10).toFixed(2)}`;
 }

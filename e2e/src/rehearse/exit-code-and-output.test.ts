@@ -12,7 +12,7 @@ const left = { kind: 'nothing' } as const;
 
 const said = (result: RehearsalResult, json = true): Output => outputOf(result, { json, again });
 
-/** What a program reads; a field that nobody documents is refused nowhere, so all of them are compared. */
+/** Parses the JSON output. All fields are compared, because the schema would ignore an undocumented one. */
 function read({ out }: Output): RehearsalOutcome {
   const printed: unknown = JSON.parse(out);
   const outcome = outcomeSchema.parse(printed);
@@ -20,14 +20,14 @@ function read({ out }: Output): RehearsalOutcome {
   return outcome;
 }
 
-test('a green verdict is 0 and the last line, and its figures are data', async () => {
+test('a pass exits with 0, ends with the verdict, and has its figures in the JSON', async () => {
   const green = said(await judgedResult());
   expect(green.code).toBe(0);
   expect(green.err.at(-1)).toBe('PASSED');
   expect(read(green)).toMatchObject({ outcome: 'told', verdict: { kind: 'passed', causes: [] }, left });
 });
 
-test('a green verdict whose outage was not judged is 0 too, and the last line says why with its figures', async () => {
+test('a pass with an undecided write pause exits with 0, and the last line gives the reason and figures', async () => {
   const { watched } = await material();
   const { from, to } = watched.record.schedule;
   const middle = (from + to) / 2;
@@ -46,7 +46,7 @@ test('a green verdict whose outage was not judged is 0 too, and the last line sa
   expect(read(passed)).toMatchObject({ outcome: 'told', verdict: { kind: 'passed' } });
 });
 
-test('a red verdict is 1, and so is none; each says why above its last line', async () => {
+test('a failure and a missing verdict exit with 1, and print their causes above the last line', async () => {
   const red = said(await judgedResult(forced));
   expect(red.code).toBe(1);
   expect(red.err.slice(-2)).toEqual([
@@ -60,7 +60,7 @@ test('a red verdict is 1, and so is none; each says why above its last line', as
   expect([undecided.code, undecided.err.at(-1)]).toEqual([1, 'NO VERDICT']);
 });
 
-test('what a person stopped is 130, with how to have the same again', () => {
+test('an interrupted rehearsal exits with 130, and gives the command that repeats it', () => {
   const stopped = said({ kind: 'stopped', left });
   expect(stopped.code).toBe(130);
   expect(stopped.err).toEqual([
@@ -70,7 +70,7 @@ test('what a person stopped is 130, with how to have the same again', () => {
   expect(read(stopped)).toMatchObject({ outcome: 'stopped', next: again, left });
 });
 
-test('a scenario that could not be played is 1, with its sentence and its next step for a person and for a program', () => {
+test('a scenario that could not run exits with 1, with its error and next step in text and JSON', () => {
   const error = CommandFailed.of(
     'authentication-failed',
     1,
@@ -88,7 +88,7 @@ test('a scenario that could not be played is 1, with its sentence and its next s
   expect(read(said({ kind: 'failed', error: 'what?', left }))).toMatchObject({ error: 'what?', next: null });
 });
 
-test('data is printed for whoever asked for it, and never what a person reads', async () => {
+test('standard output has JSON only on request, and never has messages', async () => {
   const results = [
     await judgedResult(),
     { kind: 'stopped', left },

@@ -6,24 +6,24 @@ import { rehearseAs } from '../request/request.js';
 import type { RehearsalResult } from '../report/result.js';
 import { verdictLines } from './verdict-lines.js';
 
-/** What a command leaves to whoever typed it. */
+/** The exit code and output of the command. */
 export interface Output {
   readonly code: number;
-  /** Data, for standard output; empty where nobody asked for any. */
+  /** JSON for standard output; empty without `--json`. */
   readonly out: string;
-  /** Lines for a person, on standard error. */
+  /** Messages for standard error. */
   readonly err: readonly string[];
 }
 
-/** How a result is to be printed. */
+/** Options for printing a result. */
 export interface Wanted {
   readonly json: boolean;
   readonly verbose?: boolean;
-  /** What to type to have the same again. */
+  /** The command that repeats the rehearsal. */
   readonly again: string;
 }
 
-/** The exit code and every word, by how the rehearsal ended: 0 for a green verdict, 130 where a person stopped it before there was one, else 1. Pure. */
+/** The output and exit code for a result: 0 if the rehearsal passed, 130 if it was interrupted before a verdict, otherwise 1. Pure. */
 export function outputOf(result: RehearsalResult, { json, again, verbose = false }: Wanted): Output {
   const { log } = result;
   const logLines = log === undefined ? [] : [`log: ${log}`];
@@ -57,7 +57,7 @@ export function outputOf(result: RehearsalResult, { json, again, verbose = false
   }
 }
 
-/** What was typed is no rehearsal, and none was begun. Pure. */
+/** The output for an invalid command line. Pure. */
 export function refusal(because: readonly string[], json: boolean): Output {
   const left: Leftovers = { kind: 'nothing' };
   const error = because.join('; ');
@@ -69,13 +69,13 @@ export function refusal(because: readonly string[], json: boolean): Output {
   };
 }
 
-/** An error ended the command before a rehearsal began. Pure. */
+/** The output for an error that occurred before the rehearsal started. Pure. */
 export function notStarted(thrown: unknown, json: boolean): Output {
   const { error, next } = failure(thrown);
   return { ...refusal(next === null ? [error] : [error, `next: ${next}`], json), err: failureLines(thrown) };
 }
 
-/** What went wrong, and what to do next. Pure. */
+/** Formats an error with its reason codes and the next step. Pure. */
 export function failureLines(thrown: unknown): readonly [string, ...string[]] {
   const { error, next } = failure(thrown);
   return [error, ...reasonLines(...reasonsOf(thrown)), ...(next === null ? [] : [`next: ${next}`])];

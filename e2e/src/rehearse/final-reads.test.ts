@@ -7,7 +7,7 @@ const members = new Map([
   ['kv-2', new Map<string, { value: string }>()],
 ]);
 
-test('what members held is read back by the checker as it was, and a lost write is found in it', () => {
+test('the checker reads the members’ final values unchanged, and finds a lost write in them', () => {
   const parsed = parseFinalReads(printFinalReads(members));
   expect(parsed).toEqual({ kind: 'final-reads', members });
   const written: Operation = {

@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs';
 
-/** Between two looks (ms): a machine that boots takes its memory over seconds. */
+/** Polling interval (ms). A booting instance allocates its memory over several seconds. */
 const everyMs = 1_000;
 
-/** How much memory this host had left while it was watched: machines, clients and this process all take theirs from it. */
+/** Tracks the host's available memory, which the instances, the clients and this process share. */
 export interface HostMemory extends Disposable {
-  /** The least that was available at once (bytes); null where the host does not say. */
+  /** The minimum available memory (bytes); null if the host does not report it. */
   readonly leastBytes: () => number | null;
 }
 
-/** Watches what is available until it is disposed of. */
+/** Polls the available memory until disposed. */
 export function watchMemory(): HostMemory {
   let least: number | null = null;
   const look = (): void => {
@@ -25,12 +25,12 @@ function availableNow(): number | null {
   try {
     return availableIn(readFileSync('/proc/meminfo', 'utf8'));
   } catch {
-    // Only Linux says it so.
+    // Only Linux has /proc/meminfo.
     return null;
   }
 }
 
-/** What new work can have without swapping (bytes), as Linux estimates it: proc_meminfo(5), MemAvailable, in KiB. Pure. */
+/** Parses the memory available without swapping (bytes). See MemAvailable, in KiB, in proc_meminfo(5). Pure. */
 export function availableIn(meminfo: string): number | null {
   const [, kib] = /^MemAvailable:\s+(\d+) kB$/m.exec(meminfo) ?? [];
   return kib === undefined ? null : Number(kib) * 1024;

@@ -14,7 +14,7 @@ const environment: KeptRehearsal['environment'] = {
 };
 const machines = [{ node: 'kv-1', address: '10.0.0.4' }];
 
-test('whoever looks at a red rehearsal reads first why it is red, then how to get in, and last how it ends', async () => {
+test('a kept rehearsal prints why it failed, then how to log in, then how to remove it', async () => {
   const kept: KeptRehearsal = {
     environment,
     machines,
@@ -37,7 +37,7 @@ test('whoever looks at a red rehearsal reads first why it is red, then how to ge
   `);
 });
 
-test('where there was no scenario its error and the next step stand in its place, and AWS needs neither keys nor Ctrl-C', () => {
+test('without a verdict it prints the error and next step instead, and on AWS no credentials or Ctrl-C hint', () => {
   const error = new CommandFailed(3, 'There is no room.', 'make some');
   const kept: KeptRehearsal = {
     environment,

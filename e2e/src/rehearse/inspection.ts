@@ -5,28 +5,28 @@ import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import { failureLines } from './exit-code-and-output.js';
 import type { RehearsalResult } from '../report/result.js';
 
-/** A machine to log in to. */
+/** An instance to log in to. */
 interface LookedAt {
   readonly node: string;
   readonly address: string;
 }
 
-/** How to get to everything of a rehearsal that was kept. */
+/** How to access a rehearsal that was kept for inspection. */
 export interface KeptRehearsal {
   readonly environment: KeptEnvironment;
   readonly machines: readonly LookedAt[];
-  /** A file for ssh that knows the machines. */
+  /** Path of a `known_hosts` file with the instances' host keys. */
   readonly knownHosts: string;
-  /** What a local cloud's clients need in their environment; null on AWS. */
+  /** Environment variables for connecting to the local cloud; null on AWS. */
   readonly local: Readonly<Record<string, string>> | null;
 }
 
-/** Longest wait for a machine's keys (ms): it runs, so its console has them. */
+/** Timeout for reading host keys (ms). The instance is running, so they are already on its console. */
 const keysMs = 5_000;
 
 /**
- * The machines of a cluster by their nodes, whose host keys are written to `knownHosts`: an address of a cloud that is gone was
- * another machine's. None where EC2 does not say, for there is more to look at than machines.
+ * Lists a cluster's instances by node, and writes their host keys to a separate `knownHosts` file, because local clouds reuse addresses.
+ * Empty if EC2 fails, so that the other instructions are still printed.
  */
 export async function machinesOf(
   { clients, local }: RehearsalCloud,
@@ -46,7 +46,7 @@ export async function machinesOf(
     .sort((one, other) => one.node.localeCompare(other.node));
 }
 
-/** Why it is not green comes first, then how to get in, and how it ends. Pure. */
+/** The instructions for a kept rehearsal: why it did not pass, how to log in, and how to remove it. Pure. */
 export function inspectionLines(
   result: RehearsalResult,
   { environment, machines, knownHosts, local }: KeptRehearsal,

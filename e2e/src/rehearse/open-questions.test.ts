@@ -4,7 +4,7 @@ import { openQuestions } from './open-questions.js';
 
 const unknowable = (): Promise<number> => Promise.reject(new Error('EC2 did not answer'));
 
-test('what cannot be known after the roll is left open, and why is said', async () => {
+test('a failed query after the upgrade yields null, and its error is printed', async () => {
   const said: string[] = [];
   const orNothing = openQuestions({ interrupts: neverInterrupted() }, (line) => said.push(line));
   expect(await orNothing('the nodes', unknowable)).toBeNull();
@@ -12,7 +12,7 @@ test('what cannot be known after the roll is left open, and why is said', async 
   expect(said).toEqual(['the nodes: not known: EC2 did not answer']);
 });
 
-test('whoever has asked to stop is not kept with what is not known', async () => {
+test('after an interrupt, a failed query rejects without printing anything', async () => {
   const stop = new AbortController();
   stop.abort(new Error('stopped'));
   const interrupts = { ...neverInterrupted(), first: stop.signal };

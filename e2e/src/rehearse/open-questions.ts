@@ -1,12 +1,12 @@
 import type { ClusterSession } from '@moult/cli';
 import { errorMessage } from '@moult/rolling-upgrade';
 
-/** Asks a thing that may not be knowable; null: it is not known. */
+/** Runs a query that may fail; null if it did. */
 type Ask = <Value>(what: string, ask: () => Promise<Value>) => Promise<Value | null>;
 
 /**
- * What is asked after the roll is left open where it cannot be known, and why is said: that is no reason to forget what is known.
- * Rejects only where a person has asked to stop.
+ * Wraps the queries that follow the upgrade, so that a failed one is printed and yields null instead of discarding the other results.
+ * Rejects only after an interrupt.
  */
 export function openQuestions(
   { interrupts }: Pick<ClusterSession, 'interrupts'>,

@@ -10,15 +10,15 @@ interface Typed {
   readonly code: number;
   readonly out: string;
   readonly err: string;
-  /** What was to be rehearsed. */
+  /** The rehearsals that were requested. */
   readonly asked: readonly RehearsalRequest[];
-  /** What was asked of an account of AWS. */
+  /** The account commands that were called. */
   readonly account: readonly string[];
 }
 
 const stopped: RehearsalResult = { kind: 'stopped', left: { kind: 'nothing' } };
 
-/** Types a command line where rehearsals end at once. */
+/** Runs the command with a fake rehearsal that ends at once. */
 async function typed(
   args: readonly string[],
   end: () => Promise<RehearsalResult> = () => Promise.resolve(stopped),
@@ -45,7 +45,7 @@ async function typed(
   return { code, ...written, asked, account };
 }
 
-test('--help is an answer: on standard output, with every scenario, and 0', async () => {
+test('--help lists every scenario on standard output, and exits with 0', async () => {
   const { code, out, err, asked } = await typed(['--help']);
   expect([code, err, asked]).toEqual([0, '', []]);
   for (const { name, says } of scenarios) expect(out).toMatch(new RegExp(`^  ${name} +${says}$`, 'm'));
@@ -84,7 +84,7 @@ test.each([
   [['--seed'], "error: option '--seed <number>' argument missing"],
   [['--sed', '7'], "error: unknown option '--sed' (Did you mean --seed?)"],
   [['prod', 'upgrade'], 'error: too many arguments. Expected 1 argument but got 2.'],
-])('%j is 1 and one sentence, and nothing is begun', async (args, sentence) => {
+])('%j exits with 1 and one sentence, and starts nothing', async (args, sentence) => {
   expect(await typed(args)).toEqual({
     code: 1,
     out: '',
@@ -97,7 +97,7 @@ test.each([
   expect(outcomeSchema.parse(JSON.parse(out))).toMatchObject({ outcome: 'failed', error: sentence });
 });
 
-test('what was typed is rehearsed, and how that ended is the answer', async () => {
+test('the flags become the request, and the rehearsal’s result becomes the output', async () => {
   const { code, out, asked } = await typed(['--json', '--cloud', 'aws', '--nodes', '5']);
   expect(asked).toMatchObject([{ nodes: 5, cloud: 'aws', region: 'eu-north-1', seed: 42, json: true }]);
   expect(code).toBe(130);
@@ -108,7 +108,7 @@ test('what was typed is rehearsed, and how that ended is the answer', async () =
   });
 });
 
-test('a rehearsal that breaks off where nobody thought of it is 1, and one object all the same', async () => {
+test('an unexpected error exits with 1, and still prints one JSON object', async () => {
   const { code, out, err } = await typed(['--json'], () => Promise.reject(new Error('no space left')));
   expect(code).toBe(1);
   expect(err).toMatch(/^rehearsal: no space left\n/);
@@ -119,12 +119,12 @@ test('a rehearsal that breaks off where nobody thought of it is 1, and one objec
   });
 });
 
-test('on AWS a person agrees before anything is rehearsed, and on the local cloud nobody is asked', async () => {
+test('confirmation is required on AWS, and not on the local cloud', async () => {
   expect(await typed(['--cloud', 'aws'])).toMatchObject({ account: ['agree'], asked: [{ cloud: 'aws' }] });
   expect(await typed([])).toMatchObject({ account: [], asked: [{ cloud: 'local' }] });
 });
 
-test('who does not agree, or whose account cannot bear it, has nothing rehearsed and reads why', async () => {
+test('a declined prompt or an unprepared account starts no rehearsal, and prints the reason', async () => {
   const no = () => Promise.reject(CommandFailed.of('declined', 1, 'Nothing was made.', 'try again'));
   expect(await typed(['--cloud', 'aws'], undefined, no)).toMatchObject({
     code: 1,
@@ -139,7 +139,7 @@ test('who does not agree, or whose account cannot bear it, has nothing rehearsed
   });
 });
 
-test('--clean-up removes and rehearses nothing', async () => {
+test('--clean-up deletes leftovers and starts no rehearsal', async () => {
   const { code, account, asked } = await typed(['--cloud', 'aws', '--clean-up']);
   expect([code, account, asked]).toEqual([0, ['clean up'], []]);
 });

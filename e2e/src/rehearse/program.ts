@@ -90,7 +90,7 @@ function endedEarly(error: unknown, { json }: RehearsalRequest): Output {
   return error instanceof Error && error.name === 'AbortError' ? { ...output, code: 130 } : output;
 }
 
-/** The region of AWS that its other tools would take: https://docs.aws.amazon.com/sdkref/latest/guide/feature-region.html */
+/** The region from the standard AWS variables: https://docs.aws.amazon.com/sdkref/latest/guide/feature-region.html */
 function regionOf(environment: ProgramParts['environment']): string | null {
   return environment['AWS_REGION'] ?? environment['AWS_DEFAULT_REGION'] ?? null;
 }

@@ -25,7 +25,7 @@ const seen: LiveStatus = {
   ]),
 };
 
-test('voters are those that said so within the last second, and a leader is one by its own word', () => {
+test('voters and the leader are taken from the members’ own reports of the last second', () => {
   const voters = votersBy(
     () => seen,
     () => 10_000,
@@ -39,7 +39,7 @@ test('voters are those that said so within the last second, and a leader is one 
   expect([later(), later.leader()]).toEqual([[], null]);
 });
 
-test('the display says who is in, who leads, and how writes go', () => {
+test('the status shows each member’s role, the leader, and the write rate', () => {
   const [first, second] = statusLines(seen, ['kv-1', 'kv-2', 'kv-4'], new Set(['kv-4']));
   expect(first?.trim()).toBe('kv-1 leader   kv-2 learner   kv-4 away (being replaced)   term 4');
   expect(second?.trim()).toBe('writes 25/s   no acknowledged write for 0.3 s, at most 1.3 s so far');

@@ -3,10 +3,10 @@ import type { QuorumAnswer } from '@moult/service';
 import type { Voters } from '../scenario/scenario.js';
 import { type LiveStatus, rateMs } from '../watch/live-status.js';
 
-/** What a member said longer ago says nothing of now (ms). */
+/** A member's response is stale after this time (ms). */
 const freshMs = 1_000;
 
-/** Who votes and who leads, by their own words of the last second. */
+/** The current voters and leader, according to the members' own responses of the last second. */
 export function votersBy(live: () => LiveStatus, now: () => number): Voters {
   const fresh = (): readonly (readonly [string, QuorumAnswer])[] => {
     const since = now() - freshMs;
@@ -19,7 +19,7 @@ export function votersBy(live: () => LiveStatus, now: () => number): Voters {
   return Object.assign(voting, { leader });
 }
 
-/** Who is in and who leads, and how writes go, in lines for a terminal. Pure. */
+/** The terminal's status lines: each member's role, the term, and the write rate. Pure. */
 export function statusLines(
   live: LiveStatus,
   nodes: readonly string[],

@@ -26,11 +26,11 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true }));
 
-/** A cloud, an environment and a scenario that exist in name only, and everything that was done with them. */
+/** A fake cloud, environment and scenario that record their calls. */
 class Fakes {
   readonly did: string[] = [];
   readonly lines: string[] = [];
-  /** A person's Ctrl-C. */
+  /** Simulates Ctrl-C. */
   readonly stop = new AbortController();
   readonly interrupts: Interrupts = {
     wish: () => (this.stop.signal.aborted ? 'safe-point' : 'none'),
@@ -98,7 +98,7 @@ class Fakes {
 const red: Partial<RehearsalActions> = { runScenario: async () => ({ ...(await material()), ...forced }) };
 const kept = { keepOnFailure: true };
 
-test('a green rehearsal has a verdict, its report is on disk, and nothing is left', async () => {
+test('a passed rehearsal has a verdict, a report on disk, and no leftovers', async () => {
   const fakes = new Fakes();
   const result = await fakes.rehearse({}, kept);
   expect(result).toMatchObject({
@@ -117,7 +117,7 @@ test('a green rehearsal has a verdict, its report is on disk, and nothing is lef
   expect(outcome).toMatchObject({ outcome: 'told', left: { kind: 'nothing' } });
 });
 
-test('what a removal, the state, the cloud and the host have left is all in the verdict, which stays a verdict', async () => {
+test('leftovers in the environment, the state, the cloud and the host all appear in the verdict', async () => {
   const fakes = new Fakes();
   fakes.environment.remove = () => Promise.reject(new Error('Leftover resources of test-1: vol-1.'));
   fakes.place[Symbol.asyncDispose] = () => Promise.reject(new Error('the engine does not answer'));
@@ -132,7 +132,7 @@ test('what a removal, the state, the cloud and the host have left is all in the 
   });
 });
 
-test('a cloud that does not end is nobody’s “nothing is left”', async () => {
+test('a cloud that fails to stop is not reported as leaving nothing', async () => {
   const fakes = new Fakes();
   fakes.place[Symbol.asyncDispose] = () => Promise.reject(new Error('the engine does not answer'));
   expect(await fakes.rehearse()).toMatchObject({
@@ -140,7 +140,7 @@ test('a cloud that does not end is nobody’s “nothing is left”', async () =
   });
 });
 
-test('without a cloud there is nothing to remove, and nobody says that nothing is left', async () => {
+test('if the cloud does not start, nothing is removed and the leftovers are unknown', async () => {
   const fakes = new Fakes();
   const error = new Error('Docker does not answer.');
   const result = await fakes.rehearse({ openCloud: () => Promise.reject(error) });
@@ -152,7 +152,7 @@ test('without a cloud there is nothing to remove, and nobody says that nothing i
   expect([fakes.phases(), fakes.did]).toEqual([['start the cloud'], []]);
 });
 
-test('a bake that fails ends the cloud, and with it whatever the bake had made', async () => {
+test('a failed image build stops the cloud, which removes the build’s resources', async () => {
   const fakes = new Fakes();
   const error = new Error('No archive answers.');
   const result = await fakes.rehearse({ bothImages: () => Promise.reject(error) });
@@ -160,7 +160,7 @@ test('a bake that fails ends the cloud, and with it whatever the bake had made',
   expect(fakes.did).toEqual(['end the cloud']);
 });
 
-test('an environment that could not be opened fails with its reason, and its cloud ends', async () => {
+test('an environment that cannot be opened fails with its reason, and the cloud is stopped', async () => {
   const fakes = new Fakes();
   const error = new Error('The key pair exists already.');
   const result = await fakes.rehearse({ openThrowaway: () => Promise.reject(error) });
@@ -172,7 +172,7 @@ test('an environment that could not be opened fails with its reason, and its clo
   expect(fakes.did).toEqual(['end the cloud']);
 });
 
-test('what cannot be judged is said before everything is removed', async () => {
+test('an error that prevents a verdict is printed before the cleanup', async () => {
   const fakes = new Fakes();
   const error = new Error('The cluster could not be created.');
   const result = await fakes.rehearse({ runScenario: () => Promise.reject(error) });
@@ -183,7 +183,7 @@ test('what cannot be judged is said before everything is removed', async () => {
   );
 });
 
-test('evidence that cannot be judged leaves no environment behind', async () => {
+test('evidence that cannot be evaluated leaves no environment behind', async () => {
   const fakes = new Fakes();
   const unreadable = { ...(await material()), run: null } as unknown as Awaited<ReturnType<typeof material>>;
   const result = await fakes.rehearse({ runScenario: () => Promise.resolve(unreadable) });
@@ -191,7 +191,7 @@ test('evidence that cannot be judged leaves no environment behind', async () => 
   expect(fakes.did).toEqual(['remove', 'end the cloud']);
 });
 
-test('a red rehearsal is kept for whoever asked for that until Ctrl-C, with its report, and ends with its cloud', async () => {
+test('with --keep-on-failure, a failed rehearsal and its report are kept until Ctrl-C stops the cloud', async () => {
   const fakes = new Fakes();
   const running = fakes.rehearse(red, kept);
   await expect.poll(() => fakes.lines.at(-1)).toContain('Ctrl-C ends the cloud');
@@ -206,13 +206,13 @@ test('a red rehearsal is kept for whoever asked for that until Ctrl-C, with its 
   expect(fakes.did).toEqual(['keep', 'end the cloud']);
 });
 
-test('one that nobody asked to keep is removed, red or not', async () => {
+test('without --keep-on-failure, a failed rehearsal is removed', async () => {
   const fakes = new Fakes();
   expect(await fakes.rehearse(red)).toMatchObject({ outcome: { verdict: { kind: 'failed' } } });
   expect(fakes.did).toEqual(['remove', 'end the cloud']);
 });
 
-test('in an account what was kept stays when the rehearsal has ended', async () => {
+test('in an AWS account, a kept environment outlives the command', async () => {
   const fakes = new Fakes();
   const account = { environment: 'test-1', stateBucket: 'bucket', keep: () => Promise.resolve() };
   const openCloud = (): Promise<RehearsalCloud> =>
@@ -221,7 +221,7 @@ test('in an account what was kept stays when the rehearsal has ended', async () 
   expect(result).toMatchObject({ kind: 'judged', outcome: { left: { kind: 'kept' } } });
 });
 
-test('what could not be kept is not removed, and nobody says that nothing is left', async () => {
+test('if keeping fails, the environment is not removed and the leftovers are unknown', async () => {
   const fakes = new Fakes();
   fakes.environment.keep = () => Promise.reject(new Error('no space left'));
   const result = await fakes.rehearse(red, kept);
@@ -229,7 +229,7 @@ test('what could not be kept is not removed, and nobody says that nothing is lef
   expect(fakes.did).toEqual(['end the cloud']);
 });
 
-test('what a person stopped is neither judged nor kept, and everything is removed', async () => {
+test('an interrupted rehearsal is neither evaluated nor kept, and everything is removed', async () => {
   for (const ending of [() => material(), () => Promise.reject(new Error('aborted'))]) {
     const fakes = new Fakes();
     const runScenario = (): ReturnType<typeof material> => {
@@ -245,7 +245,7 @@ test('what a person stopped is neither judged nor kept, and everything is remove
   }
 });
 
-test('a Ctrl-C while everything is removed takes no verdict away', async () => {
+test('Ctrl-C during the cleanup keeps the verdict', async () => {
   const fakes = new Fakes();
   const { remove } = fakes.environment;
   fakes.environment.remove = () => {
@@ -255,7 +255,7 @@ test('a Ctrl-C while everything is removed takes no verdict away', async () => {
   expect(await fakes.rehearse()).toMatchObject({ kind: 'judged', outcome: { verdict: { kind: 'passed' } } });
 });
 
-test('a report that cannot be written is a failure that says what is left', async () => {
+test('a report that cannot be written is a failure that lists the leftovers', async () => {
   const fakes = new Fakes();
   fakes.environment.remove = async () => {
     await rm(folder, { recursive: true });

@@ -26,18 +26,18 @@ import { openEnvironment } from './open-environment.js';
 import { runScenario } from './run-scenario.js';
 import { writeReport } from './write-report.js';
 
-/** Everything a rehearsal is made with. */
+/** The inputs of a rehearsal. */
 export interface RehearsalParts {
   readonly request: RehearsalRequest;
   readonly service: RehearsedService;
   readonly scenario: Scenario;
   readonly show: Show;
   readonly interrupts: Interrupts;
-  /** Folder of this rehearsal: working files while it runs, its report in the end. */
+  /** The rehearsal's folder, for its working files and its report. */
   readonly folder: string;
 }
 
-/** What a rehearsal does outside of this process. Tests put functions of their own in the place of these. */
+/** A rehearsal's side effects, which tests replace with fakes. */
 export interface RehearsalActions {
   readonly openCloud: typeof openCloud;
   readonly bothImages: typeof bothImages;
@@ -56,7 +56,7 @@ const onThisHost: RehearsalActions = {
   leftOnHost: hostLeftovers,
 };
 
-/** What is known of the upgrade before anything is removed. */
+/** The result of the upgrade before the cleanup. */
 type Ending =
   | {
       readonly kind: 'judged';
@@ -67,7 +67,10 @@ type Ending =
   | { readonly kind: 'stopped' }
   | { readonly kind: 'failed'; readonly error: unknown };
 
-/** Rehearses an upgrade from nothing to nothing: cloud, images, cluster, clients, upgrade, proof, and nothing left. */
+/**
+ * Runs a whole rehearsal: opens the cloud, provides the images, creates a cluster, upgrades it under traffic, verifies it, and removes
+ * everything.
+ */
 export async function rehearse(
   parts: RehearsalParts,
   actions: RehearsalActions = onThisHost,
@@ -96,7 +99,7 @@ export async function rehearse(
     const say = (line: string): void => show.say(line);
     place = await actions.openCloud({ ...request, staleReadsMs, copy, say });
     showPlace(parts, place);
-    // What a bake makes goes with the cloud, or is removed from the account when the place is disposed of.
+    // An image build's resources disappear with the local cloud, or are deleted from the account when `place` is disposed.
     left = leftoversOf([]);
     const { images, release } = await imagesOf(parts, place, actions);
     left = { kind: 'not-looked', because: 'no environment was created' };
@@ -109,15 +112,15 @@ export async function rehearse(
     );
     interrupts.first.throwIfAborted();
 
-    // Verify. What is known by now decides whether the environment may be kept for inspection.
+    // Verify. This preliminary verdict decides whether the environment is kept for inspection.
     const findings = judged(evidence);
     const { verdict } = rehearsalReport(findings, null);
     ending = { kind: 'judged', evidence, findings, verdict };
   } catch (error) {
-    // What goes wrong after a person has asked to stop is how stopping looks.
+    // An error after an interrupt is a consequence of the interrupt, not a failure.
     if (interrupts.wish() === 'none') ending = { kind: 'failed', error };
   } finally {
-    // Tear down. What a person stopped has not failed, so it is not kept.
+    // Tear down. An interrupted rehearsal has not failed, so it is not kept.
     const isKept = request.keepOnFailure && !isGreen(ending) && interrupts.wish() === 'none';
     if (place !== null && environment !== null)
       left = mergeLeftovers([
@@ -167,7 +170,7 @@ function isGreen(ending: Ending): boolean {
   return ending.kind === 'judged' && ending.verdict.kind === 'passed';
 }
 
-/** A local cloud lives as long as this process, so it is kept until whoever asked for it has seen enough. */
+/** Keeps a failed rehearsal's environment. A local cloud lives only as long as this process, so this waits for Ctrl-C. */
 async function keepForInspection(
   { service, interrupts, folder, show }: RehearsalParts,
   {
@@ -177,7 +180,7 @@ async function keepForInspection(
   }: {
     readonly place: RehearsalCloud;
     readonly environment: OpenThrowaway;
-    /** Writes the report as well. It is written again once the cloud has ended: what is left is not known before. */
+    /** Also writes the report. It is rewritten after the cloud has stopped, when the leftovers are known. */
     readonly result: (left: Leftovers) => Promise<RehearsalResult>;
   },
 ): Promise<Leftovers> {
@@ -197,7 +200,7 @@ async function keepForInspection(
     if (local === null) return { kind: 'kept' };
     if (!interrupts.first.aborted)
       await interrupts.until('once the cloud has ended', () => once(interrupts.first, 'abort'));
-    // It ends with its cloud, now that it was looked at.
+    // The environment disappears when the local cloud stops.
     return leftoversOf([]);
   } catch (error) {
     return { kind: 'not-looked', because: errorMessage(error) };
@@ -218,7 +221,7 @@ async function removeEnvironment(
     readonly actions: Pick<RehearsalActions, 'leftInState'>;
   },
 ): Promise<Leftovers> {
-  // Said now: to remove everything takes its time.
+  // Print the error now, because the cleanup takes a while.
   if (ending.kind === 'failed') show.say(`it failed: ${errorMessage(ending.error)}`);
   show.phase('destroy');
   const { stateBucket: bucket, config } = environment.session;
@@ -248,7 +251,7 @@ async function closeCloud(
   return mergeLeftovers([unended, here]);
 }
 
-/** The networks that a cloud had are in its record of calls, which ends with it. */
+/** Reads the cloud's CIDR blocks from its call log, which is deleted when the cloud stops. */
 function endedCloud(local: LocalCloud): EndedCloud {
   const blocks = local
     .calls({ action: 'CreateVpc', outcome: 'ok' })

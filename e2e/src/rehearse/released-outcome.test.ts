@@ -12,7 +12,7 @@ test.each(readdirSync(released))('the outcome that %s printed is read without lo
   expect(outcomeSchema.parse(stored(commit))).toMatchObject(stored(commit));
 });
 
-test('what a released rehearsal printed for programs is read', () => {
+test('the JSON output of a released commit’s rehearsal can be read', () => {
   const outcome = outcomeSchema.parse(stored('b7c8857'));
   expect(outcome).toMatchObject({ outcome: 'told', left: { kind: 'nothing' }, longestGapMs: null });
   expect(outcome.outcome === 'told' ? outcome.phases.map(({ part }) => part) : []).toEqual([

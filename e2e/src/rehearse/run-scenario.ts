@@ -36,13 +36,13 @@ import { environmentOf } from '../request/environment.js';
 import { openQuestions } from './open-questions.js';
 import type { RehearsalRequest } from '../request/request.js';
 
-/** Clients are at work for so long before anything is touched, and after all is done (ms): the quiet to compare with. */
+/** Clients run for this long before and after the upgrade (ms), as a baseline. */
 const quietMs = 3_000;
 
-/** The last lines of a failed `create`, which have its reason and next step, are shown without `--verbose` too. */
+/** The number of final lines of a failed `create` that are shown even without `--verbose`. They have its reason and next step. */
 const failureLines = 10;
 
-/** What an upgrade is watched with. */
+/** The inputs for running and observing a scenario. */
 export interface ScenarioParts {
   readonly request: RehearsalRequest;
   readonly service: RehearsedService;
@@ -53,7 +53,7 @@ export interface ScenarioParts {
   readonly show: Show;
 }
 
-/** The scenario ended before there was an upgrade to judge. */
+/** The scenario ended before the upgrade started. */
 class NotBegun extends Error {
   override readonly name = 'NotBegun';
 
@@ -63,15 +63,14 @@ class NotBegun extends Error {
 }
 
 /**
- * Creates the cluster, puts clients to work, plays the scenario, and reads everything back. What was recorded of the upgrade is
- * given whatever follows: a thing that could not be looked at afterwards is left open. Rejects when there was no upgrade to
- * judge, and when a person has asked to stop.
+ * Creates the cluster, starts the clients, runs the scenario, and reads the data back. If a query after the upgrade fails, its result is
+ * unknown and the rest is still returned. Rejects if the cluster could not be created, or after an interrupt.
  */
 export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): Promise<Evidence> {
   const { request, service, scenario, place, images, show } = parts;
   const { seed } = request;
   const { session } = throwaway;
-  // It loads while the cluster is created.
+  // The clients' process loads while the cluster is created.
   using clients = forkClients();
   const created = await createCluster(parts, session);
   const { description } = await stackOf(parts, throwaway);
@@ -162,13 +161,13 @@ async function createCluster({ service, show }: ScenarioParts, session: ClusterS
   return run;
 }
 
-/** What stands in for a run where none was begun: nothing was planned, and nothing done. */
+/** An empty placeholder for a run that never started. */
 function noRun({ plan }: RunRead, release: string): RunRead {
   const none = { ...plan, release, intent: 'upgrade', moves: [] } as const;
   return { run: 'none was begun', intent: 'upgrade', plan: none, entries: [] };
 }
 
-/** Whatever becomes of the scenario, clients and watcher end with it. */
+/** Runs the scenario under traffic and sampling, which stop however the scenario ends. */
 async function playWatched(
   { request, service, scenario, watch, show, place }: ScenarioParts,
   stage: Omit<ScenarioContext, 'voters'>,
@@ -176,7 +175,7 @@ async function playWatched(
   clients: ClientsProcess,
 ): Promise<{ readonly played: ScenarioResult; readonly watched: ClientsResult }> {
   const { first: signal } = stage.session.interrupts;
-  // What is known of the creation must not pass for news of the upgrade.
+  // Discard the creation's journal entries, so that they are not mistaken for the upgrade's.
   watch.begin();
   const traffic = {
     seed: request.seed,
@@ -216,7 +215,7 @@ function factsOf(
   }));
 }
 
-/** AWS keeps such a record too (CloudTrail), minutes later and not for us to read. */
+/** The DetachVolume calls; null on AWS, where CloudTrail lags by minutes and Moult has no permission to read it. */
 function detachesIn({ local }: RehearsalCloud): Evidence['detaches'] {
   if (local === null) return null;
   return local.calls({ action: 'DetachVolume' }).map(({ time, parameters }) => ({

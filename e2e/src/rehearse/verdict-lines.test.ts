@@ -9,7 +9,7 @@ beforeAll(async () => {
   passed = await judgedResult();
 });
 
-test('the summary starts with versions, lost writes, write pause and time out, and ends with the verdict', () => {
+test('the summary starts with versions, lost writes, write pause and node downtime, and ends with the verdict', () => {
   expect(verdictLines(passed)).toEqual([
     '',
     'kv 1 → 2',

@@ -10,24 +10,24 @@ import { processClock } from '../traffic/clock.js';
 import { statusLines, votersBy } from './pulse-words.js';
 import type { RunWatch } from '../watch/run-watch.js';
 
-/** Clients at work and a watcher of the quorum, until they are told to stop. Disposing of them ends them unheard. */
+/** The running clients and quorum sampler. Disposal kills them and discards their results. */
 export interface Watching extends Disposable {
-  /** How it goes at this moment. */
+  /** The current status, for the terminal. */
   readonly now: Now;
   readonly voters: Voters;
   stop(): Promise<ClientsResult>;
 }
 
-/** What clients are put to work with. */
+/** The inputs for starting the clients. */
 export interface WatchingParts {
   readonly watch: RunWatch;
   readonly traffic: Pick<ClientsOrder, 'longestMs' | 'prefix' | 'seed'>;
   readonly clients: ClientsProcess;
-  /** Null on AWS, where nothing can be read of the members' machines. */
+  /** Null on AWS, where the load of the members' hosts cannot be measured. */
   readonly local: LocalCloud | null;
 }
 
-/** Puts clients to work that leave alone what a run replaces, and begins to sample the members and the host. */
+/** Starts the clients, tells them which nodes are being replaced, and starts sampling the members and the host. */
 export async function beginWatching(
   way: ClusterRoute,
   { watch, traffic, clients, local }: WatchingParts,
@@ -48,12 +48,12 @@ export async function beginWatching(
   };
 }
 
-/** An answer of a member takes its service and the tunnel to it; newer versions of OpenSSH serve a session by another program. */
+/** A member's response depends on its service and its SSH tunnel. Newer OpenSSH versions run sessions as `sshd-session`. */
 function hostOrder({ service }: ClusterRoute, local: LocalCloud | null): HostOrder {
   return {
     engine: process.pid,
     programs: [service, 'sshd', 'sshd-session'],
-    // The cloud keeps its volumes beside its record of calls.
+    // The local cloud stores its volumes beside its call log.
     disk: local === null ? null : dirname(local.callLogPath),
   };
 }

@@ -9,14 +9,17 @@ import { printFinalReads } from './final-reads.js';
 import type { JudgedOutcome } from '../report/outcome-schema.js';
 import type { JudgedResult } from '../report/result.js';
 
-/** What is known of the rehearsal itself, beside its report. */
+/** Measurements of the rehearsal itself that are not in its report. */
 export interface Measured {
   readonly phases: readonly PhaseTime[];
   readonly leastAvailableBytes: number | null;
   readonly left: Leftovers;
 }
 
-/** Writes report, history, final reads, samples, the host's waits and outcome into the folder of the rehearsal; working files go when all is well. */
+/**
+ * Writes the report, history, final reads, samples, host waits and outcome into the rehearsal's folder. After a pass, it deletes the
+ * working files.
+ */
 export async function writeReport(
   folder: string,
   { report, evidence }: { readonly report: RunReport; readonly evidence: Evidence },
@@ -38,7 +41,7 @@ export async function writeReport(
     phases,
     left,
     ms: phases.reduce((sum, { ms }) => sum + ms, 0),
-    // Node gives kilobytes.
+    // Node.js reports maxRSS in kilobytes.
     peakBytes: process.resourceUsage().maxRSS * 1024,
     leastAvailableBytes,
     longestGapMs: report.traffic?.gaps[0]?.ms ?? null,
@@ -49,12 +52,12 @@ export async function writeReport(
   await writeFile(files.html, renderHtml(report));
   await writeFile(files.json, printReport(report));
   await writeFile(files.history, printHistory({ initial: new Map(), operations }));
-  // Without what members held in the end nobody can judge again whether a write was lost.
+  // The members' final values are needed to check for lost writes again later.
   if (readBack.kind === 'read' && files.finalReads !== null)
     await writeFile(files.finalReads, printFinalReads(readBack.members));
-  // What every member said, and why one said nothing: whoever wonders about an absence finds it here.
+  // Every member's responses and errors, for diagnosing an outage.
   await writeFile(files.samples, linesOf(samples));
-  // Who waited for this host, and when: why an outage was excused, or was not.
+  // The host waits, which explain why a write pause was or was not excused.
   await writeFile(files.host, linesOf(host.waits));
   await writeFile(join(folder, 'outcome.json'), `${JSON.stringify(outcome, undefined, 2)}\n`);
   if (report.verdict.kind === 'passed') await rm(join(folder, 'work'), { recursive: true, force: true });

@@ -12,7 +12,7 @@ beforeAll(async () => {
   seen = await material();
 });
 
-/** The verdict on what was seen, with one thing changed. */
+/** The verdict on the evidence with one change. */
 function verdictOn(
   changed: Partial<Evidence>,
   left: Leftovers = { kind: 'nothing' },
@@ -20,7 +20,7 @@ function verdictOn(
   return verdictOf({ ...seen, ...changed }, left);
 }
 
-/** The verdict on a busy host, once it has been seen to be the same on a quiet one. */
+/** Expects the same verdict on an idle and a busy host, and returns it. */
 function verdictAnywhere(...[changed, left]: Parameters<typeof verdictOn>): ReturnType<typeof verdictOn> {
   const watched = { ...(changed.watched ?? seen.watched), host: busyHost };
   const onBusy = verdictOn({ ...changed, watched }, left);
@@ -32,11 +32,11 @@ function withOperations(operations: readonly Operation[]): Pick<Evidence, 'watch
   return { watched: { ...seen.watched, record: { ...seen.watched.record, operations } } };
 }
 
-test('what was really seen passes: the controls below differ from it in one thing each', () => {
+test('the unmodified evidence passes; each control below changes one thing', () => {
   expect(verdictAnywhere({})).toEqual({ kind: 'passed', says: '' });
 });
 
-test('an acknowledged write that a member does not hold in the end is red and names the member', () => {
+test('an acknowledged write that a member lacks fails, and the member is named', () => {
   if (seen.readBack.kind !== 'read') throw new Error('the material was read back');
   const members = new Map(seen.readBack.members);
   const held = new Map(members.get('kv-2'));
@@ -50,14 +50,14 @@ test('an acknowledged write that a member does not hold in the end is red and na
   expect(says).toContain(key);
 });
 
-test('a member that could not be read back is no pass', () => {
+test('a member that could not be read back prevents a pass', () => {
   const readBack = { kind: 'unreadable', member: 'kv-3', key: 'k1', because: 'no route' } as const;
   const { kind, says } = verdictAnywhere({ readBack });
   expect(kind).toBe('no-verdict');
   expect(says).toContain('k1 could not be read on kv-3: no route');
 });
 
-test('a stale read is red and named', () => {
+test('a stale read fails and is named', () => {
   const { operations } = seen.watched.record;
   const writes = operations.filter((one) => one.kind === 'write' && one.key === 'k3');
   const [first, second] = writes;
@@ -80,7 +80,7 @@ test('a stale read is red and named', () => {
 
 const oneAtATime = 'no node was taken down while another was out';
 
-test('a node taken down while another is out is red and names both', () => {
+test('a node taken down while another is out fails, and both are named', () => {
   const down = seen.run.entries.find(
     ({ fact }) => fact.kind === 'effect-intended' && fact.step === 'take-down' && fact.subject !== 'kv-1',
   );
@@ -98,7 +98,7 @@ test('a node taken down while another is out is red and names both', () => {
   expect(says).toContain('Did not hold: the quorum held throughout');
 });
 
-test('a node taken down right after another, before that one was proved to be back, is red', () => {
+test('a node taken down before the previous one was verified fails', () => {
   const entries = seen.run.entries.filter(
     ({ fact }) => !(fact.kind === 'step-passed' && fact.step === 'prove' && fact.subject === 'kv-1'),
   );
@@ -108,7 +108,7 @@ test('a node taken down right after another, before that one was proved to be ba
   expect(says).toMatch(/kv-\d was taken down before kv-1 was proved to be back/);
 });
 
-test('a volume replaced by an empty one is red: another volume, and the data is not there', () => {
+test('a volume replaced by an empty one fails for the changed volume and for the missing data', () => {
   const nodes = seen.nodes.map((one) =>
     one.node === 'kv-2' && one.after !== null
       ? { ...one, after: { ...one.after, volume: 'vol-of-somebody-else', nodeId: 'id-that-is-new' } }
@@ -123,7 +123,7 @@ test('a volume replaced by an empty one is red: another volume, and the data is 
   expect(says).toContain('kv-2 lacks 2 of 2, loaded/1 first');
 });
 
-test('traffic that stopped gives no verdict: nobody can tell an outage from nobody trying', () => {
+test('traffic that stopped gives no verdict, because an outage cannot be detected without requests', () => {
   const { operations, schedule } = seen.watched.record;
   const stopped = operations.filter(({ start }) => start < schedule.from + 5_000);
   const held = onEveryMember(lastValues(stopped));
@@ -135,7 +135,7 @@ test('traffic that stopped gives no verdict: nobody can tell an outage from nobo
   expect(says).toContain('Too little traffic for a verdict: 80 writes sent in 5.00 s');
 });
 
-/** The samples as they are where whoever asks stood still from an instant on, for so long (ms). */
+/** The samples as if the sampler had stalled at `from` for `ms`. */
 function standingStill(from: number, ms: number): Pick<Evidence, 'watched'> {
   const answer = { kind: 'not-sampled', because: 'planted' } as const;
   const samples = seen.watched.samples.map((one) =>
@@ -146,7 +146,7 @@ function standingStill(from: number, ms: number): Pick<Evidence, 'watched'> {
 
 const alwaysSampled = 'every member was asked all the time';
 
-test('a short standstill of the sampler is nobody’s absence, a long one or many leave the quorum open', () => {
+test('a short stall of the sampler is not an outage, but a long one or many leave the quorum undecided', () => {
   const from = (seen.watched.samples[0]?.asked ?? 0) + 5_000;
   expect(verdictOn(standingStill(from, 1_000))).toEqual({ kind: 'passed', says: '' });
   const { kind, says } = verdictOn(standingStill(from, 8_000));
@@ -158,7 +158,7 @@ test('a short standstill of the sampler is nobody’s absence, a long one or man
   expect(verdictOn({ watched: { ...seen.watched, samples: often } }).kind).toBe('no-verdict');
 });
 
-test('clients or a sampler that ended before the run give no verdict: nobody saw the rest', () => {
+test('clients or a sampler that stopped before the run ended give no verdict', () => {
   const { record, samples } = seen.watched;
   const end = (seen.run.entries.at(-1)?.at ?? 0) - 10_000;
   const operations = record.operations.filter(({ start }) => start < end);
@@ -174,7 +174,7 @@ test('clients or a sampler that ended before the run give no verdict: nobody saw
   expect(sampler.says).toContain(alwaysSampled);
 });
 
-test('a member that left and came back is red', () => {
+test('a member that left and rejoined fails', () => {
   const samples = seen.watched.samples.map((sample, index) =>
     index === 40 && sample.answer.kind === 'answered'
       ? { ...sample, answer: { ...sample.answer, configuration: ['id-of-kv-1', 'id-of-kv-3'] } }
@@ -185,7 +185,7 @@ test('a member that left and came back is red', () => {
   expect(says).toContain('Did not hold: no member left or joined the cluster');
 });
 
-test('a volume that was detached by force is red and named', () => {
+test('a force-detached volume fails and is named', () => {
   const { kind, says } = verdictAnywhere({
     detaches: [{ time: '2026-01-01T00:00:00Z', volume: 'vol-9', forced: 'yes' }],
   });
@@ -193,19 +193,19 @@ test('a volume that was detached by force is red and named', () => {
   expect(says).toContain('vol-9');
 });
 
-test('something that outlived the rehearsal is red and named', () => {
+test('a leftover resource fails and is named', () => {
   const { kind, says } = verdictAnywhere({}, { kind: 'some', what: ['loop device /dev/loop7 /var/lib/x'] });
   expect(kind).toBe('failed');
   expect(says).toContain('/dev/loop7');
 });
 
-test('where nobody could search for leftover resources there is no pass', () => {
+test('a failed search for leftover resources prevents a pass', () => {
   const { kind, says } = verdictAnywhere({}, { kind: 'not-looked', because: 'no losetup here' });
   expect(kind).toBe('no-verdict');
   expect(says).toContain('no resources are left over (no losetup here)');
 });
 
-test('an upgrade that was refused before it began is red with the sentence, on everything that was seen', () => {
+test('an upgrade that was refused before it started fails with the refusal, and keeps the evidence', () => {
   const says = 'kv-2 is not healthy, so no plan is made.';
   const run = { ...seen.run, run: 'none was begun', plan: { ...seen.run.plan, moves: [] }, entries: [] };
   const verdict = verdictAnywhere({ run, scenario: [provedCheck({ code: 4, says })] });
@@ -215,7 +215,7 @@ test('an upgrade that was refused before it began is red with the sentence, on e
   expect(verdict.says).toContain(`${alwaysSampled} (no run was begun)`);
 });
 
-test('a roll that is done and leaves something is red, although its journal is complete', () => {
+test('an upgrade that finishes with work remaining fails, although its journal is complete', () => {
   const says = 'Example failure after the last step.';
   const verdict = verdictAnywhere({ scenario: [provedCheck({ code: 3, says })] });
   expect(verdict.kind).toBe('failed');

@@ -12,10 +12,10 @@ const judgedSchema = z.object({
   outcome: z.literal('told'),
   verdict: z.object({
     kind: z.enum(['passed', 'failed', 'no-verdict']),
-    /** Why it is not green, a sentence each; of one that passed, what was not judged. */
+    /** Why it did not pass, one sentence each. After a pass: the checks that were undecided. */
     causes: z.array(z.object({ kind: z.enum(['failed', 'undecided']), says: z.string() })).readonly(),
   }),
-  /** Files of the report; no final reads where a member could not be read. */
+  /** Paths of the report's files. `finalReads` is null if a member could not be read. */
   report: z.object({
     html: z.string(),
     json: z.string(),
@@ -29,9 +29,9 @@ const judgedSchema = z.object({
     .array(z.object({ name: z.string(), ms: z.number(), part: z.literal('upgrade').optional() }))
     .readonly(),
   ms: z.number(),
-  /** The most memory this process ever had (bytes); its children and the machines are not in it. */
+  /** Peak memory of this process (bytes), excluding its children and the instances. */
   peakBytes: z.number(),
-  /** The least memory that this host had left at once (bytes), with clients and machines; null where it does not say. */
+  /** The host's minimum available memory (bytes); null if it does not report it. */
   leastAvailableBytes: z.number().nullable(),
   longestGapMs: z.number().nullable(),
   acknowledged: z.number().nullable(),
@@ -43,18 +43,18 @@ const judgedSchema = z.object({
 });
 
 const unjudgedSchema = z.object({
-  /** `stopped`: a person did that before there was a verdict. `failed`: there was nothing to judge. */
+  /** `stopped`: interrupted before a verdict. `failed`: an error prevented a verdict. */
   outcome: z.enum(['failed', 'stopped']),
   error: z.string(),
-  /** What to do next; null where nobody knows. */
+  /** The suggested next step; null if there is none. */
   next: z.string().nullable(),
   left: leftSchema,
 });
 
-/** Reads what `--json` prints: one object, whatever became of the rehearsal. */
+/** Parses the output of `--json`, which is one object however the rehearsal ended. */
 export const outcomeSchema = z.discriminatedUnion('outcome', [judgedSchema, unjudgedSchema]);
 
-/** What a rehearsal came to, for a program. */
+/** The machine-readable outcome of a rehearsal. */
 export type RehearsalOutcome = z.infer<typeof outcomeSchema>;
 
 /** A rehearsal that has a verdict. */

@@ -14,21 +14,21 @@ import { summariseQuorum } from '../traffic/quorum-summary.js';
 import { summariseTraffic } from '../traffic/summary.js';
 import type { Evidence } from '../checks/evidence.js';
 
-/** Between two samples of a member, as the sampler asks them (ms). */
+/** The sampler's interval between queries to one member (ms). */
 const everyMs = 100;
 
-/** Judges what was seen. Searching the history takes its time, so it is done once, before anybody knows what is left. Pure. */
+/** Evaluates the evidence. The linearizability search is slow, so this runs once, before the leftovers are known. Pure. */
 export function judged(evidence: Evidence): ReportParts {
   const { run, followed, watched, maxOutageMs, expected, asked } = evidence;
   const { entries, plan } = run;
-  // Clients are at work through both, and a gap is laid at the door of whatever went on.
+  // Clients run through both runs, so a write pause may be attributed to a step of either.
   const intervals = [...intervalsOf(entries), ...intervalsOf(followed?.entries ?? [])];
   const nodes = plan.nodes.map(({ name }) => name);
   const replacements = replacementsOf(entries);
   const quorum = summariseQuorum(watched.samples, { nodes, everyMs, replacements });
   const traffic = summariseTraffic(watched.record, { maxGapMs: maxOutageMs, intervals });
   const speed = speedChecks(evidence, { plan, quorum, traffic });
-  // Whoever asked for speed wants to know where nobody could tell.
+  // With `--speed-decides`, an undecided speed check prevents a pass.
   const decides = ({ held }: Check): boolean => asked.rest && held === 'undecided';
   return {
     run: run.run,
@@ -57,7 +57,7 @@ export function withPhases(parts: ReportParts, phases: readonly PhaseTime[]): Re
   return { ...parts, environment: { ...environment, copy } };
 }
 
-/** Makes the report of what was judged; `left` is null as long as nobody has begun to remove anything. Pure. */
+/** Builds the report from the evaluated evidence. `left` is null before the cleanup. Pure. */
 export function rehearsalReport(parts: ReportParts, left: Leftovers | null): RunReport {
   const after = left === null ? [] : leftoversCheck(left);
   return reportOf({ ...parts, checks: [...parts.checks, ...after] });

@@ -2,15 +2,15 @@ import type { RunReport } from '@moult/report';
 import type { Leftovers } from '../leftovers/leftovers.js';
 import type { JudgedOutcome } from './outcome-schema.js';
 
-/** The result of a rehearsal. However it ended, it says what is left: neither takes the other's place. */
+/** The result of a rehearsal. It lists the leftover resources however the rehearsal ended. */
 export type RehearsalResult = {
   /** Path of the file with the verbose output, if one was written. */
   readonly log?: string;
 } & (
   | JudgedResult
-  /** A person stopped it, so there is nothing to judge. */
+  /** The user interrupted it before there was a verdict. */
   | { readonly kind: 'stopped'; readonly left: Leftovers }
-  /** Something went wrong before there was anything to judge. */
+  /** An error prevented a verdict. */
   | { readonly kind: 'failed'; readonly error: unknown; readonly left: Leftovers }
 );
 

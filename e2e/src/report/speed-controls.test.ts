@@ -13,7 +13,7 @@ beforeAll(async () => {
   seen = await material();
 });
 
-/** The verdict on what was seen, with one thing changed. */
+/** The verdict on the evidence with one change. */
 const verdictOn = (changed: Partial<Evidence>): ReturnType<typeof verdictOf> =>
   verdictOf({ ...seen, ...changed });
 
@@ -21,7 +21,7 @@ function withOperations(operations: readonly Operation[]): Pick<Evidence, 'watch
   return { watched: { ...seen.watched, record: { ...seen.watched.record, operations } } };
 }
 
-/** The same with no answer to a write for so long (ms) from each of these instants. */
+/** The evidence with no write answered during these intervals (ms). */
 function silentFrom(
   ...silences: readonly (readonly [from: number, ms: number])[]
 ): Pick<Evidence, 'watched'> {
@@ -33,7 +33,7 @@ function silentFrom(
   );
 }
 
-test('clients that get no answer for longer than allowed are red, with the step that was under way', () => {
+test('a write pause above the budget fails, and names the step that was running', () => {
   const { schedule } = seen.watched.record;
   const { kind, says } = verdictOn(silentFrom([(schedule.from + schedule.to) / 2, 6_000]));
   expect(kind).toBe('failed');
@@ -52,10 +52,10 @@ test('with real data, a long pause is a remark, and fails only a budget that was
   expect(verdictOn({ ...paused, asked: { outage: true, rest: false } }).kind).toBe('failed');
 });
 
-test('a gap while a rollback was under way is laid at its door', () => {
+test('a write pause during a rollback is attributed to the rollback', () => {
   const end = seen.run.entries.at(-1)?.at ?? 0;
   const middle = seen.run.entries[Math.floor(seen.run.entries.length / 2)]?.at ?? 0;
-  // The second half of the run, told as a run of its own.
+  // The second half of the run, as a separate run.
   const run = { ...seen.run, entries: seen.run.entries.filter(({ at }) => at < middle) };
   const later = { ...seen.run, run: 'rollback', entries: seen.run.entries.filter(({ at }) => at >= middle) };
   const unanswered = silentFrom([middle + 100, Math.min(6_000, end - middle)]);
@@ -63,7 +63,7 @@ test('a gap while a rollback was under way is laid at its door', () => {
   expect(verdictOn({ run, followed: later, ...unanswered }).says).toMatch(/allowed\), during kv-\d /);
 });
 
-test('a second leader change is red where leadership is handed over, and nobody counts where the scenario takes leaders', () => {
+test('a second leader change fails with leadership transfer, unless the scenario disrupts leaders', () => {
   const at = seen.watched.samples.at(-1)?.answered ?? 0;
   const samples = [1, 2].flatMap((step) =>
     seen.watched.samples.slice(-3).map((one) => {
@@ -79,7 +79,7 @@ test('a second leader change is red where leadership is handed over, and nobody 
   expect(kind).toBe('failed');
   expect(says).toContain('leadership was handed over once, and no other term began');
   expect(verdictOn({ watched, leadership: 'disturbed' }).kind).toBe('passed');
-  // Half of the time after which a voter stands for election, waited right before it did.
+  // A host wait just before the election. Half of the election timeout is enough to excuse it.
   const excused = (ms: number): string => {
     const waits = [{ who: 'kv-1', from: at - 1_000, to: at, ms }];
     return verdictOn({ watched: { ...watched, host: { ...busyHost, waits } } }).kind;
@@ -89,7 +89,7 @@ test('a second leader change is red where leadership is handed over, and nobody 
 
 const firstReplaced = (): number => replacementsOf(seen.run.entries)[0]?.from ?? 0;
 
-test('on a quiet host a handover as slow as a switchover of PostgreSQL is judged by the budget of the service alone', () => {
+test('on an idle host, a handover as slow as a PostgreSQL switchover is checked only against the service’s budget', () => {
   const paused = silentFrom([firstReplaced(), 4_400]);
   expect(verdictOn({ ...paused, maxOutageMs: 6_000 })).toEqual({ kind: 'passed', says: '' });
   const { kind, says } = verdictOn({ ...paused, maxOutageMs: 4_000 });
@@ -97,11 +97,11 @@ test('on a quiet host a handover as slow as a switchover of PostgreSQL is judged
   expect(says).toContain('(4.00 s allowed)');
 });
 
-/** An outage of 6.5 s in the middle, and what was measured of the host. */
+/** The verdict with a write pause of 6.5 s in the middle, and these host waits. */
 function outage(waits: HostSeen['waits'], asked = seen.asked): ReturnType<typeof verdictOn> {
   const unanswered = silentFrom([middle(), 6_500]).watched;
   const host = { ...busyHost, waits };
-  // Nothing else is to be judged here.
+  // `disturbed` turns off the check of terms, which is not under test here.
   return verdictOn({ watched: { ...unanswered, host }, asked, leadership: 'disturbed' });
 }
 
@@ -112,7 +112,7 @@ const middle = (): number => {
 
 const waited = (who: string, from: number, ms: number) => ({ who, from, to: from + 6_500, ms });
 
-test('an outage that is within its bound without the waiting passes, and the verdict says with figures why it was not judged', () => {
+test('a write pause that is within budget after subtracting host waits passes, with a remark and figures', () => {
   const { kind, says } = outage([waited('kv-1', middle(), 4_000), waited(parties.clients, middle(), 1_000)]);
   expect(kind).toBe('passed');
   expect(says).toMatch(
@@ -120,23 +120,23 @@ test('an outage that is within its bound without the waiting passes, and the ver
   );
 });
 
-test('a product that is slow is red, on a quiet host and where the waiting explains too little of it', () => {
+test('a slow upgrade fails on an idle host, and if host waits explain too little of it', () => {
   expect(outage([]).kind).toBe('failed');
   expect(outage([waited('kv-1', middle(), 1_400)]).kind).toBe('failed');
-  // Two that waited at once are no longer wait.
+  // Concurrent waits do not add up.
   expect(outage([waited('kv-1', middle(), 1_400), waited('kv-2', middle(), 1_400)]).kind).toBe('failed');
-  // What was waited before and after the outage is no matter.
+  // Waits before and after the write pause do not count.
   expect(outage([waited('kv-1', middle() - 7_000, 6_500)]).kind).toBe('failed');
 });
 
-test('where somebody asked for a bound it decides however busy the host was', () => {
+test('an explicit budget applies however busy the host was', () => {
   const waits = [waited('kv-1', middle(), 6_500)];
   expect(outage(waits).kind).toBe('passed');
   expect(outage(waits, { outage: true, rest: false }).kind).toBe('failed');
   expect(outage(waits, { outage: false, rest: true }).kind).toBe('failed');
 });
 
-test('a node that is being replaced serves nobody, so that its machine waits excuses nothing', () => {
+test('host waits of a node that is being replaced excuse nothing, because it serves no client', () => {
   const [down] = downTimes(seen.run.entries);
   if (down === undefined) throw new Error('a node was taken down');
   const { watched } = silentFrom([down.from + 50, 6_500]);

@@ -5,8 +5,8 @@ import { shortBakes } from './environment.js';
 import type { RehearsalRequest } from './request.js';
 
 /**
- * What a rehearsal's cluster is made with. Its environment and its key pair get their names when they are made. Where clients have a login of
- * their own, machines in the clients' group may connect. Pure.
+ * The settings of a rehearsal's cluster. The environment and key pair are named later, when they are created. Clients with their own
+ * credentials connect through the clients' security group. Pure.
  */
 export function configOf(
   { cloud, region, nodes, strategy }: Pick<RehearsalRequest, 'cloud' | 'region' | 'nodes' | 'strategy'>,

@@ -5,10 +5,10 @@ import type { Bakes } from '@moult/service';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import { commandOf, type RehearsalRequest } from './request.js';
 
-/** Bakes are shortened for a rehearsal: they show the way, not the patience. Milliseconds. */
+/** A rehearsal's bake times (ms). They are short, because it tests the procedure and not long-term stability. */
 export const shortBakes: Bakes = { bakeMs: 3_000, canaryBakeMs: 4_000 };
 
-/** Where and with what a rehearsal is made. */
+/** Describes the cloud, settings and tools of a rehearsal for its report. */
 export async function environmentOf(
   request: RehearsalRequest,
   session: ClusterSession,

@@ -17,7 +17,7 @@ const scenarios = [
 
 const from = { seed: 7, region: null };
 
-test('what a rehearsal is when nobody says otherwise is as it was released with b7c8857', () => {
+test('the defaults of a rehearsal are those of the released commit b7c8857', () => {
   expect(readRequest({}, from)).toMatchObject({
     kind: 'request',
     request: {
@@ -45,6 +45,6 @@ test.each([
   { maxOutage: '0.5' },
   { region: 'eu-central-1' },
   ...scenarios.map((scenario) => ({ scenario })),
-])('%o is still taken', (flags) => {
+])('%o is still accepted', (flags) => {
   expect(readRequest(flags, from)).toMatchObject({ kind: 'request' });
 });

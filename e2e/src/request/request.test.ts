@@ -10,7 +10,7 @@ function requested(
   throw new Error(read.because.join(' '));
 }
 
-test('without a flag it is the default scenario of Consul, with a drawn seed', () => {
+test('without flags, the request is Consul’s default scenario with a random seed', () => {
   expect(requested({})).toMatchObject({
     service: 'consul',
     scenario: 'upgrade',
@@ -22,7 +22,7 @@ test('without a flag it is the default scenario of Consul, with a drawn seed', (
   });
 });
 
-test('bounds on speed decide where somebody asked for them, and the command that is written down asks for no more', () => {
+test('speed budgets are strict only if requested, and the repeat command requests no others', () => {
   expect(requested({})).toMatchObject({ speedDecides: false });
   expect(requested({})).not.toHaveProperty('maxOutage');
   expect(commandOf(requested({}))).not.toMatch(/max-outage|speed-decides/);
@@ -32,7 +32,7 @@ test('bounds on speed decide where somebody asked for them, and the command that
   );
 });
 
-test('a scenario brings its own count of nodes and strategy, and a flag goes before them', () => {
+test('a scenario has its own node count and strategy, which flags override', () => {
   expect(requested({ scenario: 'five-nodes' }).nodes).toBe(5);
   expect(requested({ scenario: 'upgrade-replace' }).strategy).toBe('replace');
   expect(requested({ scenario: 'upgrade-replace', nodes: '5' }).nodes).toBe(5);
@@ -44,24 +44,24 @@ test.each([
   [{ cloud: 'aws' }, 'eu-north-1'],
   [{ cloud: 'aws', region: 'us-east-1' }, 'eu-north-1'],
   [{ region: 'eu-west-3' }, null],
-])('the command that is written down for %j with AWS_REGION %j asks for the same again', (flags, region) => {
+])('the repeat command for %j with AWS_REGION %j gives the same request', (flags, region) => {
   const request = requested(flags, region);
   const words = commandOf(request).split(' -- ')[1]?.split(' --') ?? [];
   const typed = words.map((word) => word.replace(/^--/, '').split(' '));
   const again = Object.fromEntries(
     typed.map(([name = '', value]) => [name.replace(/-(.)/g, (_, one: string) => one.toUpperCase()), value]),
   );
-  // Typed by somebody whose environment says otherwise.
+  // Run in a shell with another AWS_REGION.
   expect(requested(again, 'ap-south-1')).toEqual(request);
 });
 
-test('the region of the environment counts on AWS, and a flag goes before it', () => {
+test('AWS_REGION applies on AWS, and --region overrides it', () => {
   expect(requested({ cloud: 'aws' }, 'eu-north-1').region).toBe('eu-north-1');
   expect(requested({ cloud: 'aws', region: 'eu-west-3' }, 'eu-north-1').region).toBe('eu-west-3');
   expect(requested({}, 'eu-north-1').region).toBe('us-east-1');
 });
 
-test('a command that a refusal names can be typed where moult was installed', () => {
+test('a command that a refusal suggests works in an installed package', () => {
   vi.stubEnv('MOULT_COMMAND', 'npx moult');
   const read = readRequest({ cleanUp: true }, { seed: 1, region: null });
   vi.unstubAllEnvs();

@@ -11,7 +11,7 @@ const withHits = (hits: number): Pick<LocalCloud, 'faults'> => {
   return { faults: { list } as unknown as LocalCloud['faults'] };
 };
 
-test('a fault that hit nothing is no proof, and neither is one that is not there', () => {
+test('a fault that never occurred or does not exist leaves the check undecided', () => {
   expect(hitCheck(withHits(2), fault)).toMatchObject({ held: 'yes', evidence: '2 of 3 were hit' });
   expect(hitCheck(withHits(0), fault).held).toBe('undecided');
   expect(hitCheck(withHits(2), { ...fault, name: 'another' }).held).toBe('undecided');
@@ -21,7 +21,7 @@ const running = (...vpcs: readonly string[]): Pick<LocalCloud, 'machines'> => ({
   machines: () => vpcs.map((vpcId) => ({ vpcId })) as unknown as ReturnType<LocalCloud['machines']>,
 });
 
-test('a machine too many or too few is red, and another network’s is not counted', () => {
+test('a wrong number of instances fails, and those of another VPC are not counted', () => {
   const description = { vpcId: 'vpc-1', nodes: [{}, {}] } as unknown as Parameters<
     typeof machinesCheck
   >[0]['description'];
@@ -34,7 +34,7 @@ test('a machine too many or too few is red, and another network’s is not count
   expect(machinesCheck(withClients, running('vpc-1', 'vpc-1', 'vpc-1')).held).toBe('yes');
 });
 
-test('faults beyond those that a picture can show are counted', () => {
+test('faults beyond the timeline’s limit are summarized as a count', () => {
   const time = new Date(5_000).toISOString();
   const events = (many: number): Pick<LocalCloud, 'faults'> => ({
     faults: {
@@ -49,7 +49,7 @@ test('faults beyond those that a picture can show are counted', () => {
   expect(faultsSince(events(43), 6_000)).toEqual([]);
 });
 
-test('answers that lag are counted, and a cloud that never lagged is no proof', async () => {
+test('stale responses are counted, and without any the check is undecided', async () => {
   const cloud = {
     machines: () =>
       [{ instanceId: 'i-1', state: 'running' }] as unknown as ReturnType<LocalCloud['machines']>,

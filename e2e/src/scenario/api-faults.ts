@@ -9,12 +9,12 @@ import { type ScenarioResult, runOf, type Scenario, type ScenarioContext } from 
 import { staleCheck, watchStale } from './stale-watch.js';
 import { provedCheck } from './upgrade.js';
 
-/** Something that the cloud does wrong while the cluster is upgraded, and what must hold all the same. */
+/** An EC2 API fault that is injected during the upgrade. */
 interface ApiStory {
   readonly name: string;
   readonly says: string;
   readonly fault: Fault;
-  /** What must hold in this story beside what must in all of them. */
+  /** Checks in addition to those that all API fault scenarios share. */
   readonly holds?: (run: RunRead) => readonly Check[];
 }
 
@@ -56,7 +56,7 @@ const stories: readonly ApiStory[] = [
   },
 ];
 
-/** One scenario for each thing that the cloud may do wrong. */
+/** One scenario for each EC2 API fault. */
 export const apiFaults: readonly Scenario[] = stories.map((story) => ({
   name: story.name,
   says: story.says,
@@ -86,7 +86,7 @@ async function playUnder({ fault, holds }: ApiStory, stage: ScenarioContext): Pr
   };
 }
 
-/** Reads that lag three seconds behind every write. */
+/** The scenario in which EC2 reads lag up to three seconds behind writes. */
 export const staleReads: Scenario = {
   name: 'stale-reads',
   nodes: 3,
@@ -127,7 +127,7 @@ async function onceCheck(
   });
 }
 
-/** A fault that hit nothing has shown nothing. */
+/** Checks that the injected fault occurred. Otherwise the scenario proves nothing. */
 export function hitCheck({ faults }: Pick<LocalCloud, 'faults'>, fault: Fault): Check {
   const status = faults.list().find(({ name }) => name === fault.name);
   const hits = status?.hits ?? 0;
@@ -138,7 +138,7 @@ export function hitCheck({ faults }: Pick<LocalCloud, 'faults'>, fault: Fault): 
   };
 }
 
-/** Nothing was forgotten: as many machines run as there are nodes, apart from that of clients with credentials. */
+/** Checks that exactly one instance runs per node, not counting the clients' instance. */
 export function machinesCheck(
   {
     description,
@@ -159,10 +159,10 @@ export function machinesCheck(
   };
 }
 
-/** More marks than that make a picture nobody can read. */
+/** The most fault marks on the timeline. More would make it unreadable. */
 const mostMarks = 40;
 
-/** What faults did since an instant, as marks for the timeline. */
+/** The fault events since a given time, as marks for the timeline. */
 export function faultsSince({ faults }: Pick<LocalCloud, 'faults'>, since: number): ScenarioResult['faults'] {
   const marks = faults
     .events()
@@ -170,7 +170,7 @@ export function faultsSince({ faults }: Pick<LocalCloud, 'faults'>, since: numbe
     .filter(({ at }) => at >= since);
   const [next, ...rest] = marks.slice(mostMarks);
   if (next === undefined) return marks;
-  // What is left out is said: a picture that ends early must not pass for faults that ended.
+  // State the omission, so that the faults do not appear to have stopped.
   const more = { ...next, says: `and ${String(1 + rest.length)} more that are not shown` };
   return [...marks.slice(0, mostMarks), more];
 }

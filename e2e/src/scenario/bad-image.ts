@@ -5,10 +5,10 @@ import { endOf, describeCommandEnd } from './command-end.js';
 import type { RunRead } from '../watch/journal.js';
 import { type ScenarioResult, runOf, type Scenario, type ScenarioContext } from './scenario.js';
 
-/** An image that will never be healthy is given this long to be (ms): by default it is a quarter of an hour. */
+/** Deadline for the broken image to become healthy (ms), instead of the default of 15 minutes. */
 const hopelessMs = 40_000;
 
-/** The new image passes its own tests and is no good. */
+/** The scenario in which the new image passes its own tests but never becomes healthy. */
 export const badImage: Scenario = {
   name: 'bad-image',
   nodes: 3,
@@ -55,7 +55,7 @@ async function play(stage: ScenarioContext): Promise<ScenarioResult> {
   };
 }
 
-/** Whether the run halted where a service that never becomes healthy must stop it: at the canary, once it has the new image. Pure. */
+/** Checks that the run halted at the canary, after it got the new image. Pure. */
 export function haltedAtCanary(run: RunRead | null): Check {
   const name = 'the run halted at the canary, whose service did not become healthy';
   const canary = run?.plan.moves.find((move) => move.canary)?.node;
@@ -66,7 +66,7 @@ export function haltedAtCanary(run: RunRead | null): Check {
   return { name, held: isThere ? 'yes' : 'no', evidence: `${subject}, ${step}: ${because}` };
 }
 
-/** Whether a single node was taken down in a run. Pure. */
+/** Checks that a run took down exactly one node. Pure. */
 export function canaryAlone(entries: readonly Entry[], name: string): Check {
   const nodes = new Set(
     entries.flatMap(({ fact }) =>
@@ -77,8 +77,8 @@ export function canaryAlone(entries: readonly Entry[], name: string): Check {
 }
 
 /**
- * The run that halted switched the guard on. It stays on while the canary is out, and the rollback puts back what was found.
- * Empty for a service that needs no guard. Pure.
+ * Checks that the rollback restored the service settings that the halted run changed in `set-guard`. They stay changed while the canary is
+ * down. Empty for a service without such settings. Pure.
  */
 export function settingsBack(halted: readonly Entry[], after: readonly Entry[]): readonly Check[] {
   const found = halted.flatMap(({ fact }) =>

@@ -15,21 +15,21 @@ beforeAll(async () => {
   entries = await scenario.world.journal.read(0);
 });
 
-test('a node that is taken down while another is away is red', () => {
+test('taking a node down while another is unreachable fails', () => {
   const down = entries.find(({ fact }) => fact.kind === 'effect-intended' && fact.step === 'take-down');
   const at = down?.at ?? 0;
   expect(untouchedCheck(entries, { node: 'kv-9', from: at - 1, to: at + 1 }).held).toBe('no');
   expect(untouchedCheck(entries, { node: 'kv-9', from: at + 1, to: at + 2 }).held).toBe('yes');
 });
 
-test('a run that touched more than the canary, or nothing, is red', () => {
+test('a run fails if it touched more than the canary, or nothing', () => {
   expect(canaryAlone(entries, 'alone').held).toBe('no');
   expect(canaryAlone([], 'alone').held).toBe('no');
   const first = entries.findIndex(({ fact }) => fact.kind === 'step-passed' && fact.step === 'prove');
   expect(canaryAlone(entries.slice(0, first), 'alone').held).toBe('yes');
 });
 
-test('only a halt of the canary, once it has the new image, is what a bad image must lead to', async () => {
+test('a bad image must halt the run at the canary, after it got the new image', async () => {
   const scenario = new Scenario({ seed: 7, nodes: 3 });
   const plan = await scenario.mustPlan('upgrade', '2');
   scenario.world.service.sickImages.add('ami-2');
@@ -47,17 +47,17 @@ test('only a halt of the canary, once it has the new image, is what a bad image 
   expect(haltedAtCanary(null).held).toBe('no');
 });
 
-test('a run that one runner did alone is no proof that another can take over', () => {
+test('a run with a single runner does not prove a takeover', () => {
   expect(takenOverCheck(entries).held).toBe('no');
 });
 
-test('settings that a halted run changed and nobody put back are red', () => {
+test('settings that a halted run changed must be restored', () => {
   expect(settingsBack(entries, entries)).toMatchObject([{ held: 'yes' }]);
   expect(settingsBack(entries, [])).toMatchObject([{ held: 'no', evidence: 'nothing was put back' }]);
   expect(settingsBack([], entries)).toEqual([]);
 });
 
-test('a command that wrote no report, or a red one, is red', async () => {
+test('a missing or failed report fails', async () => {
   const report = rehearsalReport(judged(await material()), { kind: 'nothing' });
   expect(reportCheck({ kind: 'report', report })).toMatchObject({ held: 'yes', evidence: 'passed' });
   const verdict = { kind: 'failed', causes: [{ kind: 'failed', says: 'It halted.' }] } as const;

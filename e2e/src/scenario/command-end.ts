@@ -1,16 +1,16 @@
 import { CommandFailed, type ExitCode, type ClusterSession } from '@moult/cli';
 import { errorMessage } from '@moult/rolling-upgrade';
 
-/** How a command ended: with an exit code, and with what it said where it could not go on. */
+/** A command's exit code and error message. */
 export interface CommandEnd {
   readonly code: ExitCode;
-  /** Null: it ended the way a command ends. */
+  /** The error message; null if the command did not throw. */
   readonly says: string | null;
 }
 
 /**
- * Does a command's work and gives its end as a value, whatever it was: a refusal, or a proof that something is left, is what a
- * rehearsal is there to report. Rejects only where a person asked to stop, for then nobody waits for a report.
+ * Runs a command and returns any failure as a value, because a rehearsal must report it. Rejects only after an interrupt, when no report is
+ * written.
  */
 export async function endOf(
   session: ClusterSession,
@@ -25,7 +25,7 @@ export async function endOf(
   }
 }
 
-/** An end in words. Pure. */
+/** Describes a command's exit code and error. Pure. */
 export function describeCommandEnd({ code, says }: CommandEnd): string {
   return says === null ? `exit code ${String(code)}` : `exit code ${String(code)}: ${says}`;
 }

@@ -16,19 +16,19 @@ import type { CommandEnd } from './command-end.js';
 import { type ScenarioResult, runOf, type Scenario, type ScenarioContext } from './scenario.js';
 import { provedCheck } from './upgrade.js';
 
-/** The steps of the canary at which the runner may die; drawn by the seed. */
+/** The canary's steps at which the runner may be killed. The seed chooses one. */
 const deadlySteps = [
   ...['launch', 'save-snapshot', 'take-down', 'detach-volume', 'move-address', 'snapshot-volume'],
   ...['attach-volume', 'mount-volume', 'start-service', 'prove'],
 ];
 
-/** From the start of a run to its last step (ms). */
+/** Timeout of a whole run (ms). */
 const runMs = 600_000;
 
-/** Between two looks at the journal (ms): a step of the engine takes a tenth of a second and more. */
+/** Polling interval for the journal (ms). A step takes at least 100 ms. */
 const followMs = 50;
 
-/** The upgrade is a process that is killed, and the same command is typed again. */
+/** The scenario in which the upgrade process is killed, and the same command is run again. */
 export const crashRunner: Scenario = {
   name: 'crash-runner',
   nodes: 3,
@@ -67,7 +67,7 @@ async function play(stage: ScenarioContext): Promise<ScenarioResult> {
   }
 }
 
-/** The command as an operator types it, in a process of its own. */
+/** Starts the upgrade command in a separate process, as an operator would. */
 function runner(
   { session, service }: ScenarioContext,
   { identity, home }: { readonly identity: string; readonly home: string },
@@ -101,7 +101,7 @@ function runner(
     stdout: 'ignore',
     stderr: 'pipe',
     reject: false,
-    // Whoever stops the rehearsal stops the command as a person would, and it ends at its own safe point.
+    // An interrupt is forwarded as a signal, so that the command stops at its next safe point.
     cancelSignal: interrupts.first,
     forceKillAfterDelay: false,
   });
@@ -109,10 +109,10 @@ function runner(
 
 type Runner = ReturnType<typeof runner>;
 
-/** Follows the journal; whether a step has begun by now. */
+/** Reads new journal entries, and returns a test of whether a step has started. */
 type Follow = () => Promise<(step: string) => boolean>;
 
-/** Kills a runner in a step, and gives the instant. Throws an Error with its last words when it ends before. */
+/** Kills a runner during a step, and returns the time. Throws an Error with the end of its output if it exits earlier. */
 async function killAt(step: string, process: Runner, look: Follow): Promise<number> {
   const isIn = async (): Promise<PollResult<void>> =>
     (await look())(step) ? { kind: 'done', value: undefined } : { kind: 'not-yet', because: 'it is not' };
@@ -131,7 +131,7 @@ async function killAt(step: string, process: Runner, look: Follow): Promise<numb
   return at;
 }
 
-/** Follows a runner until it has ended; one that does not end in time is killed, and that is its end. */
+/** Follows a runner until it exits, and kills it on timeout. */
 async function followed(process: Runner, look: Follow): Promise<CommandEnd> {
   const over = overWith(process);
   const limit = setTimeout(() => process.kill('SIGKILL'), runMs);
@@ -143,7 +143,7 @@ async function followed(process: Runner, look: Follow): Promise<CommandEnd> {
     await look();
   } finally {
     clearTimeout(limit);
-    // One that ended hears nothing; one that cannot be followed any more must not outlive the scenario.
+    // The runner must not outlive the scenario if reading the journal fails. This has no effect if it has exited.
     process.kill('SIGKILL');
   }
   const { exitCode, stderr } = await process;
@@ -151,20 +151,20 @@ async function followed(process: Runner, look: Follow): Promise<CommandEnd> {
   return { code: 3, says: `it ended with ${String(exitCode)}: ${tail(stderr)}` };
 }
 
-/** Aborts when a process has ended. */
+/** A signal that aborts when the process exits. */
 function overWith(process: Runner): AbortSignal {
   const over = new AbortController();
   void process.finally(() => over.abort(new Error('the runner has ended')));
   return over.signal;
 }
 
-/** The journal is followed where the runner writes it: what happens in another process is seen nowhere else. */
+/** Polls the journal, which is the only view of a runner in another process. */
 async function follow({ watch }: ScenarioContext, follower: RunFollower): Promise<(step: string) => boolean> {
   for (const entry of await follower.news()) watch.see(entry);
   return (step) => watch.has((fact) => fact.kind === 'step-started' && fact.step === step);
 }
 
-/** Whether one runner really took over from another. Pure. */
+/** Checks that a second runner took over the run. Pure. */
 export function takenOverCheck(entries: readonly Entry[]): Check {
   const runners = entries.filter(({ fact }) => fact.kind === 'runner-attached').length;
   return {
@@ -190,7 +190,7 @@ async function readReport(
   return parseReport(await readFile(file, 'utf8').catch(() => ''));
 }
 
-/** The command writes a report of every run, also of one whose first runner is dead. Pure. */
+/** Checks that the command wrote a passing report, although the run's first runner was killed. Pure. */
 export function reportCheck(parsed: ParsedReport): Check {
   const name = 'the command wrote the report of the run, and it passed';
   if (parsed.kind !== 'report') return { name, held: 'no', evidence: parsed.because };

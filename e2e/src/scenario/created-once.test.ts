@@ -26,7 +26,7 @@ beforeAll(async () => {
   made = { machines, snapshots: savedIn(run.entries), volumes };
 });
 
-/** The snapshots by what was meant: the answer that names one may be lost. */
+/** The snapshots according to the journal's intents, because the response with the snapshot id may be lost. */
 function savedIn(entries: readonly Entry[]): CreatedResources['snapshots'] {
   return entries.flatMap(({ fact }) =>
     fact.kind === 'effect-intended' && fact.effect.kind === 'snapshot-volume'
@@ -35,7 +35,7 @@ function savedIn(entries: readonly Entry[]): CreatedResources['snapshots'] {
   );
 }
 
-/** The creation launched as many machines, others. */
+/** Converts an entry into one of the creation run, which launched the same number of other instances. */
 function asCreation(entry: Entry): Entry {
   const { fact } = entry;
   if (fact.kind !== 'effect-done' || fact.result['instance'] === undefined) return entry;
@@ -45,21 +45,21 @@ function asCreation(entry: Entry): Entry {
 const check = (changed: Partial<CreatedResources> = {}): ReturnType<typeof createdOnceCheck> =>
   createdOnceCheck({ ...made, ...changed }, { created, run, volumes });
 
-test('what was made once passes, with its counts', () => {
+test('resources that were created once pass, with their counts', () => {
   expect(check()).toMatchObject({
     held: 'yes',
     evidence: '6 machines, 3 snapshots, 3 data volumes made, each in a journal, as many as were planned',
   });
 });
 
-test('a machine that was launched twice and terminated once is red and named', () => {
+test('an instance that was launched twice fails and is named, although one was terminated', () => {
   expect(check({ machines: [...made.machines, 'i-twin'] })).toMatchObject({
     held: 'no',
     evidence: 'machines that no journal knows: i-twin',
   });
 });
 
-test('a second snapshot of a volume, one of no node, and another volume are red', () => {
+test('a duplicate snapshot, a snapshot of an unknown volume, and an extra volume each fail', () => {
   const { volume = '' } = made.snapshots[0] ?? {};
   expect(check({ snapshots: [...made.snapshots, { id: 'snap-twin', volume }] })).toMatchObject({
     held: 'no',
@@ -69,14 +69,14 @@ test('a second snapshot of a volume, one of no node, and another volume are red'
   expect(check({ volumes: [...volumes, 'vol-4'] }).held).toBe('no');
 });
 
-test('a snapshot that was to be taken and is not there is red too', () => {
+test('a planned snapshot that is missing fails too', () => {
   expect(check({ snapshots: made.snapshots.slice(1) })).toMatchObject({
     held: 'no',
     evidence: '2 snapshots for 3',
   });
 });
 
-test('a node that goes down before its replacement runs, or before that one was tested, is red', () => {
+test('taking a node down before its replacement runs or was tested fails', () => {
   const held = (entries: readonly Entry[]): string | undefined =>
     replacementFirst({ ...run, entries })[0]?.held;
   const without = (step: string): Entry[] =>

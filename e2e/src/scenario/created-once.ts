@@ -9,15 +9,15 @@ import { tagKeys } from '@moult/aws';
 import type { Check } from '@moult/report';
 import type { RunRead } from '../watch/journal.js';
 
-/** What EC2 has ever made for an environment, by id; machines that are terminated too, which it shows for an hour. */
+/** The ids of an environment's EC2 resources, including terminated instances, which EC2 lists for an hour. */
 export interface CreatedResources {
   readonly machines: readonly string[];
   readonly snapshots: readonly { readonly id: string; readonly volume: string }[];
-  /** The data volumes of nodes; a root volume comes and goes with its machine. */
+  /** The nodes' data volumes. Root volumes are created and deleted with their instances. */
   readonly volumes: readonly string[];
 }
 
-/** Asks EC2 itself, not the engine. */
+/** Lists an environment's resources directly from EC2, independently of the engine. */
 export async function listCreated(client: EC2Client, environment: string): Promise<CreatedResources> {
   const Filters = [{ Name: `tag:${tagKeys.environment}`, Values: [environment] }];
   const machines: string[] = [];
@@ -39,12 +39,12 @@ export async function listCreated(client: EC2Client, environment: string): Promi
   return { machines, snapshots, volumes };
 }
 
-/** Empty for the clients' machine, which belongs to no node. */
+/** Empty for the clients' instance, which belongs to no node. */
 function nodeInstanceId({ InstanceId = '', Tags = [] }: Instance): readonly string[] {
   return Tags.some(({ Key }) => Key === tagKeys.node) ? [InstanceId] : [];
 }
 
-/** The runs that may have made things, and the volumes that Terraform made for them. */
+/** The runs that may have created resources, and the data volumes that Terraform created. */
 export interface CreatedBy {
   readonly created: RunRead;
   readonly run: RunRead | null;
@@ -52,9 +52,8 @@ export interface CreatedBy {
 }
 
 /**
- * Lays what EC2 has made beside what the journals know and the plan wanted: one machine for each node that was created and each
- * move, one snapshot for each volume that was to be saved, no volume but those of the nodes. A thing that was made twice shows although one of the two
- * is gone by now. Pure.
+ * Compares EC2's resources with the journals and plans: one instance per created or replaced node, one snapshot per planned volume, and no
+ * extra data volume. It detects a duplicate even if one copy was already terminated. Pure.
  */
 export function createdOnceCheck(made: CreatedResources, { created, run, volumes }: CreatedBy): Check {
   const name = 'nothing was made twice';
@@ -85,8 +84,8 @@ export function createdOnceCheck(made: CreatedResources, { created, run, volumes
 }
 
 /**
- * One snapshot of each volume that a journal meant to save. By volume, because the call takes no idempotency token: when its
- * answer is lost, the engine finds the snapshot by a look, and the journal never has its id.
+ * One snapshot for each volume that the journal intended to snapshot. They are matched by volume, because CreateSnapshot has no idempotency
+ * token: if its response is lost, the journal never gets the snapshot id.
  */
 function plannedSnapshots(seen: CreatedResources['snapshots'], run: RunRead | null): readonly string[] {
   const meant = new Map<string, string>();

@@ -10,19 +10,19 @@ import { endOf } from './command-end.js';
 import { type ScenarioResult, runOf, type Scenario, type ScenarioContext } from './scenario.js';
 import { provedCheck } from './upgrade.js';
 
-/** How long the member stays away: long enough that a run which did not wait would have taken the next node (ms). */
+/** How long the member stays down (ms): long enough that a run which did not wait would take down the next node. */
 const awayMs = 25_000;
 
-/** From the start of the run until its canary is back (ms). */
+/** Timeout from the start of the run until its canary has rejoined (ms). */
 const canaryMs = 300_000;
 
 /**
- * Between the canary's first word as a voter and the loss (ms). An absence is counted from the last answer before it to the first one
- * after it: two that meet within one round of questions would be seen as one moment in which both were away.
+ * Delay between the canary's return as a voter and the kill (ms). An outage is measured from the last response before it to the first after
+ * it, so two outages within one sampling round would appear to overlap.
  */
 const apartMs = 1_000;
 
-/** A member's machine dies while the run is under way. */
+/** The scenario in which a member's instance dies during the upgrade. */
 export const loseAMember: Scenario = {
   name: 'lose-a-member',
   nodes: 3,
@@ -46,7 +46,7 @@ async function play(stage: ScenarioContext): Promise<ScenarioResult> {
     failed.abort();
     throw error;
   });
-  // Both have ended before anybody goes on: an upgrade that nobody waits for would outlive its cluster.
+  // Wait for both, so that the upgrade does not outlive its cluster.
   const [end, away] = await Promise.allSettled([ended, lost]);
   if (end.status === 'rejected') throw end.reason;
   const run = await runOf(stage);
@@ -63,13 +63,13 @@ async function play(stage: ScenarioContext): Promise<ScenarioResult> {
   };
 }
 
-/** A member that could not be lost has shown nothing. */
+/** The check is undecided if no member could be killed. */
 function notLostCheck(reason: unknown): Check {
   const because = errorMessage(reason);
   return { name: 'no node was taken down while a member was away', held: 'undecided', evidence: because };
 }
 
-/** The same session, stopped at once when the scenario cannot be told. */
+/** Wraps a session so that it stops at once if the scenario fails. */
 function stoppable(session: ClusterSession, failed: AbortSignal): ClusterSession {
   const { interrupts } = session;
   const { first, second } = interrupts;
@@ -85,7 +85,7 @@ function stoppable(session: ClusterSession, failed: AbortSignal): ClusterSession
   };
 }
 
-/** A time in which a member was away. */
+/** A time span in which a member was down. */
 export interface MemberAbsence {
   readonly node: string;
   readonly from: number;
@@ -126,7 +126,7 @@ async function loseOne(
   return { node: victim, from, to };
 }
 
-/** Whether the run kept its hands off every other node while one was away. Pure. */
+/** Checks that the run took no node down while the killed member was down. Pure. */
 export function untouchedCheck(entries: readonly Entry[], { node, from, to }: MemberAbsence): Check {
   const taken = entries.filter(
     ({ at, fact }) => fact.kind === 'effect-intended' && fact.step === 'take-down' && at > from && at < to,

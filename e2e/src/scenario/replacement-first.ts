@@ -5,8 +5,8 @@ import type { RunRead } from '../watch/journal.js';
 const before = ['launch', 'test-replacement'] as const;
 
 /**
- * Whether every node went down only when the machine that takes its place ran and had been tested. Empty where the strategy is another:
- * `replace` takes the node down first. Pure.
+ * Checks that every node was taken down only after its replacement instance was running and tested. Empty for the strategy `replace`, which
+ * takes the node down first. Pure.
  */
 export function replacementFirst({ plan, entries }: Pick<RunRead, 'plan' | 'entries'>): readonly Check[] {
   if (plan.strategy !== 'swap') return [];
@@ -24,7 +24,7 @@ export function replacementFirst({ plan, entries }: Pick<RunRead, 'plan' | 'entr
   return [{ name, held: 'yes', evidence }];
 }
 
-/** What is done again counts when it has passed again. */
+/** A reopened step counts only once it has passed again. */
 function hasPassed(entries: readonly Entry[], node: string, step: string): boolean {
   const last = entries.findLast(
     ({ fact }) =>

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { RunRead } from '../watch/journal.js';
 import { playScenario, type ScenarioContext } from './scenario.js';
 
-/** A stage whose cluster has no journal. */
+/** A scenario context whose cluster has no journal. */
 function stageThat(first: AbortSignal, say: (line: string) => void): ScenarioContext {
   const s3 = new S3Client({ region: 'nowhere' });
   s3.send = () => Promise.reject(new NoSuchKey({ message: 'none', $metadata: { httpStatusCode: 404 } }));
@@ -20,7 +20,7 @@ function stageThat(first: AbortSignal, say: (line: string) => void): ScenarioCon
 
 const play = (): Promise<never> => Promise.reject(new Error('example failure'));
 
-test('a scenario that cannot go on leaves what was seen to be judged, and what it promised open', async () => {
+test('a scenario that throws keeps its evidence, and its own checks are undecided', async () => {
   const said: string[] = [];
   const stage = stageThat(new AbortController().signal, (line) => said.push(line));
   expect(await playScenario({ play }, stage)).toEqual({
@@ -37,7 +37,7 @@ test('a scenario that cannot go on leaves what was seen to be judged, and what i
   expect(said).toEqual(['the scenario stopped: example failure']);
 });
 
-test('a scenario that a person stops is not judged', async () => {
+test('an interrupted scenario is not evaluated', async () => {
   const stop = new AbortController();
   stop.abort(new Error('stopped'));
   const stage = stageThat(stop.signal, () => undefined);

@@ -7,17 +7,17 @@ import type { RehearsedService } from '../rehearsed-service.js';
 import type { RunWatch } from '../watch/run-watch.js';
 import { readRun, type RunRead } from '../watch/journal.js';
 
-/** Who votes and who leads, by the members' own latest words. */
+/** The current voters and leader, according to the members' latest responses. */
 export interface Voters {
   (): readonly string[];
   leader(): string | null;
 }
 
-/** What a scenario works with, once the cluster stands and clients are at work. */
+/** The inputs of a scenario, once the cluster exists and the clients are running. */
 export interface ScenarioContext {
   readonly service: RehearsedService;
   readonly description: ClusterDescription;
-  /** The environment with the release that is upgraded to. */
+  /** The session, with the target release. */
   readonly session: ClusterSession;
   readonly seed: number;
   /** The run that created the cluster. */
@@ -26,45 +26,45 @@ export interface ScenarioContext {
   readonly voters: Voters;
   /** Null on AWS. */
   readonly cloud: LocalCloud | null;
-  /** The key to log in with, as text. */
+  /** The SSH private key, as text. */
   readonly privateKey: string;
   readonly say: (line: string) => void;
 }
 
-/** What came of it. */
+/** The runs, faults and checks of a finished scenario. */
 export interface ScenarioResult {
-  /** The run to be judged and shown; null: none was begun, as where a plan is refused. */
+  /** The run to evaluate and report; null if none started, for example because the plan was refused. */
   readonly run: RunRead | null;
-  /** Another run that the scenario began after it, such as a rollback. */
+  /** A second run that the scenario started afterwards, such as a rollback. */
   readonly followed?: RunRead;
   readonly faults: ReportParts['faults'];
-  /** What the scenario promised and saw. */
+  /** The scenario's own checks. */
   readonly checks: readonly Check[];
 }
 
-/** One scenario of an upgrade, and what must hold in it. */
+/** An upgrade scenario and its expected outcome. */
 export interface Scenario {
   readonly name: string;
-  /** What happens and what must hold, in a sentence. */
+  /** A one-sentence description, for the help text. */
   readonly says: string;
   readonly nodes: number;
-  /** Only a service without a leader can play it. */
+  /** The scenario requires a leaderless service. */
   readonly leaderless?: true;
   readonly strategy: 'swap' | 'replace';
-  /** Instead of the service's own limit, where the scenario itself takes members away. */
+  /** Overrides the service's write pause limit (ms), for a scenario that kills members. */
   readonly maxOutageMs?: number;
-  /** `local`: needs what only the local cloud can do. */
+  /** `local` if the scenario needs the local cloud's fault injection. */
   readonly where: 'anywhere' | 'local';
   readonly expected: ExpectedEnd;
-  /** `planned`: nothing but the upgrade itself touches the leader. `disturbed`, where nobody says so. */
+  /** `planned` if only the upgrade affects the leader. The default is `disturbed`. */
   readonly leadership?: 'planned';
-  /** Another release than the service's own is upgraded to. */
+  /** Overrides the target release. */
   readonly to?: (service: RehearsedService) => InfraRelease;
   /** The scenario rolls back, so it starts from the release's own image: Consul cannot be downgraded. */
   readonly rollsBack?: true;
-  /** What differs from the settings of a rehearsal. */
+  /** Overrides of the rehearsal's engine settings. */
   readonly settings?: Readonly<Record<string, unknown>>;
-  /** How far the local cloud's reads lag behind, instead of its profile's figure (ms). */
+  /** Overrides how far the local cloud's reads lag behind writes (ms). */
   readonly staleReadsMs?: number;
   readonly play: (stage: ScenarioContext) => Promise<ScenarioResult>;
 }
@@ -74,7 +74,7 @@ export function releaseTo(scenario: Scenario, service: RehearsedService): InfraR
   return scenario.to?.(service) ?? service.to;
 }
 
-/** The run that a scenario has begun; null while the last one is still that which created the cluster. */
+/** The run that the scenario started; null if the last run is still the cluster's creation. */
 export async function runOf({
   session,
   created,
@@ -83,10 +83,7 @@ export async function runOf({
   return run?.run === created.run ? null : run;
 }
 
-/**
- * Plays a scenario. One that cannot go on is not the end of what was seen: the run is judged all the same, and what the scenario
- * promised is open. Rejects when a person has asked to stop.
- */
+/** Runs a scenario. If it throws, its run is still evaluated and its own checks are undecided. Rejects after an interrupt. */
 export async function playScenario(
   { play }: Pick<Scenario, 'play'>,
   stage: ScenarioContext,

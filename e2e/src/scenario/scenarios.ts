@@ -12,7 +12,7 @@ export const scenarios: readonly Scenario[] = [
   waves,
 ];
 
-/** The scenarios that a service with a leader can play. */
+/** The scenarios that apply to a service with a leader. */
 export const quorumScenarios: readonly Scenario[] = scenarios.filter(({ leaderless }) => leaderless !== true);
 
 /** The scenario with a name that a request has validated. */

@@ -3,19 +3,16 @@ import { paginateDescribeInstances, type EC2Client } from '@aws-sdk/client-ec2';
 import type { LocalCloud } from '@moult/local-cloud';
 import type { Check } from '@moult/report';
 
-/** Between two looks (ms): a state that nobody sees yet lasts for a second and a half on average. */
+/** Polling interval (ms). A stale state lasts 1.5 s on average. */
 const everyMs = 200;
 
-/** What Describe calls showed beside what was so. */
+/** How many Describe calls were made, and how many were stale. */
 export interface StaleSeen {
   readonly looks: number;
   readonly stale: number;
 }
 
-/**
- * Asks the cloud as the engine does and lays the answer beside what is so, until it is told to stop: whether answers were stale at
- * all while the engine worked.
- */
+/** Compares DescribeInstances with the cloud's true state until `over` aborts, to prove that reads were stale during the upgrade. */
 export async function watchStale(
   cloud: Pick<LocalCloud, 'machines'>,
   ec2: EC2Client,
@@ -25,7 +22,7 @@ export async function watchStale(
   while (!over.aborted) {
     const before = truthOf(cloud);
     const shown = await shownBy(ec2).catch(() => null);
-    // What changed while the answer was on its way is nobody's staleness.
+    // Skip the comparison if the state changed during the call.
     if (shown !== null && before === truthOf(cloud)) {
       looks += 1;
       if (shown !== before) stale += 1;
@@ -56,7 +53,7 @@ function linesOf(machines: readonly (readonly [id: string, state: string])[]): s
     .join('\n');
 }
 
-/** A cloud that answered freshly each time has shown nothing. Pure. */
+/** Checks that stale reads occurred. Otherwise the scenario proves nothing. Pure. */
 export function staleCheck({ looks, stale }: StaleSeen): Check {
   return {
     name: 'what was to be stale was stale',

@@ -2,13 +2,13 @@ import { upgrade } from '@moult/cli';
 import { type CommandEnd, endOf, describeCommandEnd } from './command-end.js';
 import { type ScenarioResult, runOf, type Scenario, type ScenarioContext } from './scenario.js';
 
-/** The upgrade with nothing in its way. */
+/** Runs the upgrade without any fault. */
 async function play(stage: ScenarioContext): Promise<ScenarioResult> {
   const end = await endOf(stage.session, upgrade);
   return { run: await runOf(stage), faults: [], checks: [provedCheck(end)] };
 }
 
-/** Exit code 0 means that a second plan of Terraform and a second plan of the roll were empty. Pure. */
+/** Checks for exit code 0, which means that a second Terraform plan and a second upgrade plan were both empty. Pure. */
 export function provedCheck(end: CommandEnd): ScenarioResult['checks'][number] {
   const name = 'the upgrade ended with the proof that nothing is left to do';
   return { name, held: end.code === 0 ? 'yes' : 'no', evidence: describeCommandEnd(end) };
@@ -25,7 +25,7 @@ export const plainUpgrade: Scenario = {
   says: 'three nodes are replaced, one at a time; each new machine boots before the old one stops',
 };
 
-/** The same with the strategy that needs no second machine beside the old one. */
+/** The default scenario with the strategy `replace`, which needs no extra instance. */
 export const replaceUpgrade: Scenario = {
   ...plain,
   name: 'upgrade-replace',
@@ -34,7 +34,7 @@ export const replaceUpgrade: Scenario = {
   says: 'three nodes are replaced, one at a time; each new machine boots after the old one has stopped',
 };
 
-/** The same with five nodes, where one more may be lost. */
+/** The default scenario with five nodes, whose quorum tolerates one more failure. */
 export const fiveNodes: Scenario = {
   ...plain,
   name: 'five-nodes',

@@ -1,11 +1,11 @@
 import type { LoadedDefinition } from '@moult/image-builder';
 
-/** The part of a systemd unit that makes a service start, stay up and never answer. */
+/** A systemd drop-in that makes a service start and stay active, but never respond. */
 const silent = '[Service]\nType=exec\nExecStart=\nExecStart=/bin/sleep infinity\n';
 
 /**
- * The definition of an image that passes every test of an image and is no good all the same. Only a cluster shows that, which is
- * what the canary is for. Its version is another one, so that nobody finds it in place of the good image.
+ * Derives an image that passes its image tests but never becomes healthy in a cluster, which only the canary detects. It has its own
+ * version, so that it is never mistaken for the good image.
  */
 export function neverHealthy(
   { definition, contents }: LoadedDefinition,

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { followsAnother, withinOneStep } from './one-step.js';
 import { loadRehearsal } from './rehearsals.js';
 
-/** The version of the service in the image that a rehearsal upgrades to, where the image before it has this one. */
+/** The service version in a rehearsal's target image, if the starting image has `version`. */
 async function upgradedTo(name: string, version: string): Promise<string | undefined> {
   const service = await loadRehearsal(name);
   const { to } = service;

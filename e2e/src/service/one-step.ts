@@ -1,15 +1,12 @@
 import type { InfraRelease } from '@moult/cli';
 import { type BuildResult, type LoadedDefinition, withServiceVersion } from '@moult/image-builder';
 
-/** Whether the version of the service in this image depends on the image that it follows. */
+/** Whether this image's service version depends on that of the starting image. */
 export function followsAnother({ definition }: LoadedDefinition): boolean {
   return definition.sources.some(({ release }) => release !== undefined);
 }
 
-/**
- * The definition of the image that is upgraded to. Where its service cannot go there in one step from what the older image holds, it gets
- * that version, as an operator would begin.
- */
+/** The target image's definition. If the service cannot upgrade to its version in one step, the image keeps the starting version instead. */
 export function withinOneStep(
   newer: LoadedDefinition,
   older: Pick<BuildResult, 'sources'>,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Screen, type Terminal } from './screen.js';
 
-/** A screen whose time goes when it is told to, and everything that was written to it. */
+/** A screen with a fake clock, and its recorded output. */
 function screenOn(terminal: Partial<Terminal>, quiet = false, verbose = true) {
   const written: string[] = [];
   const logged: string[] = [];
@@ -32,7 +32,7 @@ function screenOn(terminal: Partial<Terminal>, quiet = false, verbose = true) {
 
 const going = { lines: () => ['           kv-1 leader   term 4', '           writes 25/s'] };
 
-test('without a terminal what is going on is told in plain lines every ten seconds, and no longer than it is watched', () => {
+test('without a terminal, the status is printed as plain lines every ten seconds while it is watched', () => {
   const { screen, written, pass } = screenOn({});
   screen.phase('upgrade');
   screen.watch(going);
@@ -43,12 +43,12 @@ test('without a terminal what is going on is told in plain lines every ten secon
     '   0.0 s ── upgrade\n',
     ...['  10.0 s    kv-1 leader   term 4\n', '  10.0 s    writes 25/s\n'],
     ...['  20.0 s    kv-1 leader   term 4\n', '  20.0 s    writes 25/s\n'],
-    // From then on nothing is said, and the phase is what is waited for.
+    // After that, the silent phase itself is reported as the wait.
     '  30.0 s    ... upgrade (30 s): writes 25/s\n',
   ]);
 });
 
-test('what is waited for is named after five seconds, whatever else is said meanwhile', () => {
+test('a wait is named after five seconds, whatever else is printed meanwhile', () => {
   const { screen, written, pass } = screenOn({});
   screen.phase('bake');
   const wait = screen.waits.begin('image v1: boot');
@@ -66,7 +66,7 @@ test('what is waited for is named after five seconds, whatever else is said mean
   ]);
 });
 
-test('a phase that falls silent is told with the last that was said in it', () => {
+test('a silent phase is reported with its last line', () => {
   const { screen, written, pass } = screenOn({});
   screen.phase('create');
   pass(2_000);
@@ -78,7 +78,7 @@ test('a phase that falls silent is told with the last that was said in it', () =
   ]);
 });
 
-test('on a terminal it stands below the phase with its time', () => {
+test('on a terminal, a wait is shown below the phase with its duration', () => {
   const { screen, written, pass } = screenOn({ isTTY: true, columns: 80 });
   screen.phase('bake');
   screen.waits.begin('image v1: boot').know('i-1 is pending');
@@ -89,7 +89,7 @@ test('on a terminal it stands below the phase with its time', () => {
   ]);
 });
 
-test('on a terminal it is redrawn in place below the phase, cut to the width, and erased in the end', () => {
+test('on a terminal, the status is redrawn below the phase, cut to the width, and finally erased', () => {
   const { screen, written, pass } = screenOn({ isTTY: true, columns: 24 });
   screen.phase('upgrade');
   screen.watch(going);
@@ -105,7 +105,7 @@ test('on a terminal it is redrawn in place below the phase, cut to the width, an
   expect(written.at(-1)).toBe('\u001B[3A\u001B[0J');
 });
 
-test('a quiet one writes nothing and still knows how long each phase took', () => {
+test('a quiet screen prints nothing and still times each phase', () => {
   const { screen, written, pass } = screenOn({}, true);
   screen.phase('create');
   screen.watch(going);
@@ -120,14 +120,14 @@ test('a quiet one writes nothing and still knows how long each phase took', () =
   ]);
 });
 
-test('a phase is known by what it is, whatever it is called', () => {
+test('a phase is identified by its part, whatever its name', () => {
   const { screen } = screenOn({});
   screen.phase('create');
   screen.phase('bad-image to infra-v2', 'upgrade');
   expect(screen.phases().map(({ part }) => part)).toEqual([undefined, 'upgrade']);
 });
 
-test('what whoever waits must read is written by a quiet one, too, and stays on a terminal', () => {
+test('an announcement is printed by a quiet screen too, and stays on a terminal', () => {
   const quiet = screenOn({}, true);
   quiet.screen.announce('export X=1');
   expect(quiet.written).toEqual(['export X=1\n']);
@@ -135,7 +135,7 @@ test('what whoever waits must read is written by a quiet one, too, and stays on 
   const { screen, written } = screenOn({ isTTY: true, columns: 80 });
   screen.phase('kept for inspection');
   screen.announce('Ctrl-C ends it');
-  // The phase is erased before it and drawn below it, and no longer once the screen has ended.
+  // The phase line is erased before the announcement and redrawn below it, until the screen is disposed.
   expect(written.slice(-3)).toEqual([
     '\u001B[1A\u001B[0J',
     'Ctrl-C ends it\n',
@@ -146,7 +146,7 @@ test('what whoever waits must read is written by a quiet one, too, and stays on 
   expect(written.slice(-2)).toEqual(['\u001B[1A\u001B[0J', 'over\n']);
 });
 
-test('what a machine said is one line of the screen, so that as many lines are erased as were drawn', () => {
+test('an instance’s multi-line output is drawn as one line, so that the right number of lines is erased', () => {
   const { screen, written } = screenOn({ isTTY: true });
   screen.say('it said \u001b[2Jone\ntwo');
   expect(written.at(-1)).toMatch(/ it said one two\n$/);

@@ -1,26 +1,26 @@
 import { terminalLine, type Wait, Waits } from '@moult/image-builder';
 import type { Now, PhasePart, PhaseTime, Show } from './show.js';
 
-/** As much of a stream as a screen needs. */
+/** The part of an output stream that a screen uses. */
 export interface Terminal {
   readonly isTTY?: boolean;
   readonly columns?: number;
   write(text: string): unknown;
 }
 
-/** Between two drawings of what is going on (ms): often enough to see a gap grow. */
+/** Redraw interval of the status on a terminal (ms), short enough to watch a write pause grow. */
 const drawMs = 250;
 
-/** Between two lines of what is going on where nothing can be redrawn (ms): a log that grows by six lines a minute is still read. */
+/** Interval between status lines in logs and without a terminal (ms). Six lines a minute keep a log readable. */
 const tellMs = 10_000;
 
-/** Between two looks at whether somebody waits without knowing for what (ms). */
+/** Interval between checks for long waits that need a progress line (ms). */
 const dueMs = 1_000;
 
 /** Longest silence of the short output without a terminal (ms). CI systems stop jobs that print nothing. */
 const heartbeatMs = 30_000;
 
-/** What a screen is made with; time is an argument. */
+/** The options of a screen, including its clock. */
 export interface ScreenOptions {
   readonly quiet: boolean;
   /** Print details instead of their summaries. */
@@ -28,7 +28,7 @@ export interface ScreenOptions {
   /** Receives the verbose lines, whatever is printed. */
   readonly log?: (line: string) => void;
   readonly now: () => number;
-  /** Does something again and again; what it gives takes that back. */
+  /** Runs a function periodically, and returns a function that cancels it. */
   readonly every?: (ms: number, run: () => void) => () => void;
 }
 
@@ -38,8 +38,8 @@ function everyInterval(ms: number, run: () => void): () => void {
 }
 
 /**
- * Shows phases and lines; on a terminal, what is going on and what is waited for stays below them and is redrawn in place;
- * elsewhere it is told now and then.
+ * Prints a rehearsal's phases and messages. On a terminal, the status and current waits are redrawn below them; otherwise they are printed
+ * periodically.
  */
 export class Screen implements Show {
   readonly #out: Terminal;
@@ -50,7 +50,7 @@ export class Screen implements Show {
   readonly #began: number;
   readonly #phases: { name: string; part: PhasePart | undefined; from: number; to: number | null }[] = [];
   readonly waits: Waits;
-  /** A phase in which nothing is said is a wait itself. */
+  /** A phase without output is reported as a wait too. */
   readonly #silences: Waits;
   #silence: Wait | null = null;
   #watched: Now | null = null;
@@ -122,12 +122,12 @@ export class Screen implements Show {
     for (const stop of this.#stops) stop();
     this.#endPhase();
     this.#erase();
-    // Whoever still says something gets nothing drawn below it that nobody would erase.
+    // Later messages get no status below them, because nothing would erase it.
     this.#isOver = true;
   }
 
   get #live(): boolean {
-    // A pseudo-terminal that nobody gave a size is no columns wide: nothing can be redrawn in place there.
+    // A pseudo-terminal without a size has zero columns, so nothing can be redrawn in place.
     return this.#out.isTTY === true && (this.#out.columns ?? 80) > 0 && !this.#quiet && !this.#isOver;
   }
 
@@ -172,7 +172,7 @@ export class Screen implements Show {
     const width = Math.max(20, this.#out.columns ?? 80) - 1;
     const lines = [...under, ...this.#activity().map(indented), ...(this.#watched?.lines() ?? [])].map(
       (line) =>
-        // A line break in what a machine said would have more lines erased, or fewer, than were drawn.
+        // A line break in an instance's output would make the count of lines to erase wrong.
         terminalLine(line).slice(0, width),
     );
     for (const line of lines) this.#out.write(`${line}\n`);
@@ -209,7 +209,7 @@ export class Screen implements Show {
   }
 
   #erase(): void {
-    // Up over what was drawn, and clear to the end of the screen (ECMA-48: CUU, ED).
+    // Move the cursor up over the status, and clear to the end of the screen (ECMA-48: CUU, ED).
     if (this.#drawn > 0) this.#out.write(`\u001B[${this.#drawn}A\u001B[0J`);
     this.#drawn = 0;
   }

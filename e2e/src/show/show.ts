@@ -1,14 +1,14 @@
 import type { Waits } from '@moult/image-builder';
 
-/** What is going on now, for whoever watches. */
+/** The live status of a rehearsal. */
 export interface Now {
   /** Lines of the current state, redrawn in place on a terminal. */
   lines(): readonly string[];
 }
 
-/** Where a rehearsal tells how it goes: phases with their times, lines in between. */
+/** The progress output of a rehearsal: timed phases, with messages in between. */
 export interface Show extends Disposable {
-  /** A new phase begins; the one before has ended. `part`: what figures are told of. */
+  /** Ends the current phase and starts a new one. `part` identifies the phase in measurements. */
   phase(name: string, part?: PhasePart): void;
   /** A line that is always shown, and logged. */
   say(line: string): void;
@@ -16,17 +16,17 @@ export interface Show extends Disposable {
   detail(line: string): void;
   /** A line that stands in for details, so it is omitted where the details are shown. */
   summarize(line: string): void;
-  /** A line that whoever waits must read, also of a quiet one; it comes as it is, to be copied. */
+  /** A line that is printed even with `--quiet`, and without a prefix, so that it can be copied. */
   announce(line: string): void;
-  /** What is waited for meanwhile: nobody is to wait without knowing for what. */
+  /** Registers waits, so that the user always sees what the rehearsal is waiting for. */
   readonly waits: Pick<Waits, 'begin'>;
-  /** What is shown below everything on a terminal; null: nothing any more. */
+  /** Sets the status that is shown at the bottom of a terminal; null removes it. */
   watch(now: Now | null): void;
   /** Every phase so far, the last one up to now. */
   phases(): readonly PhaseTime[];
 }
 
-/** A phase by what it is, whatever it is called. */
+/** A stable identifier of a phase, independent of its display name. */
 export type PhasePart = 'upgrade';
 
 /** A phase and how long it took (ms). */

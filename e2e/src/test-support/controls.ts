@@ -3,7 +3,7 @@ import type { Leftovers } from '../leftovers/leftovers.js';
 import type { Evidence } from '../checks/evidence.js';
 import { judged, rehearsalReport } from '../report/rehearsal-report.js';
 
-/** The verdict on what was seen, with its causes a line each. */
+/** The verdict on the evidence, with one cause per line. */
 export function verdictOf(
   evidence: Evidence,
   left: Leftovers = { kind: 'nothing' },
@@ -14,7 +14,7 @@ export function verdictOf(
 
 const everybody = ['kv-1', 'kv-2', 'kv-3', ...Object.values(parties)];
 
-/** Everybody waited for this host all the time: that excuses slowness, and nothing else. */
+/** A host on which every process waited all the time. It excuses only slowness. */
 export const busyHost: HostSeen = {
   measured: everybody,
   waits: everybody.map((who) => ({

@@ -4,7 +4,7 @@ import { judged, rehearsalReport } from '../report/rehearsal-report.js';
 import type { JudgedResult } from '../report/result.js';
 import { material } from './material.js';
 
-/** The result of a rehearsal, green unless something is changed in what was seen. */
+/** The result of a rehearsal, which passes unless `changed` alters the evidence. */
 export async function judgedResult(changed: Partial<Evidence> = {}): Promise<JudgedResult> {
   const left: Leftovers = { kind: 'nothing' };
   const report = rehearsalReport(judged({ ...(await material()), ...changed }), left);
@@ -30,7 +30,7 @@ export async function judgedResult(changed: Partial<Evidence> = {}): Promise<Jud
   };
 }
 
-/** What turns it red. */
+/** Evidence of a forced detach, which fails a rehearsal. */
 export const forced: Pick<Evidence, 'detaches'> = {
   detaches: [{ time: '2026-01-01T00:00:00Z', volume: 'vol-1', forced: 'yes' }],
 };

@@ -1,20 +1,20 @@
 import { pathToFileURL } from 'node:url';
 import { chromium, type Page } from 'playwright-core';
 
-/** The browser that bootstrap found; an empty name is none, and then it is Debian's. */
+/** The browser that bootstrap found. If the variable is empty, Debian's Chromium is used. */
 const named = process.env['MOULT_CHROMIUM'] ?? '';
 const executablePath = named === '' ? '/usr/bin/chromium' : named;
 
-/** A page in a browser of its own, and what went wrong in it. */
+/** A page in its own browser, with its errors and requests. */
 interface Looked extends AsyncDisposable {
   readonly page: Page;
   /** Errors and warnings of the console, and errors of the page. */
   readonly errors: readonly string[];
-  /** Every request but the one for the file; none gets through. */
+  /** All requests other than for the file itself. They are blocked. */
   readonly requests: readonly string[];
 }
 
-/** Opens a page from disk, as whoever is sent a report does: no network, no server. */
+/** Opens a page from disk without network access, as the recipient of a report would. */
 export async function lookAt(file: string): Promise<Looked> {
   const browser = await chromium.launch({ executablePath, args: ['--no-sandbox'], timeout: 30_000 });
   const page = await browser.newPage({ viewport: { width: 1280, height: 1024 } });

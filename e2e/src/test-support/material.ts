@@ -13,15 +13,12 @@ const keys = 10;
 /** How often the simulated service changes. */
 const tickMs = 250;
 
-/** What goes wrong in the run itself. */
+/** Faults to inject into the simulated run. */
 export interface Disturbed {
   readonly faults?: readonly Faults[];
 }
 
-/**
- * What would have been seen of an upgrade that the engine's simulator really ran: samples of its members at every tick, and
- * clients that write and read at a steady rate, whose answers are those of one register per key.
- */
+/** Evidence from an upgrade in the engine's simulator: samples of its members, and a steady, linearizable history of reads and writes. */
 export async function material({ faults }: Disturbed = {}): Promise<Evidence> {
   const scenario = new Scenario({ seed: 11, nodes: 3, rules: simRules({ leadership: 'transfer' }) });
   const before = nodes.map((node) => seenOf(scenario, node));
@@ -30,7 +27,7 @@ export async function material({ faults }: Disturbed = {}): Promise<Evidence> {
   const samples: QuorumSample[] = [];
   let due = world.time.now + tickMs;
   world.time.everyTick(() => {
-    // Until the next tick nothing of the service changes, and members are asked more often than it ticks.
+    // The service changes only at a tick, and members are sampled more often than that.
     for (; due < world.time.now + tickMs; due += defaultSampling.everyMs)
       for (const node of nodes) samples.push(sampleOf(scenario, node, due));
   });
@@ -138,12 +135,12 @@ function sampleOf({ world }: Scenario, node: string, asked: number): QuorumSampl
   };
 }
 
-/** There is but one client, and it leaves alone what is replaced. */
+/** The simulation has a single client, which avoids the node that is being replaced. */
 function clientOf(node: string): string {
   return `client@${node}`;
 }
 
-/** A write every 25 ms to keys by turns, and after each a read of another key. */
+/** A write to a random key every 25 ms, each followed by a read of a random key. */
 function steadyClients(from: number, to: number): readonly Operation[] {
   const random = prng(5);
   const held = new Map<string, string>();
@@ -171,7 +168,7 @@ function steadyClients(from: number, to: number): readonly Operation[] {
   return operations;
 }
 
-/** What the last write of every key left. */
+/** The last written value of every key. */
 export function lastValues(operations: readonly Operation[]): ReadonlyMap<string, string> {
   const last = new Map<string, string>();
   for (const one of operations) if (one.kind === 'write' && one.value !== null) last.set(one.key, one.value);

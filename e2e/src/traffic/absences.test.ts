@@ -23,7 +23,7 @@ const sample = (asked: number, answered: number, answer: QuorumSample['answer'])
 
 const window = { from: 0, to: 3_000 };
 
-test('two silent questions in a row are an absence from the last answer to the next, one alone is none', () => {
+test('two failed queries in a row are an absence between the adjacent responses, and a single one is not', () => {
   const [first, last] = [sample(0, 10, voter), sample(400, 410, voter)];
   const lost = [sample(100, 1_100, silent), sample(200, 1_200, silent)];
   expect(absencesOf([first, ...lost, last, sample(2_990, 2_999, voter)], 'kv-1', window)).toEqual([
@@ -34,11 +34,11 @@ test('two silent questions in a row are an absence from the last answer to the n
   );
 });
 
-test('a node is never out twice at one time, however late its answers came', () => {
+test('a node’s absences never overlap, however late its responses arrive', () => {
   const samples = [
     sample(0, 10, voter),
     ...[sample(100, 1_100, silent), sample(200, 1_200, silent)],
-    // Asked before the next two and answered after them.
+    // This query is sent before the next two and answered after them.
     sample(300, 1_250, voter),
     ...[sample(400, 1_400, silent), sample(500, 1_500, silent)],
     sample(600, 700, voter),
@@ -51,13 +51,13 @@ test('a node is never out twice at one time, however late its answers came', () 
 
 const notSampled = { kind: 'not-sampled', because: 'the deadline came 400 ms too late here' } as const;
 
-test('a standstill of whoever asks is no absence', () => {
+test('a stall of the sampler is not an absence', () => {
   const still = [sample(100, 1_500, notSampled), sample(200, 1_500, notSampled)];
   const [first, last] = [sample(0, 10, voter), sample(2_990, 2_999, voter)];
   expect(absencesOf([first, ...still, last], 'kv-1', window)).toEqual([]);
 });
 
-test('a standstill between two silences is a part of the absence, and at its edges it is not', () => {
+test('a sampler stall between two failed queries is part of the absence, but not at its edges', () => {
   const [first, last] = [sample(0, 10, voter), sample(2_990, 2_999, voter)];
   const lost = (from: number): QuorumSample[] =>
     [from, from + 100].map((asked) => sample(asked, asked + 500, silent));
@@ -73,7 +73,7 @@ test.each([
   [true, []],
   [false, [{ from: 0, to: 2_010 }]],
 ])(
-  'a standby that follows nobody is out, and lacks for the quorum unless it votes (%s)',
+  'a standby without a leader is out, and is missing from the quorum unless it votes (%s)',
   (votes, lacking) => {
     const times = Array.from({ length: 21 }, (_, tenth) => tenth * 100);
     const samples = times.flatMap((at) => [

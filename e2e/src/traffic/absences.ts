@@ -2,17 +2,17 @@ import type { Stretch } from '@moult/report';
 import type { QuorumSample } from './sampler.js';
 
 /**
- * A voter that names no leader while another member leads is out only after this, milliseconds: word of an election
- * reaches members one after the other, and that is nobody's absence. A member that is cut off stays so for longer.
+ * A voter that knows no leader while another member leads counts as out only after this time (ms), because members learn of an election one
+ * by one. A partitioned member stays leaderless for longer.
  */
 const aloneMs = 1_000;
 
 /**
- * When one node was out of the voters: from its last answer as a voter to the next one. One question without an answer is no
- * absence yet (the way there may have hiccuped); two in a row are. So is an answer as a learner, and so is following nobody
- * for a second while somebody leads. Questions that were not really asked, because this process stood still, say nothing: between
- * two silences they are a part of the absence, and at its edges they are not. The window's edges end an absence that nobody saw
- * begin or end. `of`: `vote` asks only whether the node votes; a standby of PostgreSQL does while it follows nobody.
+ * The time spans in which a node was not a voter, each from its last response as a voter to the next. An absence is two failed queries in a
+ * row (one may be a network glitch), a response as a learner, or a second without a leader while another member leads. Samples lost to a
+ * stall of this process belong to an absence only between two failed queries. Absences are clipped to the window.
+ *
+ * With `of` set to `vote`, only voting counts: a PostgreSQL standby votes even without a leader.
  */
 export function absencesOf(
   samples: readonly QuorumSample[],
@@ -20,20 +20,20 @@ export function absencesOf(
   window: Stretch,
   of: 'service' | 'vote' = 'service',
 ): readonly Stretch[] {
-  // Only a leader's own word: followers name one that is dead until they miss it.
+  // Only a leader's own report counts, because followers keep naming a dead leader until they time out.
   const followed = samples
     .filter((one) => one.node !== node && leadsBySelf(one))
     .map(({ answered }) => answered)
     .sort((a, b) => a - b);
   const absences: Stretch[] = [];
-  /** Since when nobody knows of an absence; null: what came before was not seen. */
+  /** When the node was last known to be a voter; null after a gap in the samples. */
   let known: number | null = window.from;
   let between: QuorumSample[] = [];
   let isBlind = false;
   const endAt = (end: number): void => {
     const to = isBlind ? (between.at(-1)?.answered ?? end) : end;
     const began = known ?? between[0]?.asked ?? to;
-    // An answer that came late was asked for while the absence before it still lasted: one cannot be out twice.
+    // A late response may belong to a query sent during the previous absence. Absences must not overlap.
     const from = Math.max(began, absences.at(-1)?.to ?? began);
     if (to > from && isAbsence(between)) absences.push({ from, to });
     between = [];
@@ -66,11 +66,11 @@ function isIn(
 ): boolean {
   if (answer.kind !== 'answered' || answer.role === 'learner') return false;
   if (of === 'vote' && answer.votes === true) return true;
-  // While nobody has a leader, voters are electing one: that is what they are voters for.
+  // While no member has a leader, an election is in progress and the voters count as present.
   return answer.leader !== null || !hasBetween(followed, asked - aloneMs / 2, answered + aloneMs / 2);
 }
 
-/** Whether what lies between two answers as a voter is an absence. */
+/** Whether the samples between two responses as a voter amount to an absence. */
 function isAbsence(between: readonly QuorumSample[]): boolean {
   const silent = between.filter(({ answer }) => answer.kind === 'silent');
   const learner = between.some(({ answer }) => answer.kind === 'answered' && answer.role === 'learner');
@@ -79,7 +79,7 @@ function isAbsence(between: readonly QuorumSample[]): boolean {
   return silent.length > 1 || learner || alone;
 }
 
-/** Whether a sorted list has an instant in a stretch; by halving, since there are as many as samples. */
+/** Whether a sorted list has a timestamp in a range. It uses binary search, because the list has one entry per sample. */
 function hasBetween(sorted: readonly number[], from: number, to: number): boolean {
   let low = 0;
   let high = sorted.length;

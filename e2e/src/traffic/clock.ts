@@ -1,13 +1,13 @@
-/** Time as traffic sees it. Milliseconds since the epoch, with fractions, never going backwards. */
+/** The traffic's monotonic clock, in fractional milliseconds since the epoch. */
 export interface TrafficClock {
   now(): number;
-  /** Runs something later; the returned function takes that back. */
+  /** Schedules a function, and returns a function that cancels it. */
   after(ms: number, run: () => void): () => void;
 }
 
 /**
- * This process's monotonic clock, set once by the calendar: its instants can be laid beside those of a journal, and no
- * adjustment of the calendar bends an interval.
+ * This process's monotonic clock, anchored once to the wall clock. Its timestamps are comparable with the journal's, and clock adjustments
+ * do not distort intervals.
  */
 export const processClock: TrafficClock = {
   now: () => performance.timeOrigin + performance.now(),

@@ -13,7 +13,7 @@ const recordOf = (
   schedule: { from: 0, to: 1_000, everyMs: 25, minimumPerSecond: 20 },
 });
 
-/** Writes that are due every 25 ms, each sent late by so much and answered 5 ms later. */
+/** Writes that are due every 25 ms, each sent with the given delay and answered 5 ms later. */
 function writes(late: (due: number) => number): Operation[] {
   return Array.from({ length: 40 }, (_, index) => {
     const due = index * 25;
@@ -24,11 +24,11 @@ function writes(late: (due: number) => number): Operation[] {
   });
 }
 
-/** The same without an answer where this says so. */
+/** Marks the matching writes as unanswered. */
 const unanswered = (all: readonly Operation[], is: (due: number) => boolean): Operation[] =>
   all.map((one) => (one.kind === 'write' && is(one.due ?? 0) ? { ...one, outcome: 'unknown' } : one));
 
-test('while clients are at work a gap is as long as it is', () => {
+test('while clients run, a write pause counts in full', () => {
   const silent = unanswered(
     writes(() => 0),
     (due) => due >= 300 && due <= 600,
@@ -36,23 +36,23 @@ test('while clients are at work a gap is as long as it is', () => {
   expect(longestObservable(observableGaps(recordOf(silent)))).toBe(350);
 });
 
-test('a stretch in which nobody asked is no gap: nobody can tell an outage from nobody trying', () => {
+test('a time without requests is not a write pause', () => {
   const idle = writes(() => 0).filter(({ due = 0 }) => due < 300 || due > 600);
   expect(longestObservable(observableGaps(recordOf(idle)))).toBe(25);
 });
 
-test('the time in which clients stood still themselves is nobody’s gap', () => {
+test('a stall of the clients is not a write pause', () => {
   const stalled = writes((due) => (due >= 300 && due < 600 ? 600 - due : 0));
   expect(longestObservable(observableGaps(recordOf(stalled)))).toBeLessThan(40);
 });
 
-test('of a gap that lasted longer than that, the rest counts', () => {
+test('the part of a write pause beyond the clients’ stall counts', () => {
   const late = writes((due) => (due >= 300 && due < 400 ? 400 - due : 0));
   const both = unanswered(late, (due) => due >= 300 && due <= 600);
   expect(Math.round(longestObservable(observableGaps(recordOf(both))))).toBe(230);
 });
 
-test('clients that withhold what is due are awake: such a gap is the cluster’s, in full', () => {
+test('clients that withhold writes have not stalled, so the pause counts in full', () => {
   const idle = writes(() => 0).filter(({ due = 0 }) => due < 300 || due > 600);
   const write = { kind: 'write', group: 'all' } as const;
   const withheld = Array.from({ length: 13 }, (_, index) => ({ at: 300 + index * 25, ...write }));

@@ -1,17 +1,17 @@
 import { type Silence, silences } from '@moult/history-checker';
 import type { TrafficRecord } from './traffic.js';
 
-/** A stretch without an acknowledged write, and how long clients could have heard one in it (ms). */
+/** A write pause, and the part of it in which the clients were able to receive a response (ms). */
 export interface ObservableGap extends Silence {
   readonly heardMs: number;
 }
 
-/** An operation that was sent so much later than it was due was held up in its own process: a schedule waits for no member (ms). */
+/** An operation sent this late (ms) indicates a stall in the clients' process, because the schedule never waits for a member. */
 const heldUpMs = 50;
 
 /**
- * The stretches without an acknowledged write, each without the time in which the clients themselves stood still: a process that
- * plans, or that a busy host does not let run, hears no answer, whatever the cluster does. Pure.
+ * The write pauses, each minus the time in which the clients stalled. A blocked or descheduled process receives no response, whatever the
+ * cluster does. Pure.
  */
 export function observableGaps(record: TrafficRecord): readonly ObservableGap[] {
   const { operations, schedule } = record;
@@ -23,8 +23,8 @@ export function observableGaps(record: TrafficRecord): readonly ObservableGap[] 
 }
 
 /**
- * When clients stood still: from when an operation was due until it was sent, and while none was sent at all; stretches that overlap
- * made one. Clients that withhold what is due, because too little is answered, are awake: what they wait for is the cluster.
+ * The clients' stalls: from an operation's due time until it was sent, and while none was sent, with overlaps merged. Withholding
+ * operations because too many are pending is not a stall.
  */
 export function standstills({ operations, withheld, schedule: { to } }: TrafficRecord): readonly Silence[] {
   const held = operations.flatMap(({ due, start }) =>
@@ -53,7 +53,7 @@ function within(stretches: readonly Silence[], { from, to }: Silence): number {
   );
 }
 
-/** The longest of some gaps (ms); 0 where there are none. */
+/** The longest of these write pauses (ms); 0 if there are none. */
 export function longestObservable(gaps: readonly ObservableGap[]): number {
   return gaps.reduce((most, { heardMs }) => Math.max(most, heardMs), 0);
 }

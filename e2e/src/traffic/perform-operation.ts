@@ -4,17 +4,17 @@ import type { TrafficClock } from './clock.js';
 import type { Slot } from './slots.js';
 import { within } from './within.js';
 
-/** What a client saw last, to base its next compare-and-set on. */
+/** A client's last read, on which its next compare-and-set is based. */
 export interface LastRead {
   readonly key: string;
   readonly found: Found;
 }
 
-/** What carrying an operation out needs beside the operation. */
+/** The clock, deadline and client state for performing an operation. */
 export interface OperationContext {
   readonly clock: TrafficClock;
   readonly deadlineMs: number;
-  /** By client; one finding each. */
+  /** The last read of each client. */
   readonly found: Map<string, LastRead>;
 }
 
@@ -24,21 +24,21 @@ interface Asked {
   readonly start: number;
 }
 
-/** Asks one member and writes down what came of it, in the form of the history. `due`: when the schedule wanted it. */
+/** Performs an operation on one member, and returns its history entry. `due` is its scheduled time. */
 export async function performOperation(
   slot: Slot,
   target: KvTarget,
   due: number,
   hands: OperationContext,
 ): Promise<Operation> {
-  // One clock for all; a timer that fires a fraction early must not make a start before it was due.
+  // A timer may fire slightly early, but an operation must not start before its due time.
   const start = Math.max(due, hands.clock.now());
   const asked = { client: `${slot.client.name}@${target.member}`, due, start };
   if (slot.kind === 'read') return await read(slot, target, asked, hands);
   const seen = slot.kind === 'compare-and-set' ? hands.found.get(slot.client.name) : undefined;
-  // A client that has seen nothing yet has nothing to compare with, and writes all the same.
+  // A client without an earlier read has nothing to compare with, so it does a plain write.
   if (seen === undefined) return await write(slot, target, asked, hands);
-  // A finding is used once: the next compare-and-set on it could only be refused.
+  // Use each read only once, because a second compare-and-set on it would always be refused.
   hands.found.delete(slot.client.name);
   const { value } = slot;
   const answer = await ask(hands, (signal) => target.cas(seen.key, value, seen.found, signal));

@@ -8,7 +8,7 @@ import {
 import { absencesOf } from './absences.js';
 import type { QuorumSample } from './sampler.js';
 
-/** What samples are laid beside. */
+/** The run during which the samples were taken. */
 export interface SampledRun {
   readonly nodes: readonly string[];
   readonly everyMs: number;
@@ -16,7 +16,7 @@ export interface SampledRun {
   readonly replacements: readonly (Stretch & { readonly node: string })[];
 }
 
-/** Sums samples up; null where there are none, for nothing can then be said. Pure. */
+/** Summarizes the samples; null if there are none. Pure. */
 export function summariseQuorum(samples: readonly QuorumSample[], run: SampledRun): QuorumSeen | null {
   const [first] = samples;
   if (first === undefined) return null;
@@ -58,7 +58,7 @@ export function summariseQuorum(samples: readonly QuorumSample[], run: SampledRu
   };
 }
 
-/** Terms begun in a stretch; null where no term was known by then. */
+/** The number of terms started within a time span; null if no term was known by then. */
 function increments(reigns: readonly LeaderTerm[], { from, to }: Stretch): number | null {
   const before = termAt(reigns, from);
   const after = termAt(reigns, to);
@@ -75,7 +75,7 @@ export function voterCounts(
     { at: from, by: -1 },
     { at: to, by: 1 },
   ]);
-  // At the same instant one comes back before another goes: they were not out together.
+  // At equal timestamps, process the return first, so that the two absences do not overlap.
   changes.sort((a, b) => a.at - b.at || b.by - a.by);
   const counts: VoterCount[] = [];
   let { from } = window;
@@ -91,8 +91,8 @@ export function voterCounts(
 }
 
 /**
- * Who led, in which term, as the members said it: a higher term ends the reign before it. Within a term there is one leader
- * at most, so its name may become known later, and silence does not end it.
+ * The leader of each term, as the members reported it. A higher term ends the previous one. A term has at most one leader, whose name may
+ * become known later; failed queries do not end it.
  */
 function leaderTerms(samples: readonly QuorumSample[], window: Stretch): readonly LeaderTerm[] {
   const reigns: { from: number; to: number; leader: string | null; term: number }[] = [];

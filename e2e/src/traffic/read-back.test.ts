@@ -41,13 +41,13 @@ test('a member that lags is read again until it has caught up', async () => {
   if (result.kind === 'read') expect(result.members.get('kv-2')).toEqual(held);
 });
 
-test('a member that never catches up is taken at its word, so that the checker finds what is lost', async () => {
+test('the values of a member that never catches up are returned, so that the checker finds the loss', async () => {
   const result = await read(({ store }) => store.behind.set('kv-2', new Map()));
   if (result.kind === 'read') expect(result.members.get('kv-2')).toEqual(new Map());
   expect(result.kind).toBe('read');
 });
 
-test('a member that cannot be read makes the whole unreadable, by name, after three tries', async () => {
+test('after three failed tries, the result is unreadable and names the member', async () => {
   let asked: string[] = [];
   const result = await read(({ store }) => {
     store.moods.set('kv-2', 'refusing');

@@ -3,7 +3,7 @@ import type { Answer, Found, KvTarget } from '@moult/service';
 import type { TrafficClock } from './clock.js';
 import { within } from './within.js';
 
-/** What every member holds in the end, or the first reading that could not be had. */
+/** Every member's final values, or the first read that failed. */
 export type ReadBack =
   | { readonly kind: 'read'; readonly members: FinalReads }
   | {
@@ -17,20 +17,20 @@ export type ReadBack =
 export interface ReadBackLimits {
   readonly clock: TrafficClock;
   readonly deadlineMs: number;
-  /** How long members may take, all together, to catch up with what the cluster has. */
+  /** The total time that members may take to catch up with the cluster. */
   readonly patienceMs: number;
 }
 
-/** Between two looks at a member that lags: a follower hears of a commit within a tenth of a second. */
+/** Retry interval for a lagging member (ms). A follower learns of a commit within 100 ms. */
 const againMs = 100;
 
-/** Two tries after the first: a reading may be lost on its way, a member that does not answer three times is not there. */
+/** A single read may be lost, so a member counts as unreadable only after three failed tries. */
 const mostTries = 3;
 
 /**
- * Reads every key from every member itself, once traffic has ended. A follower learns of the last commits a little later than
- * clients do, so a member that is behind the cluster is read again until its time is up; what it holds then is what counts. A
- * member that cannot be read makes the whole unreadable: what was not looked at must not pass for intact.
+ * Reads every key from each member's local data after the traffic has stopped. Followers learn of commits slightly after clients do, so a
+ * lagging member is read again until the time is up. If any member cannot be read, the whole result is unreadable: unchecked data must not
+ * count as intact.
  */
 export async function readBack(
   targets: readonly KvTarget[],
@@ -40,7 +40,7 @@ export async function readBack(
   const end = limits.clock.now() + limits.patienceMs;
   const members = new Map(targets.map(({ member }) => [member, new Map<string, Held>()]));
   for (const [index, key] of keys.entries()) {
-    // By turns, so that no single member speaks for the cluster.
+    // Rotate the consistent reads, so that they do not depend on a single member.
     const speaker = targets[index % targets.length];
     if (speaker === undefined) throw new Error('there is no member to read from');
     const cluster = await tried(speaker, key, 'consistent', limits);

@@ -12,7 +12,7 @@ interface World {
   readonly down: Set<string>;
   readonly alone: Set<string>;
   readonly learners: Set<string>;
-  /** Members that have not missed the leader yet. */
+  /** Members that have not yet noticed the loss of the leader. */
   readonly loyal: Map<string, string>;
 }
 
@@ -51,7 +51,7 @@ function probes(clock: FakeClock, of: World): readonly QuorumProbe[] {
   }));
 }
 
-/** Samples a story told as what happens, and for how long it stays so. */
+/** Samples a sequence of cluster changes, each with its duration. */
 async function sampled(
   story: readonly (readonly [(of: World) => void, number])[],
 ): Promise<{ samples: readonly QuorumSample[]; from: number }> {
@@ -83,15 +83,15 @@ async function summary(
 }
 
 describe('the sampler', () => {
-  test('asks every member ten times a second, whether the others answer or not', async () => {
+  test('queries every member ten times a second, whether or not the others respond', async () => {
     const { samples } = await sampled([[(of) => of.down.add('kv-2'), 5_000]]);
     for (const node of nodes) expect(samples.filter((one) => one.node === node)).toHaveLength(51);
-    // The first question was asked before the member went.
+    // The first query was sent before the member went down.
     const [first, ...rest] = samples.filter(({ node }) => node === 'kv-2').map(({ answer }) => answer.kind);
     expect([first, ...new Set(rest)]).toEqual(['answered', 'silent']);
   });
 
-  test('does not take its own standstill for the silence of a member', async () => {
+  test('does not mistake its own stall for an unreachable member', async () => {
     const clock = new FakeClock();
     const quorumProbe: QuorumProbe = {
       node: 'kv-1',
@@ -107,12 +107,12 @@ describe('the sampler', () => {
     const stopped = sampler.stop();
     await clock.pass(2_000);
     const kinds = (await stopped).map(({ answer }) => answer.kind);
-    // Those before the standstill were cut off by it; those after it had their whole time.
+    // The stall cut off the earlier queries; the later ones had their full deadline.
     expect(kinds.slice(0, 4)).toEqual(Array.from({ length: 4 }, () => 'not-sampled'));
     expect(new Set(kinds.slice(4))).toEqual(new Set(['silent']));
   });
 
-  test('ends by itself after its most samples', async () => {
+  test('stops at its maximum number of samples', async () => {
     const clock = new FakeClock();
     const sampler = new Sampler(probes(clock, world()), clock, {
       everyMs: 100,
@@ -164,7 +164,7 @@ describe('a summary of samples', () => {
     expect(seen.nodes[0]?.outMs).toBeGreaterThanOrEqual(1_000);
   });
 
-  test('counts a member that follows nobody while somebody leads as out, after a second', async () => {
+  test('counts a member without a leader as out after a second, if another member leads', async () => {
     const cutOff = (ms: number): Promise<{ nodes: readonly { outMs: number }[] }> =>
       summary([
         [nothing, 1_000],
@@ -175,7 +175,7 @@ describe('a summary of samples', () => {
     expect((await cutOff(500)).nodes[0]?.outMs).toBe(0);
   });
 
-  test('keeps voters voters while they elect a leader, and counts the term and the change', async () => {
+  test('counts voters as present during an election, and counts the term and the leader change', async () => {
     const seen = await summary([
       [nothing, 2_000],
       [(of) => void (of.down.add('kv-3'), (of.leader = null)), 1_500],
@@ -189,7 +189,7 @@ describe('a summary of samples', () => {
     ]);
   });
 
-  test('keeps a voter a voter while another one has not missed the dead leader yet', async () => {
+  test('counts a voter as present while another still names the dead leader', async () => {
     const seen = await summary([
       [nothing, 1_000],
       [(of) => void (of.down.add('kv-3'), of.loyal.set('kv-1', 'kv-3'), (of.leader = null)), 2_000],
@@ -216,7 +216,7 @@ describe('a summary of samples', () => {
     expect(seen.nodes.map((node) => node.leaderChanges)).toEqual([0, 1, null]);
   });
 
-  test('of nothing says nothing', () => {
+  test('is null without samples', () => {
     expect(summariseQuorum([], { nodes, everyMs: 100, replacements: [] })).toBeNull();
   });
 });

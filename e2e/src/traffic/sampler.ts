@@ -23,7 +23,7 @@ export interface SamplerSettings {
   readonly mostSamples: number;
 }
 
-/** Ten times a second: an absence of two tenths of a second shows. 300 000 samples are nearly three hours of three members. */
+/** Ten samples a second detect an absence of 200 ms. 300,000 samples cover nearly three hours for three members. */
 export const defaultSampling: SamplerSettings = { everyMs: 100, deadlineMs: 1_000, mostSamples: 300_000 };
 
 /** A deadline that fires this late (ms) indicates a stall in this process, not a slow member. */

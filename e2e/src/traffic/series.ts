@@ -2,14 +2,14 @@ import { isAcknowledgedWrite, type Operation, type Schedule } from '@moult/histo
 import type { TrafficBucket } from '@moult/report';
 import { ascending, percentile } from './percentiles.js';
 
-/** About as many as a picture can show side by side. */
+/** About as many buckets as the report's chart can show. */
 const mostBuckets = 240;
-/** Shorter stretches hold too few writes for a percentile. */
+/** A shorter bucket would hold too few writes for a percentile. */
 const leastMs = 250;
 
 /**
- * What became of the writes over time, in at most 240 stretches of equal length. A write belongs to the stretch in which its
- * answer came; one that got none, to the stretch in which it was sent.
+ * The write outcomes over time, in at most 240 equal buckets. A write belongs to the bucket of its response or, without one, to the bucket
+ * in which it was sent.
  */
 export function seriesOf(operations: readonly Operation[], { from, to }: Schedule): readonly TrafficBucket[] {
   if (to <= from) return [];
@@ -29,7 +29,7 @@ export function seriesOf(operations: readonly Operation[], { from, to }: Schedul
 }
 
 function bucketOf(row: readonly Operation[]): Omit<TrafficBucket, 'from' | 'to'> {
-  // An answered "no" to a compare-and-set is a service rendered, too: only what it says differs.
+  // A refused compare-and-set counts too, because the cluster served it.
   const answered = row.filter((one) => one.outcome === 'ok');
   const waits = answered.filter(isAcknowledgedWrite).map(({ due, start, end }) => end - (due ?? start));
   const sorted = ascending(waits);

@@ -1,29 +1,29 @@
-/** How traffic is made. Times in milliseconds. */
+/** The settings of the traffic generator. Times are in milliseconds. */
 export interface TrafficSettings {
   readonly seed: number;
-  /** Names the keys; a run has a prefix of its own, so that every key is absent when it begins. */
+  /** The key prefix. Each run has its own, so that no key exists at the start. */
   readonly prefix: string;
   readonly keys: number;
   /** Every write has a key of its own, and none is a compare-and-set. For a service that is not linearizable. */
   readonly writesOnce?: boolean;
-  /** Clients that ask members which are not being replaced, and clients that ask every member. */
+  /** The number of clients that avoid members being replaced, and of clients that use every member. */
   readonly clients: { readonly inPlace: number; readonly all: number };
-  /** Between two writes of all clients together. */
+  /** Interval between writes, across all clients. */
   readonly writeEveryMs: number;
-  /** Between two consistent reads of all clients together. */
+  /** Interval between consistent reads, across all clients. */
   readonly readEveryMs: number;
-  /** Fewer writes sent over any stretch as long as the allowed gap, and there is no verdict. */
+  /** There is no verdict if the rate of sent writes falls below this over any span as long as the allowed write pause. */
   readonly minimumPerSecond: number;
   readonly deadlineMs: number;
-  /** Traffic ends by itself after this, whoever forgot it. */
+  /** The traffic stops after this time, even if the caller never stops it. */
   readonly longestMs: number;
-  /** Traffic ends by itself after so many operations: each is kept until it is judged. */
+  /** The traffic stops after this many operations, because all are kept in memory. */
   readonly mostOperations: number;
 }
 
 /**
- * 40 writes and 20 reads a second on 50 keys: enough that an outage of a tenth of a second shows, little enough for two
- * shared processors and a tunnel. Half of the writes that are planned must be sent for a verdict.
+ * 40 writes and 20 reads a second on 50 keys: enough to detect a 100 ms outage, and light enough for two shared CPUs and a tunnel. A
+ * verdict requires half of the planned writes to be sent.
  */
 export const defaultTraffic: Omit<TrafficSettings, 'seed' | 'prefix'> = {
   keys: 50,
@@ -36,19 +36,19 @@ export const defaultTraffic: Omit<TrafficSettings, 'seed' | 'prefix'> = {
   mostOperations: 250_000,
 };
 
-/** Who asks which members. */
+/** A group of clients: `in-place` avoids members that are being replaced, and `all` uses every member. */
 export type GroupName = 'in-place' | 'all';
 
-/** One client. */
+/** A client and its group. */
 interface Client {
   readonly name: string;
   readonly group: GroupName;
 }
 
-/** One operation that the schedule wants. */
+/** One scheduled operation. */
 export interface Slot {
   readonly number: number;
-  /** How often its client has had its turn before. */
+  /** The number of earlier operations of this client on the same track. */
   readonly turn: number;
   readonly kind: 'read' | 'write' | 'compare-and-set';
   readonly client: Client;
@@ -64,10 +64,10 @@ function clientsOf({ clients }: Pick<TrafficSettings, 'clients'>): readonly Clie
   return [...named('in-place', clients.inPlace), ...named('all', clients.all)];
 }
 
-/** Every third write is a compare-and-set: enough to see lost updates, few enough that most writes are plain ones. */
+/** Every third write is a compare-and-set: enough to detect lost updates, while most writes stay plain. */
 const casEvery = 3;
 
-/** The n-th write, or the n-th read, of a run: the same for the same seed, whatever happened before. */
+/** The n-th write or read of a run. It depends only on the settings and their seed. */
 export function slotOf(settings: TrafficSettings, track: 'read' | 'write', number: number): Slot {
   const clients = clientsOf(settings);
   const client = clients[number % clients.length];
@@ -76,7 +76,7 @@ export function slotOf(settings: TrafficSettings, track: 'read' | 'write', numbe
   const key = isOnce
     ? number
     : Math.floor(scatter(settings.seed + (track === 'read' ? 1 : 0), number) * settings.keys);
-  // By turns of all clients, so that every client makes every kind of write.
+  // Count full rounds of all clients, so that every client does every kind of write.
   const turn = Math.floor(number / clients.length);
   const kind = track === 'write' && !isOnce && turn % casEvery === casEvery - 1 ? 'compare-and-set' : track;
   return {
@@ -89,7 +89,7 @@ export function slotOf(settings: TrafficSettings, track: 'read' | 'write', numbe
   };
 }
 
-/** A number in [0, 1) for every pair of numbers: the finaliser of MurmurHash3 (public domain), which scatters neighbours. */
+/** Hashes two numbers to [0, 1) with the finalizer of MurmurHash3 (public domain). */
 function scatter(seed: number, number: number): number {
   let mixed = (Math.imul(seed, 0x9e3779b1) ^ number) >>> 0;
   mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85ebca6b);

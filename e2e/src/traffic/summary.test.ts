@@ -29,7 +29,7 @@ function write(
   return { ...base, outcome };
 }
 
-/** A write every 100 ms, changed or left out by the one asked. */
+/** A write every 100 ms, which `change` may alter or omit. */
 function record(change: (at: number) => Operation | null): TrafficRecord {
   const due = Array.from({ length: 100 }, (_, index) => schedule.from + index * 100);
   return { schedule, groups, operations: due.flatMap((at) => change(at) ?? []), withheld: [] };
@@ -50,7 +50,7 @@ describe('a summary of traffic', () => {
     expect(seen.successRatio).toBe(0.9);
   });
 
-  test('finds the longest gap with its window, and what went on meanwhile', () => {
+  test('finds the longest write pause with its time span and the steps that were running', () => {
     const seen = summariseTraffic(
       record((at) => (at >= 14_500 && at < 16_000 ? write(at, { outcome: 'unknown' }) : write(at))),
       by,
@@ -74,7 +74,7 @@ describe('a summary of traffic', () => {
     expect(seen.latency).toBeNull();
   });
 
-  test('has no verdict when traffic stopped: too little was sent to tell an outage from nobody trying', () => {
+  test('has no verdict if the traffic stopped, because too little was sent to detect an outage', () => {
     const seen = summariseTraffic(
       record((at) => (at < 15_000 ? write(at) : null)),
       by,
@@ -97,7 +97,7 @@ describe('a summary of traffic', () => {
     expect(summariseTraffic(late, by).latency).toEqual({ p50: 304, p90: 304, p99: 304, p999: 304, max: 304 });
   });
 
-  test('tells writers to members in place from writers to every member', () => {
+  test('separates clients of in-service members from clients of every member', () => {
     const seen = summariseTraffic(
       record((at) =>
         at % 200 === 0
@@ -112,7 +112,7 @@ describe('a summary of traffic', () => {
     ]);
   });
 
-  test('lays what became of writes out over time', () => {
+  test('has a time series of the write outcomes', () => {
     const { series } = summariseTraffic(
       record((at) => write(at, { outcome: at < 15_000 ? 'ok' : 'unknown' })),
       by,

@@ -13,18 +13,18 @@ import { seriesOf } from './series.js';
 import type { GroupName } from './slots.js';
 import type { TrafficRecord } from './traffic.js';
 
-/** More than these are of no interest: the longest ones tell the story. */
+/** The report lists only this many of the longest write pauses. */
 const mostGaps = 20;
 
-/** What a record is judged by. */
+/** The criteria for evaluating a traffic record. */
 export interface JudgedBy {
   /** The longest time without an acknowledged write that is allowed, milliseconds. */
   readonly maxGapMs: number;
-  /** What went on meanwhile, which may explain a gap. */
+  /** The steps of the run, to which write pauses are attributed. */
   readonly intervals: readonly Interval[];
 }
 
-/** What clients saw, in numbers. Pure; the verdict is the history checker's own measure of availability. */
+/** Summarizes the clients' operations. The verdict is the history checker's measure of availability. Pure. */
 export function summariseTraffic(record: TrafficRecord, by: JudgedBy): TrafficSeen {
   const { schedule, operations } = record;
   const measured = measureAvailability(operations, { schedule, ...by });

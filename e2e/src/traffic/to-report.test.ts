@@ -18,7 +18,7 @@ import { Traffic } from './traffic.js';
 
 const image = { id: 'ami', name: 'kv', version: '1', digest: null, base: null, sources: [] };
 
-/** A journal of the simulator's, with traffic and samples on its clock's time: a member hangs while it is replaced. */
+/** A report of a simulated run with traffic and samples, in which members hang during a replacement. */
 async function reported(maxGapMs: number, hanging: readonly string[]): Promise<RunReport> {
   const scenario = new Scenario({ seed: 3, nodes: 3 });
   const plan = await scenario.mustPlan('upgrade', '2');
@@ -85,7 +85,7 @@ async function reported(maxGapMs: number, hanging: readonly string[]): Promise<R
   });
 }
 
-test('what traffic and sampler say is a report that can be read back', async () => {
+test('the traffic and the samples produce a report that can be parsed', async () => {
   const report = await reported(5_000, ['kv-1']);
   expect(report.verdict).toEqual({ kind: 'passed', causes: [] });
   expect(parseReport(printReport(report))).toEqual({ kind: 'report', report });

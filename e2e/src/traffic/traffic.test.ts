@@ -59,7 +59,7 @@ describe('open-loop traffic', () => {
     for (const { due, start: sent } of record.operations) expect(sent).toBe(due);
   });
 
-  test('calls an outcome unknown once its deadline has passed, also when the member does not listen', async () => {
+  test('records an unknown outcome after the deadline, also if the member ignores the abort signal', async () => {
     for (const member of members) store.moods.set(member, 'hanging');
     const traffic = start();
     await clock.pass(2_000);
@@ -68,7 +68,7 @@ describe('open-loop traffic', () => {
     for (const { start: sent, end: ended } of record.operations) expect((ended ?? 0) - sent).toBe(1_050);
   });
 
-  test('calls an outcome failed where the member says that nothing was done, and unknown where it threw', async () => {
+  test('records a failure if the member reports that nothing was done, and an unknown outcome if it throws', async () => {
     store.moods.set('kv-1', 'refusing').set('kv-2', 'throwing');
     const traffic = start();
     await clock.pass(3_000);
@@ -86,7 +86,7 @@ describe('open-loop traffic', () => {
     expect(new Set(values).size).toBe(values.length);
   });
 
-  test('has compare-and-sets that are answered yes and such that are answered no', async () => {
+  test('produces both successful and refused compare-and-sets', async () => {
     const traffic = start({ keys: 3 });
     await clock.pass(20_000);
     const { operations } = await end(traffic);
@@ -97,7 +97,7 @@ describe('open-loop traffic', () => {
     expect(cas.filter((yes) => !yes).length).toBeGreaterThan(20);
   });
 
-  test('bases no two compare-and-sets of a client on one finding: the second could only be refused', async () => {
+  test('never bases two compare-and-sets of a client on the same read', async () => {
     const traffic = start({ keys: 3, readEveryMs: 500 });
     await clock.pass(20_000);
     const { operations } = await end(traffic);
@@ -110,7 +110,7 @@ describe('open-loop traffic', () => {
     expect(new Set(bases).size).toBe(bases.length);
   });
 
-  test('asks members in place only through the clients that are meant to', async () => {
+  test('sends the operations of in-place clients only to members that are not being replaced', async () => {
     inPlace = ['kv-1', 'kv-3'];
     const traffic = start();
     await clock.pass(3_000);
@@ -121,7 +121,7 @@ describe('open-loop traffic', () => {
     expect(of('all')).toEqual(new Set(members));
   });
 
-  test('records which members each client was to ask', async () => {
+  test('records the group of each client', async () => {
     inPlace = ['kv-1'];
     const traffic = start();
     await clock.pass(3_000);
@@ -133,7 +133,7 @@ describe('open-loop traffic', () => {
     expect(new Set(operations.map(({ client }) => client))).toEqual(new Set(groups.keys()));
   });
 
-  test('ends by itself after its longest time, and leaves no timer', async () => {
+  test('stops at its maximum duration, and leaves no timer', async () => {
     const traffic = start({ longestMs: 2_000 });
     await clock.pass(60_000);
     expect(traffic.ended).toBe(true);
@@ -142,14 +142,14 @@ describe('open-loop traffic', () => {
     expect(clock.timers).toBe(0);
   });
 
-  test('ends by itself after its most operations', async () => {
+  test('stops at its maximum number of operations', async () => {
     const traffic = start({ mostOperations: 100 });
     await clock.pass(60_000);
     expect(traffic.ended).toBe(true);
     expect((await end(traffic)).operations).toHaveLength(100);
   });
 
-  test('holds back what would pile up after this process was asleep, and says so', async () => {
+  test('withholds and records the operations that would pile up after a stall', async () => {
     for (const member of members) store.moods.set(member, 'hanging');
     const traffic = start();
     await clock.pass(100);
@@ -159,7 +159,7 @@ describe('open-loop traffic', () => {
     expect(record.operations.length).toBeLessThan(200);
   });
 
-  test('makes histories that the checker finds linearizable, with members that forget to answer', async () => {
+  test('produces linearizable histories, also with members that lose responses', async () => {
     store.moods.set('kv-2', 'forgetful');
     const traffic = start({ keys: 5 });
     await clock.pass(20_000);
@@ -169,7 +169,7 @@ describe('open-loop traffic', () => {
     expect(verdict.operations).toBeGreaterThan(1_000);
   });
 
-  test('makes histories in which writes that were lost behind its back are found', async () => {
+  test('produces histories in which the checker finds lost writes', async () => {
     const traffic = start();
     await clock.pass(10_000);
     store.values.clear();
@@ -179,7 +179,7 @@ describe('open-loop traffic', () => {
   });
 });
 
-test('the schedule is the same for the same seed, and another for another', () => {
+test('the schedule depends only on the seed', () => {
   const keys = (seed: number): string[] =>
     Array.from({ length: 100 }, (_, at) => slotOf({ ...settings, seed }, 'write', at).key);
   expect(keys(1)).toEqual(keys(1));

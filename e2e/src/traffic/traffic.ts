@@ -8,21 +8,21 @@ import { type GroupName, type Slot, slotOf, type TrafficSettings } from './slots
 export interface TrafficParts {
   readonly clock: TrafficClock;
   readonly targets: readonly KvTarget[];
-  /** The members that are not being replaced now, asked before every operation. */
+  /** Returns the members that are not being replaced. It is called before every operation. */
   readonly inPlace: () => readonly string[];
 }
 
-/** Everything that was done, for the checker and the summary. */
+/** The record of all operations, for the checker and the summary. */
 export interface TrafficRecord {
   readonly schedule: Schedule;
   readonly operations: readonly Operation[];
-  /** Which members a client was to ask, by its name in the operations. */
+  /** The group of each client, by its name in the operations. */
   readonly groups: ReadonlyMap<string, GroupName>;
   /** Operations that were due but not sent, because too many were pending. */
   readonly withheld: readonly Withheld[];
 }
 
-/** An operation that was never sent: when (ms, as in the operations), what it would have been, and of which clients. */
+/** An operation that was never sent, with its time (epoch ms), kind and client group. */
 export interface Withheld {
   readonly at: number;
   readonly kind: Slot['kind'];
@@ -69,7 +69,7 @@ export class Traffic {
     this.#tick();
   }
 
-  /** Whether it ended by itself. */
+  /** Whether the traffic has stopped, for example at one of its limits. */
   get ended(): boolean {
     return this.#ended !== null;
   }
@@ -138,7 +138,7 @@ export class Traffic {
     const { targets, inPlace } = this.#parts;
     const names = client.group === 'all' ? null : new Set(inPlace());
     const those = targets.filter(({ member }) => names?.has(member) !== false);
-    // If no member is in place (a cluster of one), the member being replaced is queried anyway.
+    // If every member is being replaced (a cluster of one), that member is queried anyway.
     const among = those.length === 0 ? targets : those;
     const target = among[(turn + number) % among.length];
     if (target === undefined) throw new Error('traffic needs a member to ask');

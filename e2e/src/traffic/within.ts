@@ -1,12 +1,12 @@
 import type { Answer } from '@moult/service';
 import type { TrafficClock } from './clock.js';
 
-/** After its deadline an operation gets this long to say whether it was ever sent (ms). */
+/** Grace period after the deadline, in which an operation can report that it was never sent (ms). */
 export const graceMs = 50;
 
 /**
- * Asks with a deadline that holds whatever the asked one does: its signal is aborted at the deadline and, when nothing comes of
- * that, the outcome is unknown. A late answer is not listened to.
+ * Runs an operation with a hard deadline. Its signal is aborted at the deadline; if it still does not settle, the outcome is unknown. A
+ * late response is ignored.
  */
 export function within<Result>(
   clock: TrafficClock,
@@ -31,7 +31,7 @@ export function within<Result>(
   });
 }
 
-/** A target that throws before it returns is no different from one that rejects. */
+/** Converts a synchronous throw into a rejection. */
 async function asked<Result>(
   ask: (signal: AbortSignal) => Promise<Answer<Result>>,
   signal: AbortSignal,

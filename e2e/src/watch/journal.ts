@@ -7,13 +7,13 @@ export interface RunRead {
   readonly run: string;
   readonly intent: RunRecord['intent'];
   readonly plan: Plan;
-  /** Empty only where no run was begun. */
+  /** Empty only if no run was started. */
   readonly entries: readonly Entry[];
 }
 
 type Where = Pick<ClusterSession, 'clients' | 'stateBucket' | 'config' | 'release'>;
 
-/** Reads the run that a cluster is in, or was in last, from where the engine keeps it; null when there was none with a plan. */
+/** Reads a cluster's current or last run from the state bucket; null if there is none with a plan. */
 export async function readRun(where: Where): Promise<RunRead | null> {
   const record = await currentOf(where);
   if (record === null) return null;
@@ -22,7 +22,7 @@ export async function readRun(where: Where): Promise<RunRead | null> {
   return plan === undefined ? null : { run: record.run, intent: record.intent, plan, entries };
 }
 
-/** Follows a run that another process carries out: every entry is read once. */
+/** Follows the journal of a run in another process, and reads each entry once. */
 export class RunFollower {
   readonly #where: Where;
   readonly #intent: RunRecord['intent'];
@@ -33,7 +33,7 @@ export class RunFollower {
     this.#intent = intent;
   }
 
-  /** What was written since it was asked last; nothing while the cluster's last run is of another intent. */
+  /** The entries since the last call; none while the cluster's last run has another intent. */
   async news(): Promise<readonly Entry[]> {
     const record = await currentOf(this.#where);
     if (record === null || record.intent !== this.#intent) return [];

@@ -1,33 +1,33 @@
 import type { KvTarget, QuorumAnswer, QuorumProbe } from '@moult/service';
 import type { TrafficClock } from '../traffic/clock.js';
 
-/** Rates are told over the last so many milliseconds. */
+/** The window over which the write rate is calculated (ms). */
 export const rateMs = 2_000;
 
-/** The latest word of a member; no answer: it was silent. */
+/** A member's latest response. `answer` is null if it was unreachable. */
 interface Word {
   readonly at: number;
   readonly answer: QuorumAnswer | null;
 }
 
-/** How it went by the last moment: for a display, and for a scenario that waits for members. Nothing is judged by it. */
+/** The latest status, for the terminal and for scenarios that wait for members. No check uses it. */
 export interface LiveStatus {
-  /** When this was so. */
+  /** When the status was taken (epoch ms). */
   readonly at: number;
-  /** By node. */
+  /** The latest response of each node. */
   readonly said: ReadonlyMap<string, Word>;
-  /** Writes that were acknowledged within the time that rates are told over. */
+  /** The number of writes acknowledged within {@link rateMs}. */
   readonly acknowledged: number;
-  /** When the last write was acknowledged; null: none was yet. */
+  /** When the last write was acknowledged; null before the first. */
   readonly last: number | null;
   /** The longest time between two acknowledged writes (ms). */
   readonly longestMs: number;
 }
 
-/** Before anybody has said anything. */
+/** The status before the first response. */
 export const noLiveStatus: LiveStatus = { at: 0, said: new Map(), acknowledged: 0, last: null, longestMs: 0 };
 
-/** What clients and watcher notice as it happens. */
+/** Collects the live status from the clients and the sampler. */
 export class LiveWatch {
   readonly #clock: TrafficClock;
   readonly #said = new Map<string, Word>();
@@ -39,7 +39,7 @@ export class LiveWatch {
     this.#clock = clock;
   }
 
-  /** The same member, with every acknowledged write noticed. */
+  /** Wraps a member's client to record every acknowledged write. */
   feeling(target: KvTarget): KvTarget {
     return {
       member: target.member,
@@ -57,7 +57,7 @@ export class LiveWatch {
     };
   }
 
-  /** The same eye, with every look noticed. */
+  /** Wraps a quorum probe to record every response. */
   looking(quorumProbe: QuorumProbe): QuorumProbe {
     return {
       node: quorumProbe.node,
@@ -70,7 +70,7 @@ export class LiveWatch {
     };
   }
 
-  /** What was noticed by now. */
+  /** The current status. */
   seen(): LiveStatus {
     const at = this.#clock.now();
     this.#forget(at);

@@ -12,7 +12,7 @@ async function entriesOf(seed: number): Promise<readonly Entry[]> {
 const isStep = (fact: Fact, kind: 'step-started' | 'step-passed', step: string): boolean =>
   fact.kind === kind && fact.step === step;
 
-test('a node is being replaced from when it may go down until it is proved to be back, one at a time', async () => {
+test('a node counts as being replaced from when it may go down until it is verified, one at a time', async () => {
   const watch = new RunWatch();
   const most: number[] = [];
   const told: string[] = [];
@@ -25,12 +25,12 @@ test('a node is being replaced from when it may go down until it is proved to be
   expect(Math.max(...most)).toBe(1);
   expect(watch.replaced.size).toBe(0);
   expect([...watch.touched].sort()).toEqual(['kv-1', 'kv-2', 'kv-3']);
-  // Each going and each coming is told once.
+  // Each start and end of a replacement is reported once.
   expect(told).toHaveLength(6);
   expect(told.filter((nodes) => nodes !== '').sort()).toEqual(['kv-1', 'kv-2', 'kv-3']);
 });
 
-test('an entry that comes again changes nothing', async () => {
+test('a duplicate entry changes nothing', async () => {
   const entries = await entriesOf(3);
   const down = entries.findIndex(({ fact }) => isStep(fact, 'step-started', 'take-down'));
   const back = entries.findIndex(({ fact }) => isStep(fact, 'step-passed', 'prove'));

@@ -1,20 +1,20 @@
 import type { Entry, Fact } from '@moult/rolling-upgrade';
 
-/** From here on a node may be gone at any moment; before it, its old machine serves as ever. */
+/** From these steps on, a node may go down at any moment. Before them, its old instance serves normally. */
 const goingDown: readonly string[] = ['hand-over', 'take-down'];
 
-/** Follows a run by its journal's entries, whoever brings them and however often. */
+/** Tracks a run from its journal entries, which may come from any source and more than once. */
 export class RunWatch {
   readonly #entries = new Map<string, Entry>();
   readonly #replaced = new Set<string>();
   readonly #touched = new Set<string>();
-  /** Told whenever other nodes are being replaced than before, at once. */
+  /** Called immediately whenever the set of nodes being replaced changes. */
   onReplaced: (replaced: ReadonlySet<string>) => void = () => undefined;
 
   /** Called once for each new entry. */
   onEntry: (entry: Entry) => void = () => undefined;
 
-  /** Takes an entry; one that was seen before changes nothing. */
+  /** Processes an entry. Duplicates are ignored. */
   see(entry: Entry): void {
     if (this.#entries.has(entry.id)) return;
     if (entry.fact.kind === 'plan-accepted') this.begin();
@@ -30,7 +30,7 @@ export class RunWatch {
     return this.#replaced;
   }
 
-  /** Every node that went down so far, back or not. */
+  /** Every node that was taken down so far, whether or not it has rejoined. */
   get touched(): ReadonlySet<string> {
     return this.#touched;
   }
@@ -40,7 +40,7 @@ export class RunWatch {
     return [...this.#entries.values()].some(({ fact }) => matches(fact));
   }
 
-  /** Another run is about to begin: what went down in the one before and is not back is still gone. */
+  /** Resets the watch for a new run. A node that the previous run left down still counts as being replaced. */
   begin(): void {
     this.#entries.clear();
     this.#touched.clear();

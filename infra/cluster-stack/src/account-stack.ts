@@ -11,29 +11,29 @@ import type { Construct } from 'constructs';
 import { leftAsFound } from './left-as-found.js';
 import { trustEc2 } from './region.js';
 
-/** What an account needs once, in one region. */
+/** The one-time setup of an AWS account in one region. */
 export interface AccountSpec {
   readonly region: string;
   readonly stateBucket: string;
-  /** ARN of the policy that bounds the role of the default profile, where the account demands one. */
+  /** ARN of the permissions boundary for the default instance profile's role, if the account requires one. */
   readonly permissionsBoundary?: string;
-  /** `bucket`: the stack's own state lies in the bucket it makes. `folder`: the bucket does not exist yet. */
+  /** Where this stack's state is stored: in the bucket that it creates, or in a local folder until that bucket exists. */
   readonly stateIn: 'bucket' | 'folder';
-  /** What exists and no state knows: it is taken over. */
+  /** Existing resources to import into the state. */
   readonly adopt: readonly ('bucket' | 'encryption' | 'lifecycle' | 'role' | 'profile')[];
 }
 
-/** Versions of an object that is written every half minute, as the lease is, would add up for ever. */
+/** Noncurrent object versions expire after this, because the lease is rewritten every 30 seconds. */
 const keepOldVersionsDays = 30;
 
-/** The bucket of states, journals and leases, and the profile of instances that belong to no cluster. */
+/** The state bucket, which also holds journals and leases, and the instance profile for instances outside any cluster. */
 export class AccountStack extends TerraformStack {
   constructor(scope: Construct, id: string, spec: AccountSpec) {
     super(scope, id);
     const { region, stateBucket, permissionsBoundary } = spec;
     if (spec.stateIn === 'bucket') {
       new S3Backend(this, { bucket: stateBucket, key: 'terraform/setup', region, encrypt: true });
-      // cdktf's own type of the backend predates the lock file in S3.
+      // cdktf's backend type predates S3 lock files.
       this.addOverride('terraform.backend.s3.use_lockfile', true);
     } else {
       new LocalBackend(this, { path: 'setup.tfstate' });
@@ -45,7 +45,7 @@ export class AccountStack extends TerraformStack {
     });
     if (spec.adopt.includes('bucket')) bucket.importFrom(stateBucket);
     const of = { bucket: bucket.id };
-    // A state that was lost comes back as an earlier version of its object.
+    // Versioning allows a lost state to be recovered.
     new S3BucketVersioningA(this, 'versions', { ...of, versioningConfiguration: { status: 'Enabled' } });
     const bucketRules = { ignoreChanges: [...leftAsFound.bucketRules] };
     const encryption = new S3BucketServerSideEncryptionConfigurationA(this, 'encryption', {
@@ -74,7 +74,7 @@ export class AccountStack extends TerraformStack {
       lifecycle: bucketRules,
     });
     if (spec.adopt.includes('lifecycle')) rules.importFrom(stateBucket);
-    // Launches of the whole account use it: once it is there, what it may do is not for Moult to say.
+    // The whole account may use this role, so Moult never changes it after creation.
     const theAccounts = { ignoreChanges: 'all' } as const;
     const role = new IamRole(this, 'default-role', {
       name: defaultProfile,
@@ -92,5 +92,5 @@ export class AccountStack extends TerraformStack {
   }
 }
 
-/** For instances that may do nothing: a launch that names no profile of its own. */
+/** The instance profile without permissions, for launches that specify no other. */
 export const defaultProfile = 'default_instance_profile';

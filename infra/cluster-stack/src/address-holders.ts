@@ -13,8 +13,8 @@ interface AddressHoldersProps {
 }
 
 /**
- * In subnets of others a free address is anybody's. One network interface in each has the service addresses of nodes that have no machine;
- * which those are changes all the time, and is no matter of Terraform's.
+ * One network interface per existing subnet, which holds the service addresses of nodes without an instance, so that no other resource can
+ * take them. Terraform ignores these addresses, because they change with every replacement.
  */
 export class AddressHolders extends Construct {
   /** Interface ids by zone. */

@@ -6,11 +6,11 @@ export interface ZonePlan {
   readonly zone: string;
   /** A /24. */
   readonly subnet: string;
-  /** A /28 inside it, reserved so that EC2 never hands one of its addresses to an instance by itself. */
+  /** A /28 inside the subnet, reserved so that EC2 never assigns its addresses automatically. */
   readonly reservation: string;
 }
 
-/** Where one node lives, whatever instance embodies it. */
+/** A node's zone and service address, which stay the same when its instance is replaced. */
 export interface NodePlan {
   /** `consul-1`, counted from 1. */
   readonly name: string;
@@ -18,18 +18,18 @@ export interface NodePlan {
   readonly serviceAddress: string;
 }
 
-/** Every address the cluster will ever use, decided before anything exists. */
+/** All subnets and service addresses of a cluster, planned before any resource exists. */
 export interface AddressPlan {
   readonly zones: readonly ZonePlan[];
   readonly nodes: readonly NodePlan[];
 }
 
-/** The first four addresses and the last of a subnet belong to AWS; the reservation starts clear of them. */
+/** AWS reserves the first four addresses and the last of a subnet, so the reservation starts after them. */
 const reservationOffset = 16;
 
 /**
- * Cuts the VPC's block into zones and gives each node its zone and service address. In a VPC of others the subnets are theirs, and the
- * addresses those that were found free. Pure.
+ * Splits the VPC's block into subnets, and assigns each node a zone and a service address. In an existing VPC, it uses the given subnets
+ * and addresses. Pure.
  */
 export function planAddresses(
   spec: Pick<ClusterSpec, 'cidr' | 'zones' | 'nodes' | 'cluster' | 'network'>,
@@ -50,7 +50,7 @@ export function planAddresses(
   return { zones: spec.network === undefined ? zones : [], nodes };
 }
 
-/** The address so many places behind the first one of a block. Pure. */
+/** The address at an offset from the start of a CIDR block. Pure. */
 export function addressAt(block: string, offset: number): string {
   const { octets } = ipaddr.IPv4.networkAddressFromCIDR(block);
   const address = octets.reduce((sum, octet) => sum * 256 + octet, 0) + offset;

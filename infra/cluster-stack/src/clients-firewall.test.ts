@@ -10,13 +10,13 @@ describe('with clients', () => {
     from: ['sg-0123456789abcdef0', 'pl-0123456789abcdef0', '10.20.0.0/16'],
   } as const;
 
-  test('is byte for byte the golden one', async () => {
+  test('matches the golden file byte for byte', async () => {
     const { text } = await synthesise({ ...spec, clients });
     await expect(text).toMatchFileSnapshot('__golden__/cluster-with-clients.tf.json');
   });
 
-  // Safety rule: without it a client would reach what only members and the operator may.
-  test('opens their ports alone, to the group of clients and to whom the spec names', async () => {
+  // Safety rule: clients must not reach the ports of members and the operator.
+  test('opens only the client ports, to the clients’ security group and the spec’s other sources', async () => {
     const { resources } = await synthesise({ ...spec, clients });
     const ingress = Object.values(resources['aws_vpc_security_group_ingress_rule'] ?? {});
     const opened = ingress
@@ -41,8 +41,8 @@ describe('with clients', () => {
     expect(atClients).toHaveLength(2 + clients.from.length);
   });
 
-  // Safety rule: clients of a port that is used both ways would take each other for dead.
-  test('lets a client out to everybody who may come to it, and to members', async () => {
+  // Safety rule: otherwise clients that gossip on this port would consider each other dead.
+  test('allows a client’s egress to members and to every source that may connect to it', async () => {
     const { resources } = await synthesise({ ...spec, clients });
     const rules = (type: string) =>
       Object.values(resources[`aws_vpc_security_group_${type}_rule`] ?? {})
@@ -57,14 +57,14 @@ describe('with clients', () => {
     expect(egress.filter((rule) => rule.startsWith('8300 '))).toHaveLength(1);
   });
 
-  test('tells the next command who they are', async () => {
+  test('records the clients in the description, for the next command', async () => {
     const { text } = await synthesise({ ...spec, clients });
     const { output } = JSON.parse(text) as { output: { cluster: { value: { clients: object } } } };
     expect(output.cluster.value.clients).toMatchObject(clients);
   });
 
-  // Safety rule: machines that have the group would lose it, or Terraform would wait for them.
-  test('keeps their group when nobody may connect any more, and no rule', async () => {
+  // Safety rule: instances may still use the group, and Terraform would wait for them before deleting it.
+  test('keeps the clients’ security group without rules when no client is allowed any more', async () => {
     const { resources } = await synthesise({ ...spec, clients: { ports: [], from: [] } });
     expect(Object.keys(resources['aws_security_group'] ?? {})).toHaveLength(2);
     const rules = Object.values(resources['aws_vpc_security_group_ingress_rule'] ?? {});

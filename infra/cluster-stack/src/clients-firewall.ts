@@ -14,8 +14,8 @@ interface ClientsFirewallProps {
 }
 
 /**
- * The security group that applications put on their machines, and the rules by which they and others reach the members. It is enough by
- * itself: it also lets a machine out to the members, whose other groups may let it out to nobody.
+ * The security group that applications attach to their instances, and the rules that let clients reach the members. It also allows egress
+ * to the members, so an instance needs no other group for that.
  */
 export class ClientsFirewall extends Construct {
   readonly securityGroupId: string;
@@ -39,7 +39,7 @@ export class ClientsFirewall extends Construct {
     }
   }
 
-  /** A port on which every client is connected to as well: by members, by clients of this group and by all others. */
+  /** Opens a port on which clients also accept connections: from members, from each other, and from the other client sources. */
   #bothWays(
     port: ClientPort,
     { members, from: others }: { readonly members: string; readonly from: readonly string[] },
@@ -81,7 +81,7 @@ function matchOf({ port, protocol }: ClientPort) {
   return { ipProtocol: protocol, fromPort: port, toPort: port };
 }
 
-/** What is neither a block nor a prefix list is a group: one of this stack has no id yet. */
+/** The rule attribute for a source. An unrecognized one is a security group of this stack, whose id is still a token. */
 export function peerOf(
   peer: string,
 ): Readonly<Partial<Record<'cidrIpv4' | 'prefixListId' | 'referencedSecurityGroupId', string>>> {

@@ -4,38 +4,38 @@ import { type PeerPort, peerPortFields, withDifferentNames } from './peer-ports.
 
 /** A port of the members that their clients connect to. */
 export interface ClientPort extends PeerPort {
-  /** `both`: members and other clients connect to the same port of a client too, as Consul's gossip does. */
+  /** `both` if clients also accept connections on this port from members and other clients, as for Consul's gossip. */
   readonly ways?: 'both';
 }
 
-/** Who may connect to a cluster's members beside the members themselves, and on which ports. */
+/** The sources and ports of client connections to a cluster. */
 export interface ClusterClients {
-  /** None: nobody may any more; the clients' security group stays, because machines may have it. */
+  /** Empty to block all clients. The clients' security group is kept, because instances may use it. */
   readonly ports: readonly ClientPort[];
-  /** Beside the clients' security group: other groups, address blocks and prefix lists. */
+  /** Allowed sources besides the clients' security group: other security groups, CIDR blocks and prefix lists. */
   readonly from: readonly string[];
 }
 
-/** The same as a stack tells it. */
+/** The client access in a stack's output. */
 export interface DescribedClients extends ClusterClients {
-  /** The security group that applications put on their machines. */
+  /** The security group that applications attach to their instances. */
   readonly securityGroupId: string;
 }
 
-/** A block that is wider is a large part of the internet, or all private networks of a company at once. */
+/** The shortest allowed prefix length. A wider block would cover much of the internet, or all of a company's private networks. */
 const widestBlock = 8;
 
 const group = /^(\d{12}\/)?sg-[0-9a-f]{8,17}$/;
 const prefixList = /^pl-[0-9a-f]{8,17}$/;
 
-/** Which kind of source it is, by how it is written; null for none. Pure. */
+/** The kind of a source, by its syntax; null if it is invalid. Pure. */
 export function sourceKind(source: string): 'group' | 'prefix-list' | 'block' | null {
   if (group.test(source)) return 'group';
   if (prefixList.test(source)) return 'prefix-list';
   return ipaddr.IPv4.isValidCIDR(source) ? 'block' : null;
 }
 
-/** Reads one that may connect: a security group, a prefix list or an address block. EC2 takes a block by its first address only. */
+/** Validates a client source: a security group, a prefix list or a CIDR block. EC2 requires a block's network address. */
 export const clientSourceSchema: z.ZodType<string, string> = z.string().superRefine((source, context) => {
   const kind = sourceKind(source);
   if (kind === null) {
@@ -57,7 +57,7 @@ const ports: z.ZodType<readonly ClientPort[]> = withDifferentNames(
   z.array(z.strictObject({ ...peerPortFields, ways: z.literal('both').exactOptional() })),
 );
 
-/** Reads the clients of a spec. */
+/** Validates the client access of a spec. */
 export const clientsSchema: z.ZodType<ClusterClients> = z.strictObject({
   ports,
   from: z
@@ -65,7 +65,7 @@ export const clientsSchema: z.ZodType<ClusterClients> = z.strictObject({
     .refine((from) => new Set(from).size === from.length, { error: 'must not name anybody twice' }),
 });
 
-/** Reads the clients of a description. */
+/** Parses the client access of a stack's output. */
 export const describedClientsSchema: z.ZodType<DescribedClients> = z.object({
   securityGroupId: z.string().startsWith('sg-'),
   ports,

@@ -1,16 +1,16 @@
 import { z } from 'zod';
 
-/** How the values of a spec were come by: what a later command must know to leave them as they are. */
+/** The origin of a spec's values, which a later command needs in order to preserve them. */
 export interface ClusterChoices {
-  /** How nodes are replaced unless somebody says otherwise. */
+  /** The default replacement strategy. */
   readonly strategy: 'swap' | 'replace';
-  /** `seen`: the operator's block is the address a command was typed from, and follows it. */
+  /** `seen` if the operator's CIDR block is the caller's detected address, which later commands update. */
   readonly operatorFrom: 'given' | 'seen';
-  /** `id`: somebody named this very image, and a search by name and version would find another. */
+  /** `id` if the user gave an image id, which a search by name and version must not replace. */
   readonly imageFrom: 'name' | 'id';
 }
 
-/** The same with the values themselves, as a stack tells them. */
+/** The choices and their values, as in a stack's output. */
 export interface DescribedChoices extends ClusterChoices {
   readonly instanceType: string;
   readonly keyPair: string;
@@ -24,10 +24,10 @@ const how = {
   imageFrom: z.enum(['name', 'id']),
 };
 
-/** Reads the choices of a spec. */
+/** Validates the choices of a spec. */
 export const choicesSchema: z.ZodType<ClusterChoices> = z.strictObject(how);
 
-/** Reads the choices of a description. */
+/** Parses the choices of a stack's output. */
 export const describedChoicesSchema: z.ZodType<DescribedChoices> = z.object({
   ...how,
   instanceType: z.string(),

@@ -4,7 +4,7 @@ import { type DescribedChoices, describedChoicesSchema } from './cluster-choices
 import { type DescribedNames, describedNamesSchema } from './cluster-names.js';
 import { type DescribedNetwork, describedNetworkSchema } from './existing-network.js';
 
-/** What Terraform says of a cluster: the one output of its stack, and all that the engine is told of it. */
+/** The single Terraform output of a cluster's stack. It is all that the engine knows about the stack. */
 export interface ClusterDescription {
   readonly environment: string;
   readonly cluster: string;
@@ -12,15 +12,15 @@ export interface ClusterDescription {
   readonly region: string;
   readonly vpcId: string;
   readonly cidr: string;
-  /** Of a cluster in a VPC that somebody else made; absent of one with a VPC of its own. */
+  /** Set for a cluster in an existing VPC; omitted if it has its own VPC. */
   readonly network?: DescribedNetwork;
   readonly securityGroupId: string;
-  /** Who may connect to the members; absent while nobody ever might. */
+  /** The allowed clients; omitted if none were ever allowed. */
   readonly clients?: DescribedClients;
   readonly names?: DescribedNames;
   readonly imageId: string;
   readonly launchTemplate: { readonly id: string; readonly version: number };
-  /** What the cluster was made with; absent in a stack that was applied before this was told. */
+  /** The settings that the cluster was created with; omitted by older stacks. */
   readonly choices?: DescribedChoices;
   readonly nodes: readonly {
     readonly name: string;
@@ -31,7 +31,7 @@ export interface ClusterDescription {
   }[];
 }
 
-/** Reads the output back; a description that another version wrote differently is refused, not guessed at. */
+/** Parses the stack's output. An incompatible output from another version is rejected. */
 export const clusterDescriptionSchema: z.ZodType<ClusterDescription> = z.object({
   environment: z.string(),
   cluster: z.string(),

@@ -1,27 +1,27 @@
 import { z } from 'zod';
 
-/** Records in a hosted zone that lead to a cluster. */
+/** A cluster's DNS records in a Route 53 hosted zone. */
 export interface ClusterNames {
   /** Id of the hosted zone. */
   readonly zoneId: string;
-  /** Name of the cluster, with or without that of the zone: `consul.prod`. The name of a node stands before it. */
+  /** The cluster's DNS name, with or without the zone's: `consul.prod`. Each node's name is a subdomain of it. */
   readonly domain: string;
 }
 
-/** The same as a stack tells it, with the whole names. */
+/** The DNS names in a stack's output, fully qualified. */
 export interface DescribedNames extends ClusterNames {
-  /** Leads to all nodes. */
+  /** The name that resolves to all nodes. */
   readonly cluster: string;
-  /** By node. */
+  /** The name of each node. */
   readonly nodes: Readonly<Record<string, string>>;
 }
 
-/** Reads the id of a hosted zone. Those of AWS begin with `Z`, which its API does not promise: it names a length alone. */
+/** Validates a hosted zone id. AWS's ids start with `Z`, but its API guarantees only their length. */
 export const hostedZoneSchema: z.ZodType<string, string> = z
   .string()
   .regex(/^[0-9A-Z]{1,32}$/, 'must be the id of a hosted zone like Z0123456789ABCDEFGHIJ');
 
-/** Reads the name of a cluster in its zone. */
+/** Validates a cluster's DNS name. */
 export const domainSchema: z.ZodType<string, string> = z
   .string()
   .max(200)
@@ -29,10 +29,10 @@ export const domainSchema: z.ZodType<string, string> = z
 
 const fields = { zoneId: hostedZoneSchema, domain: domainSchema };
 
-/** Reads the names of a spec. */
+/** Validates the DNS names of a spec. */
 export const namesSchema: z.ZodType<ClusterNames> = z.strictObject(fields);
 
-/** Reads the names of a description. */
+/** Parses the DNS names of a stack's output. */
 export const describedNamesSchema: z.ZodType<DescribedNames> = z.object({
   ...fields,
   cluster: z.string(),

@@ -8,65 +8,65 @@ import { type PeerPort, peerPortsSchema } from './peer-ports.js';
 import { regionSchema } from './region.js';
 import type { StackExtras } from './stack-extras.js';
 
-/** Whether the environment may be taken down without a word. A throwaway one says when it may be swept. */
+/** Whether an environment is permanent, or temporary with an expiry time after which it may be deleted without confirmation. */
 export type Lifetime =
   | { readonly kind: 'lasting' }
   | {
       readonly kind: 'throwaway';
-      /** ISO 8601; after it, a sweep may remove whatever a killed run left. */
+      /** ISO 8601. After this time, a sweep may delete the leftover resources of a killed run. */
       readonly expires: string;
     };
 
-/** Everything the stack of one cluster depends on. Same spec, same Terraform, byte for byte. */
+/** All inputs of a cluster's stack. The same spec produces byte-identical Terraform. */
 export interface ClusterSpec extends StackExtras {
   /** `prod`, `test-3f9a`: part of every name and tag. */
   readonly environment: string;
   readonly cluster: string;
-  /** The release that makes the stack: `infra-v1`. */
+  /** The release that creates the stack, such as `infra-v1`. */
   readonly release: string;
   readonly region: string;
   /** Three availability zones; node k lives in zone k modulo 3. */
   readonly zones: readonly string[];
-  /** Private IPv4 block of the VPC, /16 to /22: a /24 for each zone is cut from it. With `network`: the first of its blocks. */
+  /** The VPC's private IPv4 block, /16 to /22, from which each zone gets a /24. With `network`, it is that VPC's first block. */
   readonly cidr: string;
-  /** Absent: the cluster gets a VPC of its own. */
+  /** An existing VPC to use. Omit to create one. */
   readonly network?: ExistingNetwork;
   readonly nodes: number;
   readonly instanceType: string;
   readonly imageId: string;
   readonly keyPair: string;
-  /** The one block that may open SSH: the operator's address as a /32, or the bastion's network. */
+  /** The only CIDR block allowed to connect over SSH: the operator's address as a /32, or the bastion's network. */
   readonly operatorCidr: string;
-  /** What members use among themselves; Consul's unless given. */
+  /** The ports that members use among themselves. The default is Consul's. */
   readonly peerPorts?: readonly PeerPort[];
-  /** Absent: nobody but the members reaches them. */
+  /** Omit to allow no clients. */
   readonly clients?: ClusterClients;
-  /** Absent: nothing but addresses leads to the cluster. */
+  /** Omit to create no DNS records. */
   readonly names?: ClusterNames;
   readonly dataVolumeGiB: number;
-  /** Handed to every instance as it is; holds no secret. */
+  /** Passed unchanged to every instance. It must contain no secret. */
   readonly userData: string;
   readonly lifetime: Lifetime;
-  /** Volumes by node that exist already and are taken over instead of made anew. */
+  /** Existing data volumes to import instead of creating new ones, by node. */
   readonly adopt?: Readonly<Record<string, string>>;
-  /** GiB by node of volumes that somebody has made larger than `dataVolumeGiB`: EC2 shrinks none. */
+  /** The sizes (GiB, by node) of volumes that were grown beyond `dataVolumeGiB`, because EBS cannot shrink a volume. */
   readonly volumeSizes?: Readonly<Record<string, number>>;
   /**
-   * Name of the instance role, which an account has once for all regions: `ENVIRONMENT-CLUSTER-REGION` for a new cluster.
-   * One that was made before keeps `ENVIRONMENT-CLUSTER`, which is the default.
+   * Name of the instance role. IAM names are global, so new clusters use `ENVIRONMENT-CLUSTER-REGION`. The default is the older
+   * `ENVIRONMENT-CLUSTER`.
    */
   readonly roleName?: string;
-  /** ARN of the policy that bounds a new instance role, where the account demands one. A role that exists keeps its own. */
+  /** ARN of the permissions boundary for a new instance role, if the account requires one. An existing role keeps its own. */
   readonly permissionsBoundary?: string;
   /** Name of the image's root device; `/dev/xvda` unless given. */
   readonly rootDevice?: string;
-  /** Said in the description, so that the next command can read it back; a spec without them says nothing. */
+  /** Copied to the stack's output, so that the next command can read them back. */
   readonly choices?: ClusterChoices;
-  /** Bucket of state, lock, journal and lease. */
+  /** The bucket for the Terraform state and lock, the journal and the lease. */
   readonly stateBucket: string;
 }
 
-/** A managed policy, of the account or of AWS. */
+/** Validates the ARN of a customer managed or AWS managed policy. */
 export const boundarySchema: z.ZodType<string, string> = z
   .string()
   .regex(
@@ -74,7 +74,7 @@ export const boundarySchema: z.ZodType<string, string> = z
     'must be the ARN of a policy like arn:aws:iam::123456789012:policy/boundary',
   );
 
-/** The sizes of a stack. Each of its three zones reserves 16 service addresses. */
+/** Validates a stack's node count. Each of its three zones reserves 16 service addresses. */
 export const nodeCountSchema: z.ZodType<number, number> = z
   .number('must be a number')
   .refine(
@@ -86,7 +86,7 @@ const block = z
   .string()
   .refine((text) => ipaddr.IPv4.isValidCIDR(text), { error: 'must be an IPv4 block like 10.77.0.0/16' });
 
-/** Whether zones can be cut from a block. */
+/** Whether a block is private and has a size that can be split into the zones' subnets. */
 function isVpcBlock(text: string): boolean {
   if (!ipaddr.IPv4.isValidCIDR(text)) return true;
   const [address, prefix] = ipaddr.IPv4.parseCIDR(text);
@@ -94,7 +94,7 @@ function isVpcBlock(text: string): boolean {
   return prefix >= 16 && prefix <= 22 && address.range() === 'private' && address.toString() === network;
 }
 
-/** Reads the block that may open SSH. EC2 takes a block by its first address only. */
+/** Validates the CIDR block that may connect over SSH. EC2 requires a block's network address. */
 export const operatorBlock: z.ZodType<string, string> = block
   .refine((text) => !text.endsWith('/0'), { error: 'must not be the whole internet' })
   .refine(
@@ -158,7 +158,7 @@ const fields = z.strictObject({
   stateBucket: z.string().regex(/^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/, 'must be the name of an S3 bucket'),
 });
 
-/** Reads a spec from outside; every issue names its field. */
+/** Validates an untrusted spec. Every issue names its field. */
 export const clusterSpecSchema: z.ZodType<ClusterSpec> = fields.superRefine(
   ({ cidr, network, zones, cluster, nodes }, context) => {
     if (network === undefined) {

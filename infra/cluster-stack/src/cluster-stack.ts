@@ -16,7 +16,7 @@ import { Network } from './network.js';
 import { consulPeerPorts } from './peer-ports.js';
 import { addTags, ownerTags, releaseTags } from './tags.js';
 
-/** What must survive an upgrade of one cluster. It makes no instance: those belong to the engine. */
+/** The resources of a cluster that outlive an upgrade. It has no instances, because the engine manages those. */
 export class ClusterStack extends TerraformStack {
   constructor(scope: Construct, id: string, spec: ClusterSpec) {
     super(scope, id);
@@ -28,7 +28,7 @@ export class ClusterStack extends TerraformStack {
       region: spec.region,
       encrypt: true,
     });
-    // cdktf's own type of the backend predates the lock file in S3.
+    // cdktf's backend type predates S3 lock files.
     this.addOverride('terraform.backend.s3.use_lockfile', true);
     new AwsProvider(this, 'aws', { region: spec.region, defaultTags: [{ tags }] });
 
@@ -85,7 +85,7 @@ export class ClusterStack extends TerraformStack {
     new TerraformOutput(this, 'cluster', { value: description });
   }
 
-  /** Of a VPC that somebody else made nothing is in the stack: Terraform would change it, or remove it one day. */
+  /** An existing VPC is not part of the stack, so that Terraform never changes or deletes it. */
   #network(
     { network, cidr, isolation }: ClusterSpec,
     name: string,
@@ -113,7 +113,7 @@ export class ClusterStack extends TerraformStack {
     return members;
   }
 
-  /** What only some clusters have. */
+  /** Adds the optional resources: address holders, client rules and DNS records. */
   #optional(
     { network, clients, names }: ClusterSpec,
     { nodes, securityGroupId, ...where }: Surroundings,
@@ -155,7 +155,7 @@ export class ClusterStack extends TerraformStack {
 interface Surroundings extends Pick<AddressPlan, 'nodes'> {
   readonly name: string;
   readonly vpcId: string;
-  /** The members' group. */
+  /** The members' security group. */
   readonly securityGroupId: string;
 }
 

@@ -5,7 +5,7 @@ import type { ClusterSpec } from './cluster-spec.js';
 import { leftAsFound } from './left-as-found.js';
 import { tagKeys } from './tags.js';
 
-/** One encrypted volume per node; it outlives every instance and, outside throwaway environments, Terraform too. */
+/** One encrypted data volume per node. It outlives instances and, except in throwaway environments, Terraform may not destroy it. */
 export class DataVolumes extends Construct {
   /** Volume ids by node. */
   readonly ids: Readonly<Record<string, string>>;
@@ -23,7 +23,7 @@ export class DataVolumes extends Construct {
       protect: boolean;
       adopt: Readonly<Record<string, string>>;
       cidr: string;
-      /** Subnet by zone where the VPC is somebody else's: then data has to know its address too. */
+      /** Subnets by zone, in an existing VPC. Each volume is then also tagged with its subnet and service address. */
       subnets: Readonly<Record<string, string>> | undefined;
     },
   ) {
@@ -51,7 +51,7 @@ export class DataVolumes extends Construct {
           },
           lifecycle: {
             preventDestroy: protect,
-            // Among the tags is also the one that the engine writes when it has formatted the volume.
+            // This also preserves the tag that the engine sets after formatting the volume.
             ignoreChanges: leftAsFound.volume.filter((name) => !managed.includes(name)),
           },
         });

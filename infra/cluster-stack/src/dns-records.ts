@@ -3,10 +3,10 @@ import { Construct } from 'constructs';
 import type { NodePlan } from './address-plan.js';
 import type { ClusterNames, DescribedNames } from './cluster-names.js';
 
-/** A node keeps its address, so a record changes only when somebody removes it: seconds are enough for that. */
+/** TTL in seconds. A node keeps its address, so a record changes only when it is deleted. */
 const ttl = 60;
 
-/** One record for each node and one for all of them, of a zone that somebody else has. A record that exists is refused, not overwritten. */
+/** An A record for each node and one for all nodes, in an existing hosted zone. An existing record is never overwritten. */
 export class DnsRecords extends Construct {
   readonly described: DescribedNames;
 

@@ -20,14 +20,14 @@ const guest: ClusterSpec = {
   names: { zoneId: 'Z0123456789ABCDEFGHIJ', domain: 'kv' },
 };
 
-describe('a cluster in a VPC of others', () => {
-  test('is byte for byte the golden one', async () => {
+describe('a cluster in an existing VPC', () => {
+  test('matches the golden file byte for byte', async () => {
     const { text } = await synthesise(guest);
     await expect(text).toMatchFileSnapshot('__golden__/cluster-in-existing-network.tf.json');
   });
 
-  // Safety rule: what is in the stack, Terraform changes one day, and `destroy` removes it.
-  test('has nothing of the network in its stack, but what it makes there itself', async () => {
+  // Safety rule: Terraform may change, and `destroy` deletes, any resource in the stack.
+  test('has only its own resources in the stack, and none of the network’s', async () => {
     const { resources } = await synthesise(guest);
     const types = Object.keys(resources).filter((type) => /vpc|subnet|route|gateway|network/.test(type));
     expect(types.sort()).toEqual([
@@ -61,7 +61,7 @@ describe('a cluster in a VPC of others', () => {
     ]);
   });
 
-  test('has data volumes that know where their nodes live', async () => {
+  test('has data volumes that are tagged with their nodes’ subnets and addresses', async () => {
     const { resources } = await synthesise(guest);
     const [volume] = Object.values(resources['aws_ebs_volume'] ?? {});
     expect(volume?.['tags']).toMatchObject({

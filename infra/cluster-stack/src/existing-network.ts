@@ -1,10 +1,10 @@
 import ipaddr from 'ipaddr.js';
 import { z } from 'zod';
 
-/** Whether something that costs, or that others see, was asked for. */
+/** An opt-in setting that costs money or affects other users of the VPC. */
 type Choice = 'yes' | 'no';
 
-/** A VPC that somebody else made, and where in it a cluster lives. */
+/** An existing VPC, and the cluster's subnets and addresses in it. */
 export interface ExistingNetwork {
   readonly vpcId: string;
   /** IPv4 blocks of the VPC. */
@@ -18,25 +18,25 @@ export interface ExistingNetwork {
    * it EC2 picks any free address, which may be a service address.
    */
   readonly holderAddresses?: Readonly<Record<string, string>>;
-  /** Whether every machine gets a public address, whatever its subnet gives. */
+  /** Whether every instance gets a public address, regardless of its subnet's setting. */
   readonly publicAddresses: Choice;
-  /** Whether the service addresses are reserved in the subnets, which changes those. */
+  /** Whether the service addresses get CIDR reservations, which modifies the subnets. */
   readonly reservedAddresses: Choice;
 }
 
-/** The same as a stack tells it; subnets and service addresses are told with the nodes. */
+/** The existing network in a stack's output. Subnets and service addresses are listed with the nodes. */
 export interface DescribedNetwork extends Pick<
   ExistingNetwork,
   'blocks' | 'publicAddresses' | 'reservedAddresses'
 > {
-  /** By zone, the network interface that has the service addresses of nodes without a machine. */
+  /** By zone, the network interface that holds the service addresses of nodes without an instance. */
   readonly holders: Readonly<Record<string, string>>;
 }
 
 const choice = z.enum(['yes', 'no']);
 const blocks = z.array(z.string().refine((text) => ipaddr.IPv4.isValidCIDR(text))).min(1);
 
-/** Reads the network of a spec. */
+/** Validates the network of a spec. */
 export const networkSchema: z.ZodType<ExistingNetwork> = z.strictObject({
   vpcId: z.string().startsWith('vpc-'),
   blocks,
@@ -47,7 +47,7 @@ export const networkSchema: z.ZodType<ExistingNetwork> = z.strictObject({
   reservedAddresses: choice,
 });
 
-/** Reads the network of a description. */
+/** Parses the network of a stack's output. */
 export const describedNetworkSchema: z.ZodType<DescribedNetwork> = z.object({
   blocks,
   publicAddresses: choice,

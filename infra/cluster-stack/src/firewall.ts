@@ -7,7 +7,7 @@ import type { StackExtras } from './stack-extras.js';
 import { leftAsFound } from './left-as-found.js';
 import type { PeerPort } from './peer-ports.js';
 
-/** The cluster's security group: peers among themselves, SSH from the operator, nothing from the world. */
+/** The members' security group. It allows peer traffic, SSH from the operator and the monitoring ports, and no other ingress. */
 export class Firewall extends Construct {
   readonly securityGroupId: string;
 
@@ -46,7 +46,7 @@ export class Firewall extends Construct {
         lifecycle,
       });
     }
-    // By id, because EC2 rejects a duplicate rule.
+    // Deduplicated by id, because EC2 rejects a duplicate rule.
     const monitoring = props.monitoringPorts.flatMap(({ port, protocol, from }) =>
       from.map(
         (source) => [`monitoring-${String(port)}-${protocol}-${source}`, { port, protocol, source }] as const,

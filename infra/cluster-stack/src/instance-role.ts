@@ -6,7 +6,7 @@ import { Construct } from 'constructs';
 import { leftAsFound } from './left-as-found.js';
 import { partitionOf, trustEc2 } from './region.js';
 
-/** Name of the role of a new cluster: the same cluster in another region has another one. 64 characters at most, as IAM allows. */
+/** The role name of a new cluster. It includes the region, because IAM names are global, and fits IAM's limit of 64 characters. */
 export function regionalRole({
   environment,
   cluster,
@@ -19,7 +19,7 @@ export function regionalRole({
   return `${environment}-${cluster}-${region}`;
 }
 
-/** What an instance may do: find its peers, and read the secrets of its own cluster. Nothing it may change. */
+/** The instance role. It is read-only: an instance may find its peers and read its own cluster's secrets. */
 export class InstanceRole extends Construct {
   readonly profileName: string;
 
@@ -37,7 +37,7 @@ export class InstanceRole extends Construct {
   ) {
     super(scope, id);
     const { name, environment, cluster, region, permissionsBoundary } = props;
-    // IAM finds by path and not by tag: this is how a sweep knows whose a role is.
+    // IAM lists roles by path and not by tag, so a sweep identifies a role's owner by its path.
     const own = `/moult/${environment}/${cluster}/`;
     const path = name === regionalRole({ environment, cluster, region }) ? `${own}${region}/` : own;
     const role = new IamRole(this, 'role', {

@@ -1,7 +1,6 @@
 /**
- * What others may have set on the things of a stack, and Terraform would take back: attributes that it fills in when it
- * makes them and never again. Tags are among them everywhere, because backups, cost reports and clean-ups select by tag;
- * the tags that say whose a thing is are default tags of the provider, and hold all the same.
+ * The `ignore_changes` lists: attributes that Terraform sets at creation and then leaves to other tools. They always include tags, because
+ * backups, cost reports and cleanups select by tag. Moult's ownership tags are the provider's default tags, so they are still enforced.
  */
 export const leftAsFound: Readonly<
   Record<
@@ -10,7 +9,7 @@ export const leftAsFound: Readonly<
   >
 > = {
   tagged: ['tags'],
-  /** Its size only grows: see `ClusterSpec.volumeSizes`. */
+  /** Size is not ignored, but it only grows: see `ClusterSpec.volumeSizes`. */
   volume: ['tags', 'type', 'iops', 'throughput', 'multi_attach_enabled'],
   vpc: ['tags', 'assign_generated_ipv6_cidr_block', 'ipv6_ipam_pool_id', 'ipv6_netmask_length'],
   subnet: [
@@ -22,7 +21,7 @@ export const leftAsFound: Readonly<
     'enable_resource_name_dns_a_record_on_launch',
     'enable_resource_name_dns_aaaa_record_on_launch',
   ],
-  /** Moult moves addresses to it and from it. */
+  /** Moult moves service addresses to and from this interface. */
   addressHolder: ['tags', 'private_ips', 'private_ips_count', 'private_ip_list'],
   role: ['tags', 'description', 'max_session_duration', 'permissions_boundary'],
   launchTemplate: [
@@ -44,6 +43,6 @@ export const leftAsFound: Readonly<
     'enclave_options',
     'hibernation_options',
   ],
-  /** Rules of encryption or lifecycle: an account has its own, and one list holds everybody's. */
+  /** The bucket's encryption and lifecycle rules, which share one list with any that the account adds. */
   bucketRules: ['rule'],
 };

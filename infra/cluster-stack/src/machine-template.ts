@@ -2,7 +2,7 @@ import { LaunchTemplate } from '@cdktf/provider-aws/lib/launch-template/index.js
 import { Construct } from 'constructs';
 import { leftAsFound } from './left-as-found.js';
 
-/** How every instance of the cluster is launched; the engine pins a version of it and adds subnet and node. */
+/** The launch template of the cluster's instances. The engine pins a version of it, and adds the subnet and node. */
 export class MachineTemplate extends Construct {
   readonly id: string;
   readonly latestVersion: number;
@@ -16,7 +16,7 @@ export class MachineTemplate extends Construct {
       keyName: props.keyPair,
       userData: Buffer.from(props.userData).toString('base64'),
       iamInstanceProfile: { name: props.profileName },
-      // No network_interfaces block: with one, a service address could not be given per launch.
+      // No network_interfaces block, because with one a service address could not be set per launch.
       ...(props.securityGroupId === undefined ? {} : { vpcSecurityGroupIds: [props.securityGroupId] }),
       metadataOptions: {
         httpEndpoint: 'enabled',
@@ -26,12 +26,12 @@ export class MachineTemplate extends Construct {
       },
       blockDeviceMappings: [
         {
-          // Another name would be a second volume, of which EC2 does not know what it is to hold.
+          // This must be the image's root device. Any other name would define a second volume without a size or snapshot.
           deviceName: props.rootDevice ?? '/dev/xvda',
           ebs: { encrypted: 'true', volumeType: 'gp3', deleteOnTermination: 'true' },
         },
       ],
-      // Default tags of the provider do not reach what a template launches.
+      // The provider's default tags do not apply to resources launched from a template.
       tagSpecifications: [
         { resourceType: 'instance', tags: props.tags },
         { resourceType: 'volume', tags: props.tags },
@@ -52,7 +52,7 @@ interface MachineTemplateProps {
   readonly keyPair: string;
   readonly userData: string;
   readonly profileName: string;
-  /** Absent: every launch describes its network interface itself, and EC2 takes no other group beside that. */
+  /** Undefined if each launch defines its own network interface, in which case EC2 rejects instance-level security groups. */
   readonly securityGroupId: string | undefined;
   readonly tags: Record<string, string>;
 }

@@ -1,16 +1,16 @@
 import { z } from 'zod';
 
-/** A port that members use among themselves: open to the cluster's own security group and to nobody else. */
+/** A port that members use among themselves. It is open only to the cluster's own security group. */
 export interface PeerPort {
-  /** Names the rule: `rpc`. */
+  /** Name of the security group rule, such as `rpc`. */
   readonly name: string;
   readonly port: number;
   readonly protocol: 'tcp' | 'udp';
 }
 
 /**
- * Consul's: server RPC, and gossip over both protocols (Consul, "Required ports"). The HTTP API is not among them: it
- * listens on loopback and is reached through SSH.
+ * Consul's peer ports: server RPC, and gossip over TCP and UDP (Consul, "Required ports"). The HTTP API is not included, because it listens
+ * on loopback and is reached through SSH.
  */
 export const consulPeerPorts: readonly PeerPort[] = [
   { name: 'rpc', port: 8300, protocol: 'tcp' },
@@ -18,10 +18,10 @@ export const consulPeerPorts: readonly PeerPort[] = [
   { name: 'gossip-udp', port: 8301, protocol: 'udp' },
 ];
 
-/** `ssh` and `out` are rules that every cluster has: a port of that name would take the place of one. */
+/** Construct ids that every cluster's firewall already uses, so no port may have these names. */
 const reserved = ['group', 'ssh', 'out'];
 
-/** What every port of a member is read by. SSH is the operator's, so nobody else may open it. */
+/** The fields of a member's port. Ports below 1024 are rejected, so that SSH stays reserved for the operator. */
 export const peerPortFields: {
   readonly name: z.ZodType<string, string>;
   readonly port: z.ZodType<number, number>;
@@ -35,7 +35,7 @@ export const peerPortFields: {
   protocol: z.enum(['tcp', 'udp']),
 };
 
-/** Reads ports of which each names a rule of its own. */
+/** Requires unique port names, because each names a security group rule. */
 export function withDifferentNames<Port extends PeerPort>(
   ports: z.ZodType<readonly Port[]>,
 ): z.ZodType<readonly Port[]> {
@@ -44,7 +44,7 @@ export function withDifferentNames<Port extends PeerPort>(
   });
 }
 
-/** Reads peer ports from outside. */
+/** Validates an untrusted list of peer ports. */
 export const peerPortsSchema: z.ZodType<readonly PeerPort[]> = withDifferentNames(
   z
     .array(z.strictObject(peerPortFields))

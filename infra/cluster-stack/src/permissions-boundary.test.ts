@@ -31,7 +31,7 @@ const account: AccountSpec = {
 };
 const permissionsBoundary = 'arn:aws:iam::123456789012:policy/boundary';
 
-/** Boundaries of the roles in a stack. */
+/** The permissions boundaries of a stack's roles. */
 async function boundaries(synthesise: (outdir: string) => string): Promise<readonly unknown[]> {
   const folder = await mkdtemp(join(tmpdir(), 'boundary-'));
   try {
@@ -47,7 +47,7 @@ async function boundaries(synthesise: (outdir: string) => string): Promise<reado
   }
 }
 
-test('every role is made with the permissions boundary that was asked for', async () => {
+test('every role is created with the requested permissions boundary', async () => {
   expect(await boundaries((out) => synthesiseCluster({ ...cluster, permissionsBoundary }, out))).toEqual([
     permissionsBoundary,
   ]);
@@ -57,7 +57,7 @@ test('every role is made with the permissions boundary that was asked for', asyn
   expect(await boundaries((out) => synthesiseCluster(cluster, out))).toEqual([undefined]);
 });
 
-test('what is no policy is no boundary', () => {
+test('a permissions boundary must be a policy ARN', () => {
   const wrong = { ...cluster, permissionsBoundary: 'boundary' };
   expect(() => synthesiseCluster(wrong, tmpdir())).toThrow(/permissionsBoundary/);
 });

@@ -5,7 +5,7 @@ export const regionSchema: z.ZodType<string, string> = z
   .string()
   .regex(/^[a-z]{2,4}(-[a-z]+)+-\d$/, 'must be a region like eu-central-1');
 
-/** AWS, "Amazon Resource Names": the partitions other than `aws`, by how their regions begin. */
+/** The partitions other than `aws`, by region prefix (AWS, "Amazon Resource Names"). */
 const partitions: readonly (readonly [begins: string, partition: string])[] = [
   ['cn-', 'aws-cn'],
   ['us-gov-', 'aws-us-gov'],
@@ -22,14 +22,14 @@ export function partitionOf(region: string): string {
 }
 
 /**
- * EC2 as a role's trust policy names it. Only China has a name of its own:
+ * EC2's service principal in a trust policy. Only China has a different one:
  * https://github.com/hashicorp/terraform-provider-aws/pull/47141. Pure.
  */
 function ec2Principal(region: string): string {
   return partitionOf(region) === 'aws-cn' ? 'ec2.amazonaws.com.cn' : 'ec2.amazonaws.com';
 }
 
-/** What lets instances take a role. Pure. */
+/** The trust policy that lets EC2 instances assume a role. Pure. */
 export function trustEc2(region: string): string {
   const allow = { Effect: 'Allow', Principal: { Service: ec2Principal(region) }, Action: 'sts:AssumeRole' };
   return JSON.stringify({ Version: '2012-10-17', Statement: [allow] });

@@ -11,7 +11,7 @@ test("every resource that takes tags has the owner's, beside its own", async () 
       ? [type]
       : [],
   );
-  // AWS has no tags on these.
+  // AWS does not support tags on these resources.
   expect(untagged.sort()).toEqual([
     'aws_ec2_subnet_cidr_reservation',
     'aws_iam_role_policy',

@@ -7,12 +7,12 @@ import { spec, synthesise } from './testing/synthesised.js';
 const throwaway: ClusterSpec = { ...spec, lifetime: { kind: 'throwaway', expires: '2026-01-01T00:00:00Z' } };
 
 describe('the synthesised stack', () => {
-  test('is byte for byte the golden one', async () => {
+  test('matches the golden file byte for byte', async () => {
     const { text } = await synthesise(spec);
     await expect(text).toMatchFileSnapshot('__golden__/cluster-of-three.tf.json');
   });
 
-  test('tells what it was made with, so that the next command can read it back', async () => {
+  test('outputs its settings, so that the next command can read them back', async () => {
     const choices = { strategy: 'replace', operatorFrom: 'given', imageFrom: 'id' } as const;
     const { text } = await synthesise({ ...spec, choices });
     const { output } = JSON.parse(text) as { output: { cluster: { value: { choices: object } } } };
@@ -25,14 +25,14 @@ describe('the synthesised stack', () => {
     });
   });
 
-  test('holds no instance: those belong to the engine', async () => {
+  test('has no instances, because the engine manages those', async () => {
     const { resources } = await synthesise(spec);
     expect(
       Object.keys(resources).filter((type) => /instance$|autoscaling|network_interface/.test(type)),
     ).toEqual([]);
   });
 
-  test('lets nobody in but peers and the operator, and the API ports nobody at all', async () => {
+  test('allows ingress only from peers and the operator, and none to the API ports', async () => {
     const { resources } = await synthesise(spec);
     const rules = Object.values(resources['aws_vpc_security_group_ingress_rule'] ?? {});
     const from = rules.map((rule) => [rule['from_port'], rule['to_port'], rule['cidr_ipv4'] ?? 'peers']);
@@ -79,8 +79,8 @@ describe('the synthesised stack', () => {
     expect(await protectedOnes(throwaway)).toEqual([false, false, false]);
   });
 
-  // Safety rule: backups select volumes by their tags, and would end silently on the day of an upgrade.
-  test('leaves every thing the tags that others have given it', async () => {
+  // Safety rule: backups select volumes by tag, and would stop silently if an upgrade removed the tag.
+  test('keeps the tags that other tools have added to its resources', async () => {
     const { resources } = await synthesise(spec);
     const untagged = ['aws_route', 'aws_route_table_association', 'aws_ec2_subnet_cidr_reservation'];
     for (const [type, ones] of Object.entries(resources)) {
@@ -93,7 +93,7 @@ describe('the synthesised stack', () => {
     }
   });
 
-  test('takes a volume that is larger than asked for as it is', async () => {
+  test('keeps the size of a volume that is larger than requested', async () => {
     const { resources } = await synthesise({ ...spec, volumeSizes: { 'consul-2': 20, 'consul-3': 2 } });
     const sizes = Object.values(resources['aws_ebs_volume'] ?? {}).map(({ size }) => size);
     expect(sizes).toEqual([8, 20, 8]);
@@ -105,7 +105,7 @@ describe('the synthesised stack', () => {
     expect(template).toMatchObject({ block_device_mappings: [{ device_name: '/dev/sda1' }] });
   });
 
-  test('gives a new cluster a role of its region, and one that exists keeps its own', async () => {
+  test('gives a new cluster a regional role name, and keeps that of an existing one', async () => {
     const roles = async (of: ClusterSpec): Promise<unknown> => {
       const { resources } = await synthesise(of);
       return ['aws_iam_role', 'aws_iam_instance_profile'].map((type) =>
@@ -124,16 +124,16 @@ describe('the synthesised stack', () => {
     ['us-gov-west-1', 'aws-us-gov'],
     ['cn-north-1', 'aws-cn'],
     ['eusc-de-east-1', 'aws-eusc'],
-  ])('in %s what a role may read is of the partition %s', async (region, partition) => {
+  ])('in %s the role’s ARNs use the partition %s', async (region, partition) => {
     const { text } = await synthesise({ ...spec, region });
     expect(text).toContain(`arn:${partition}:ssm:${region}:`);
     expect(text).not.toContain('arn:aws:');
-    // IAM refuses a trust policy with the name that EC2 has elsewhere.
+    // In China, IAM rejects a trust policy with the usual EC2 principal.
     const ec2 = region.startsWith('cn-') ? 'ec2.amazonaws.com.cn' : 'ec2.amazonaws.com';
     expect(text).toContain(String.raw`\"Service\":\"${ec2}\"`);
   });
 
-  test('gives the instance role the secrets of its own cluster and nothing it may change', async () => {
+  test('lets the instance role read its own cluster’s secrets, and change nothing', async () => {
     const { resources } = await synthesise(spec);
     const [policy] = Object.values(resources['aws_iam_role_policy'] ?? {});
     const statements = z
@@ -203,7 +203,7 @@ describe('a wrong spec is refused, naming the field', () => {
     );
   });
 
-  test('and so is a field nobody knows', () => {
+  test('and so is an unknown field', () => {
     expect(clusterSpecSchema.safeParse({ ...spec, nodeCount: 3 }).error?.message).toContain('nodeCount');
   });
 });

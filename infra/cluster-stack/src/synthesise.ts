@@ -5,8 +5,8 @@ import { type ClusterSpec, clusterSpecSchema } from './cluster-spec.js';
 import { ClusterStack } from './cluster-stack.js';
 
 /**
- * Writes the Terraform configuration of a cluster below `outdir` and answers with the folder to run terraform in.
- * @throws {z.ZodError} when the spec is wrong, each issue naming its field.
+ * Writes a cluster's Terraform configuration below `outdir`, and returns the folder to run Terraform in.
+ * @throws {z.ZodError} if the spec is invalid. Each issue names its field.
  */
 export function synthesiseCluster(spec: ClusterSpec, outdir: string): string {
   const checked = clusterSpecSchema.parse(spec);
@@ -17,7 +17,7 @@ export function synthesiseCluster(spec: ClusterSpec, outdir: string): string {
   return join(outdir, 'stacks', id);
 }
 
-/** Writes the Terraform configuration of what an account needs once, and answers with the folder to run terraform in. */
+/** Writes the Terraform configuration of an account's one-time setup, and returns the folder to run Terraform in. */
 export function synthesiseAccount(spec: AccountSpec, outdir: string): string {
   const app = new App({ outdir, skipValidation: false });
   new AccountStack(app, 'setup', spec);

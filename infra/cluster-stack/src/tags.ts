@@ -3,8 +3,8 @@ import type { Construct } from 'constructs';
 import type { ClusterSpec } from './cluster-spec.js';
 
 /**
- * Tag keys that mean something to Moult. No slash and no space in them: EC2 shows only such keys in the instance
- * metadata (AWS, "Work with instance tags in instance metadata").
+ * Moult's tag keys. They contain no slash or space, because EC2 exposes only such keys in the instance metadata (AWS, "Work with instance
+ * tags in instance metadata").
  */
 export const tagKeys = {
   environment: 'moult:environment',
@@ -12,18 +12,18 @@ export const tagKeys = {
   node: 'moult:node',
   release: 'moult:release',
   expires: 'moult:expires',
-  /** Set by the engine once the volume holds data; from then on nobody formats it. */
+  /** Set by the engine once the volume holds data. A volume with this tag is never formatted. */
   initialised: 'moult:initialised',
-  /** On a data volume: the VPC block its node lives in. Data that is kept comes back under the addresses it knows. */
+  /** On a data volume: its node's VPC block, so that kept data returns with its old addresses. */
   block: 'moult:block',
-  /** On a data volume of a cluster in a VPC of others: where its node lives, and under which address. */
+  /** On a data volume in an existing VPC: its node's subnet and service address. */
   subnet: 'moult:subnet',
   serviceAddress: 'moult:service-address',
   /** On the security group of an isolated cluster's VPC endpoints: their services. */
   endpoints: 'moult:endpoints',
 } as const;
 
-/** On everything the stack makes, so that whatever a killed run left can be found by tag alone. */
+/** The tags on every resource of the stack, by which the leftovers of a killed run can be found. */
 export function ownerTags(spec: ClusterSpec): Record<string, string> {
   const { lifetime } = spec;
   return {
@@ -33,7 +33,7 @@ export function ownerTags(spec: ClusterSpec): Record<string, string> {
   };
 }
 
-/** On what the release itself launches. What survives a release does not bear its name, or each would touch all of it. */
+/** The tags on instances and their root volumes. Long-lived resources have no release tag, or every upgrade would modify them all. */
 export function releaseTags(spec: ClusterSpec): Record<string, string> {
   return { ...ownerTags(spec), [tagKeys.release]: spec.release };
 }

@@ -2,7 +2,7 @@ import { etcdClientPorts, etcdService, type InfraRelease } from '@moult/cli';
 import { synthesiseCluster } from '@moult/cluster-stack';
 import { identity } from './identity.js';
 
-/** etcd 3.4.23 on Debian 12, from image v1. What this means never changes: a test compares the Terraform it makes with a golden. */
+/** etcd 3.4.23 on Debian 12, from image v1. The release is frozen: a test compares its Terraform with a golden file. */
 export const infraEtcdV1: InfraRelease = {
   ...identity,
   service: etcdService,

@@ -3,7 +3,7 @@ import { synthesiseCluster } from '@moult/cluster-stack';
 import { infraEtcdV1 } from '@moult/infra-etcd-v1';
 import { identity } from './identity.js';
 
-/** etcd 3.5.16 on Debian 12, from image v2. What this means never changes: a test compares the Terraform it makes with a golden. */
+/** etcd 3.5.16 on Debian 12, from image v2. The release is frozen: a test compares its Terraform with a golden file. */
 export const infraEtcdV2: InfraRelease = {
   ...identity,
   service: etcdService,

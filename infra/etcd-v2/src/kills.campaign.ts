@@ -5,13 +5,12 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 const { v1, v2 } = scripts.etcd;
 
 /**
- * The kinds of step that are another thing for etcd than for the service whose campaign kills at every kind: it hands leadership over,
- * saves a snapshot of its own format, and starts as another version than the members beside it. In the order of a roll: the leader's turn
- * comes last.
+ * The steps in which etcd differs from Consul, whose campaign covers every step: it transfers leadership, has its own snapshot format, and
+ * starts beside members of another version. They are in upgrade order, with the leader last.
  */
 const steps = ['save-snapshot', 'take-down', 'start-service', 'hand-over'] as const;
 
-/** A service starts by itself: the runner only waits for it. */
+/** The service starts by itself, and the runner only waits for it. */
 const moments = steps.flatMap((step) => killsAround(step, step === 'start-service' ? 'wait' : 'effect'));
 
 const values: ReadonlyMap<string, string> = new Map(
@@ -30,7 +29,7 @@ beforeAll(async () => {
 
 afterAll(() => lab[Symbol.asyncDispose]());
 
-/** Version and term, each member asked itself. */
+/** Queries each member for its version and term. */
 async function said(): Promise<readonly { readonly server: string; readonly term: number }[]> {
   await using opened = await lab.openForObservation();
   const members = opened.reach.nodes.map(async (node) => {
@@ -41,7 +40,7 @@ async function said(): Promise<readonly { readonly server: string; readonly term
   return await Promise.all(members);
 }
 
-test('a roll of etcd killed around what is etcd’s own ends like one that was left alone', async () => {
+test('an etcd upgrade that is killed around its etcd-specific steps ends like an uninterrupted one', async () => {
   const [before, [first]] = [await lab.instancesByNode(), await said()];
   for (const moment of moments) {
     const end = await lab.type([v2, 'upgrade'], { endsAt: moment });
@@ -56,11 +55,11 @@ test('a roll of etcd killed around what is etcd’s own ends like one that was l
   const after = await lab.instancesByNode();
   expect(Object.keys(after)).toEqual(Object.keys(before));
   for (const [node, id] of Object.entries(after)) expect(id).not.toBe(before[node]);
-  // Leadership was handed over once, although the runner died on both sides of it.
+  // Leadership was transferred only once, although the runner was killed before and after the transfer.
   const one = { server: '3.5.16', term: (first?.term ?? 0) + 1 };
   expect(await said()).toEqual([one, one, one]);
   await using cluster = await lab.openForObservation();
   expect(await etcdService.members(cluster.reach).missing(values)).toEqual([]);
-  // The check can fail: what was never written is missed on every member.
+  // Negative control: a key that was never written is missing on every member.
   expect(await etcdService.members(cluster.reach).missing(new Map([['kept/no', 'x']]))).toHaveLength(3);
 }, 1_500_000);

@@ -18,7 +18,7 @@ beforeAll(async () => {
 
 afterAll(() => lab[Symbol.asyncDispose]());
 
-/** What the members say of themselves, each asked itself. */
+/** Queries each member for its status. */
 async function said(
   opened: ObservedCluster,
 ): Promise<readonly { server: string; cluster: string; term: number }[]> {
@@ -31,7 +31,7 @@ async function said(
   );
 }
 
-test('a cluster of etcd 3.4 is created by the command, with certificates that only it and the operator have', async () => {
+test('create starts an etcd 3.4 cluster, with certificates that only it and the operator have', async () => {
   const end = await lab.type([v1, 'create']);
   expect(end.said).toContain(phrases.valueVerified);
   expect(end.code).toBe(0);
@@ -44,7 +44,7 @@ test('a cluster of etcd 3.4 is created by the command, with certificates that on
   termBefore = seen[0]?.term ?? 0;
 }, 300_000);
 
-test('killed in the middle of an upgrade, the members are of both versions and speak the old one', async () => {
+test('after a kill during the upgrade, members run both versions and the cluster version is the old one', async () => {
   expect((await lab.type([v2, 'upgrade'], { killedAt: /retire-old .*✓/ })).code).toBeNull();
   await using opened = await lab.openForObservation();
   const seen = await said(opened);
@@ -52,7 +52,7 @@ test('killed in the middle of an upgrade, the members are of both versions and s
   expect(new Set(seen.map(({ cluster }) => cluster))).toEqual(new Set(['3.4.0']));
 }, 300_000);
 
-test('the same command goes on: all are 3.5.16, the cluster has risen, one handover, every value there', async () => {
+test('the same command resumes: all run 3.5.16, the cluster version rises, with one handover and no lost value', async () => {
   const end = await lab.type([v2, 'upgrade']);
   expect(end.code, end.said).toBe(0);
   await lab.expectConverged();
@@ -62,7 +62,7 @@ test('the same command goes on: all are 3.5.16, the cluster has risen, one hando
     Array.from({ length: 3 }, () => ({ server: '3.5.16', cluster: '3.5.0', term: termBefore + 1 })),
   );
   expect(await etcdService.members(opened.reach).missing(values)).toEqual([]);
-  // The check can fail: what was never written is missed on every member.
+  // Negative control: a key that was never written is missing on every member.
   expect(await etcdService.members(opened.reach).missing(new Map([['kept/no', 'x']]))).toHaveLength(3);
 }, 420_000);
 
@@ -77,7 +77,7 @@ test('a rollback is refused once all members run the new version, with the reaso
   expect((await said(opened)).map(({ server }) => server)).toEqual(['3.5.16', '3.5.16', '3.5.16']);
 }, 180_000);
 
-test('no key is in the state, and destroy with its data leaves neither machines nor secrets', async () => {
+test('no private key is in the state, and destroy with its data leaves no instance or secret', async () => {
   const secrets = new ClusterSecrets(lab.clients.ssm, { environment: 'dev', cluster: 'etcd' });
   const [key = ''] = [...(await secrets.read(['operator'])).values()];
   expect(key).toContain('PRIVATE KEY');
@@ -85,7 +85,7 @@ test('no key is in the state, and destroy with its data leaves neither machines 
   expect(state).toContain('etcd-1');
   expect(state).not.toContain(key.split('\n')[1]);
   expect((await lab.type([v2, 'destroy', '--yes', '--delete-data'])).code).toBe(0);
-  // What EC2 shows lags behind what it has done.
+  // EC2 reads are eventually consistent.
   await expect.poll(() => lab.census(), { timeout: 20_000 }).toEqual({});
   expect(await secrets.list()).toEqual([]);
 }, 180_000);

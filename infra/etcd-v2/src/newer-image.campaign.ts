@@ -14,7 +14,7 @@ let lab: Laboratory;
 beforeAll(async () => {
   lab = await Laboratory.open(etcdService, Math.floor(Math.random() * 1_000));
   const subnet = await bakerySubnet(lab.clients.ec2);
-  // Debian's, because a test asks nobody outside for etcd's own release.
+  // Use Debian's package, because tests do not download from etcd's upstream.
   const newest = [imageBuilder, 'build', 'images/etcd/v3', '--source', 'debian', '--subnet', subnet] as const;
   for (const command of [newest, [v2, 'create']] as const) {
     const end = await lab.type(command);
@@ -24,7 +24,7 @@ beforeAll(async () => {
 
 afterAll(() => lab[Symbol.asyncDispose]());
 
-/** Gives the image of a version another one, by which releases find it. */
+/** Changes an image's version tag, by which releases find it. */
 async function rename(version: string, to: string): Promise<void> {
   const Filters = [
     { Name: 'tag:moult:image', Values: ['etcd'] },

@@ -6,15 +6,15 @@ import { ByHand } from './testing/by-hand.js';
 
 const { v1, v2 } = scripts.etcd;
 
-/** What a person sees when a phase has begun: creating, rolling. Which one is killed changes from run to run. */
+/** Output lines at which a creation may be killed. The choice varies between test runs. */
 const createMoments = [/launch .*waits/, /attach-volume .*✓/, /start-service .*✓/];
-/** Of the rolling, those after which both versions run. */
+/** Output lines at which an upgrade may be killed, with both versions running. */
 const rollMoments = [/prove .*✓/, /retire-old .*✓/];
 const seed = Number(process.env['MOULT_SEED'] ?? Math.floor(Math.random() * 1_000));
 const pick = (moments: readonly RegExp[]): RegExp => moments[seed % moments.length] ?? /^/;
 
 const bad = 'images/etcd/src/testing/never-healthy';
-/** An image that will never be healthy is given this long to be (ms): by default it is a quarter of an hour. */
+/** Deadline for the broken image to become healthy (ms), instead of the default of 15 minutes. */
 const hopelessMs = 40_000;
 
 const kept = 'as-it-was-written';
@@ -34,7 +34,7 @@ beforeAll(async () => {
 
 afterAll(() => lab[Symbol.asyncDispose]());
 
-/** Versions of server and cluster, each member asked itself. */
+/** Queries each member for its server version and cluster version. */
 async function versions(): Promise<readonly string[]> {
   await using opened = await lab.openForObservation();
   const said = opened.reach.nodes.map(async (node) => {
@@ -51,7 +51,7 @@ async function missing(): Promise<readonly string[]> {
 
 const all = (version: string): readonly string[] => Array.from({ length: 3 }, () => version);
 
-/** The image of a version, as the commands find it: by its tags. */
+/** Finds the image of a version by its tags, as the commands do. */
 async function imageOf(version: string): Promise<{ readonly id: string; readonly sources: string }> {
   const Filters = [
     { Name: 'tag:moult:image', Values: ['etcd'] },
@@ -65,12 +65,12 @@ async function imageOf(version: string): Promise<{ readonly id: string; readonly
   return { id: image?.ImageId ?? '', sources };
 }
 
-/** What the commands believe of an image. */
+/** Sets a tag of an image, to change what the commands assume about it. */
 async function tag(id: string, Key: string, Value: string): Promise<void> {
   await lab.clients.ec2.send(new CreateTagsCommand({ Resources: [id], Tags: [{ Key, Value }] }));
 }
 
-test('a creation that is killed is gone on with by the same command', async () => {
+test('a killed creation is resumed by the same command', async () => {
   const killed = await lab.type([v1, 'create'], { killedAt: pick(createMoments) });
   expect(killed.code, killed.said).toBeNull();
   const end = await lab.type([v1, 'create']);
@@ -86,14 +86,14 @@ async function refused(reason: Reason): Promise<string> {
   const end: TypedEnd = await lab.type([v2, 'upgrade']);
   expect(end.code, end.said).toBe(4);
   expectReason(end, reason);
-  // Asked before Terraform: not even the launch template has a new version.
+  // The refusal comes before Terraform, so not even the launch template has a new version.
   expect(end.said).not.toContain(phrases.terraformProgress);
   expect(await lab.instancesByNode()).toEqual(before);
   expect(JSON.parse((await lab.type([v2, 'status', '--json'])).data)).toMatchObject({ situation: 'created' });
   return end.said;
 }
 
-describe('an upgrade is refused in one sentence, and no machine is touched:', () => {
+describe('an upgrade is refused in one sentence, and no instance is touched:', () => {
   test('to 3.6, which is a minor version too far', async () => {
     const { id, sources } = await imageOf('v2');
     await tag(id, 'moult:sources', sources.replaceAll('3.5.16', '3.6.4'));
@@ -122,7 +122,7 @@ describe('an upgrade is refused in one sentence, and no machine is touched:', ()
     }
   }, 120_000);
 
-  test('with data that is not the same on all members', async () => {
+  test('with data that differs between members', async () => {
     await hand.corrupt('etcd-3', kept, 'as-it-was-writteN');
     try {
       expect(await refused('unsafe-setting')).toMatch(
@@ -135,7 +135,7 @@ describe('an upgrade is refused in one sentence, and no machine is touched:', ()
 });
 
 describe('it is refused too', () => {
-  test('with one member down, which the quorum would bear', async () => {
+  test('with one member down, although the quorum would tolerate it', async () => {
     await hand.stop('etcd-2');
     try {
       expect(await refused('version-path')).toMatch(/etcd-1 .*3\.4\.23.* 3\.5\.16\D*etcd-2/);
@@ -156,7 +156,7 @@ describe('it is refused too', () => {
   }, 120_000);
 });
 
-test('a new image that never gets healthy is stopped at the canary and taken back, with its data', async () => {
+test('a new image that never becomes healthy halts at the canary, which is rolled back with its data', async () => {
   const before = await lab.instancesByNode();
   const [good, sick] = [await imageOf('v2'), await imageOf('v2-never-healthy')];
   await tag(good.id, 'moult:version', 'v2-good');
@@ -178,7 +178,7 @@ test('a new image that never gets healthy is stopped at the canary and taken bac
   expect(await missing()).toEqual([]);
 }, 420_000);
 
-test('killed half-way, it goes back to 3.4: the old program may come back while both run', async () => {
+test('killed half-way, it rolls back to 3.4, which is allowed while both versions run', async () => {
   const killed = await lab.type([v2, 'upgrade'], { killedAt: pick(rollMoments) });
   expect(killed.code, killed.said).toBeNull();
   expect(new Set(await versions())).toEqual(new Set(['3.4.23 3.4.0', '3.5.16 3.4.0']));

@@ -16,7 +16,7 @@ let lab: Laboratory;
 let hand: ByHand;
 let client: OwnClient;
 let secrets: ClusterSecrets;
-/** What the cluster was created with. */
+/** The certificates that the cluster was created with. */
 let old: ReadonlyMap<string, string>;
 
 beforeAll(async () => {
@@ -34,7 +34,7 @@ afterAll(async () => {
   await lab[Symbol.asyncDispose]();
 });
 
-/** Types the command, which is killed at a line like this after it has said that a stage is stored. */
+/** Runs the rotation, and kills it at the first matching line after it has stored the given stage. */
 function renewal(stage: string, moment: RegExp): Promise<TypedEnd> {
   let isStored = false;
   return lab.type([v2, 'renew-certificates'], {
@@ -45,7 +45,7 @@ function renewal(stage: string, moment: RegExp): Promise<TypedEnd> {
   });
 }
 
-/** What a member answers to a client with these certificates. */
+/** Each member's response to a client with these certificates. */
 async function answers(authority: string, own: string): Promise<readonly string[]> {
   await using opened: ObservedCluster = await lab.openForObservation();
   const reach = {
@@ -70,7 +70,7 @@ async function answers(authority: string, own: string): Promise<readonly string[
 
 const all = (what: string): readonly string[] => nodes.map(() => what);
 
-test('killed in the first stage it can be undone: the certificates are the old ones', async () => {
+test('a rotation that is killed in the first stage can be undone, which restores the old certificates', async () => {
   expect((await renewal(phrases.bothAuthoritiesTrusted, /take-down .*✓/)).code).toBeNull();
   const status = await lab.type([v2, 'status']);
   expect(status.said).toContain(phrases.renewalUnfinished);
@@ -79,7 +79,7 @@ test('killed in the first stage it can be undone: the certificates are the old o
   expect(await secrets.read(await secrets.list())).toEqual(old);
 }, 900_000);
 
-test('killed in the second stage, the same command goes on, and an upgrade in between breaks nothing', async () => {
+test('a rotation that is killed in the second stage resumes, and an upgrade in between breaks nothing', async () => {
   expect((await renewal(phrases.newCertificatesInUse, /retire-old .*✓/)).code).toBeNull();
   const upgraded = await lab.type([v2, 'upgrade']);
   expect(upgraded.code, upgraded.said).toBe(0);
@@ -88,7 +88,7 @@ test('killed in the second stage, the same command goes on, and an upgrade in be
   expect(end.code, end.said).toBe(0);
 }, 1_500_000);
 
-test('every member refuses certificates of the old authorities and accepts the new ones', async () => {
+test('every member refuses certificates of the old CAs and accepts the new ones', async () => {
   expect(await secrets.list()).toEqual(names);
   const now = await secrets.read(names);
   for (const name of names) expect(now.get(name), name).not.toBe(old.get(name));
@@ -110,7 +110,7 @@ test('no acknowledged write is lost, and the next upgrade has nothing to do', as
   );
   expect(client.acknowledged.size).toBeGreaterThan(100);
   expect(await client.lost()).toEqual([]);
-  // The check can fail: what was never written is missed on every member.
+  // Negative control: a key that was never written is missing on every member.
   client.acknowledged.set('own/no', 'x');
   expect(await client.lost()).toHaveLength(3);
   const end = await lab.type([v2, 'upgrade']);
@@ -120,8 +120,8 @@ test('no acknowledged write is lost, and the next upgrade has nothing to do', as
   expect(JSON.parse(status.data)).toMatchObject({ cluster: { warnings: [] } });
 }, 300_000);
 
-// What the guide says to do when nobody renewed them in time.
-test('a cluster that was taken down and has lost its certificates comes back on its data, with new ones', async () => {
+// The guide's procedure for certificates that were not rotated in time.
+test('a destroyed cluster that has lost its certificates returns with its data and new certificates', async () => {
   client.acknowledged.delete('own/no');
   const before = await secrets.read(names);
   expect((await lab.type([v2, 'destroy', '--yes'])).code).toBe(0);

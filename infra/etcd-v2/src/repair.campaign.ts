@@ -3,7 +3,7 @@ import { etcdService } from '@moult/cli';
 import { expectHalt, expectReason, Laboratory, scripts, settingsWith } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
-// The tests are the steps of one story, in order.
+// These tests depend on each other, and run in order.
 const { v1, v2 } = scripts.etcd;
 const stepMs = 600_000;
 const values: ReadonlyMap<string, string> = new Map([['kept/1', 'value']]);
@@ -43,7 +43,7 @@ test(
 );
 
 test(
-  'create brings two terminated machines back, and leaves the survivor alone',
+  'create replaces two terminated instances, and leaves the survivor alone',
   async () => {
     const { 'etcd-1': survivor, ...others } = await lab.instancesByNode();
     await lab.clients.ec2.send(new TerminateInstancesCommand({ InstanceIds: Object.values(others) }));
@@ -56,7 +56,7 @@ test(
 );
 
 test(
-  'replace of a newer release gives one living node the image that it ran',
+  'replace from a newer release gives a healthy node the image that it already ran',
   async () => {
     const { 'etcd-1': old, ...others } = await lab.instancesByNode();
     expectReason(await lab.type([v2, 'replace', 'etcd-9']), 'invalid-input');

@@ -53,7 +53,7 @@ beforeAll(async () => {
 afterAll(() => lab[Symbol.asyncDispose]());
 
 test('etcd forms in small subnets of a secondary CIDR block, wherever EC2 picks addresses', async () => {
-  // The host of the local cloud has the first address of the block that the machines are in.
+  // The local cloud's host has the first address of the instances' CIDR block.
   const env = { MOULT_OPERATOR_CIDR: `${secondary}.0.1/32` };
   const end = await lab.type([v2, 'create', '--subnets', subnets.join(',')], { env });
   expect(end.code, end.said).toBe(0);

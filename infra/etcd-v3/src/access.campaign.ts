@@ -27,8 +27,8 @@ async function issue(name: string, ...more: readonly string[]): Promise<Applicat
   return client;
 }
 
-test('create ends with members that ask everybody for a login, killed before that or not', async () => {
-  // The last words before a login is demanded are those of the run.
+test('create ends with authentication required, even if it was killed before enabling it', async () => {
+  // Kill the command after its run, at the point where it enables authentication.
   const killed = await lab.type([v3, 'create'], { killedAt: new RegExp(phrases.loginRequired) });
   expect(killed.code).toBeNull();
   const end = await lab.type([v3, 'create']);
@@ -46,7 +46,7 @@ test('an application writes below its prefix and nowhere else', async () => {
   expect(list.said).toMatch(/billing +\d{4}-\d\d-\d\d +.*\/billing\//);
 }, 120_000);
 
-test('it goes on while certificates are renewed and every node is replaced three times', async () => {
+test('the application keeps writing while certificates are rotated and every node is replaced three times', async () => {
   billing.begin('/billing/own/');
   const end = await lab.type([v3, 'renew-certificates']);
   expect(end.code, end.said).toBe(0);
@@ -63,7 +63,7 @@ test('it goes on while certificates are renewed and every node is replaced three
   }
 }, 1_800_000);
 
-test('its certificate opens nothing once its access is ended, and destroy leaves no secret', async () => {
+test('its certificate is refused once its access is revoked, and destroy leaves no secret', async () => {
   const end = await lab.type([v3, 'access', 'end', 'billing']);
   expect(end.code, end.said).toBe(0);
   expect(await billing.put('/billing/a')).toContain('permission denied');

@@ -32,7 +32,7 @@ async function versions(): Promise<readonly string[]> {
 
 const all = (version: string): readonly string[] => [version, version, version];
 
-test('a certificate is issued in a cluster that requires no login only by who has confirmed that', async () => {
+test('issuing a certificate in a cluster without authentication requires confirmation', async () => {
   const refused = await lab.type([v2, 'access', 'issue', 'billing', '--json']);
   expectReasons(refused, ['confirmation-required']);
   expect(refused.said).toContain('billing');
@@ -58,14 +58,14 @@ test('the application writes from v2 to v3 and back', async () => {
   expect([...billing.refusals]).toEqual([]);
 }, 1_200_000);
 
-test('members ask for a login once somebody wants it, and the application keeps its own keys', async () => {
+test('authentication can be enabled, and the application keeps access to its own keys', async () => {
   const end = await lab.type([v2, 'access', 'enable', '--yes']);
   expect(end.code, end.said).toBe(0);
   expect(await billing.put('billing/b')).toBe('written');
   expect(await billing.put('other/a')).toContain('permission denied');
 }, 120_000);
 
-test('from 3.5.16 to 3.5.30 with a login, etcd3 writes and reads all the while, and no member loses a write', async () => {
+test('from 3.5.16 to 3.5.30 with authentication, etcd3 keeps reading and writing, and no member loses a write', async () => {
   expect(await versions()).toEqual(all('3.5.16'));
   const library = await writeByLibrary(lab, files, 'billing/library/');
   const up = await lab.type([v3, 'upgrade']);
@@ -88,7 +88,7 @@ test('from 3.5.16 to 3.5.30 with a login, etcd3 writes and reads all the while, 
   }
 }, 900_000);
 
-/** What etcdctl says to people on the machine of a member. */
+/** Runs etcdctl on a member's instance as the user for human operators, and returns its output. */
 async function asPeople(command: string): Promise<string> {
   await using opened = await lab.openForObservation();
   const login = etcd.loginOfPeople((await opened.reach.operatorOnly?.()) ?? new Map<string, string>());
@@ -96,7 +96,7 @@ async function asPeople(command: string): Promise<string> {
   return await lab.root('etcd-1', `ETCDCTL_PASSWORD=${login?.password ?? ''} ${typed} 2>&1 || true`);
 }
 
-test('people have a login that changes no users, and new passwords cost no node', async () => {
+test('the user for human operators cannot change users, and rotating passwords replaces no node', async () => {
   const nodes = await lab.instances();
   for (const isNew of [false, true]) {
     if (isNew) {
@@ -112,7 +112,7 @@ test('people have a login that changes no users, and new passwords cost no node'
   expect((await lab.type([v3, 'status'])).said).not.toContain('passwords');
 }, 120_000);
 
-test('a certificate of the operator that somebody has deleted is made anew, and no other secret', async () => {
+test('a deleted operator certificate is recreated, and no other secret changes', async () => {
   const secrets = lab.secrets();
   const names = await secrets.list();
   const before = await secrets.read(names);

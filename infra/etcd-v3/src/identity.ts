@@ -1,6 +1,6 @@
 import { packageOf, type ReleaseToLoad } from '@moult/cli/program';
 
-/** What the command says of this release before it loads it. */
+/** The release's name, package and image, which the command needs before it loads the release. */
 export const identity: Omit<ReleaseToLoad, 'load'> = {
   name: 'infra-etcd-v3',
   package: packageOf(import.meta.url),

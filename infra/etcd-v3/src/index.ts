@@ -4,8 +4,8 @@ import { infraEtcdV2 } from '@moult/infra-etcd-v2';
 import { identity } from './identity.js';
 
 /**
- * The newest etcd 3.5 on Debian 12, from image v3; members of new clusters ask everybody for a login. What this means never changes: a test
- * compares the Terraform it makes with a golden.
+ * The newest etcd 3.5 on Debian 12, from image v3. New clusters require authentication. The release is frozen: a test compares its
+ * Terraform with a golden file.
  */
 export const infraEtcdV3: InfraRelease = {
   ...identity,

@@ -3,22 +3,22 @@ import type { ServiceReach } from '@moult/cli';
 import type { Laboratory } from './laboratory.js';
 
 /**
- * Writes one key through the member of a node, with nothing but what an application was issued. Gives `written`, or the words by which it
- * was refused. Rejects when the member does not answer.
+ * Writes one key through a node's member, using only an application's issued credentials. Returns `written` or the refusal's message.
+ * Rejects if the member is unreachable.
  */
 export type WriteKey = (
   reach: ServiceReach,
   at: { readonly node: string; readonly key: string },
 ) => Promise<string>;
 
-/** Between two writes (ms). */
+/** Interval between writes (ms). */
 const pauseMs = 200;
 
 /** An application of a cluster, which writes while a test changes the cluster. */
 export class Application {
   /** Keys that a member has acknowledged. */
   readonly acknowledged: string[] = [];
-  /** What it was refused for, other than silence. */
+  /** The messages of refused writes. An unreachable member is not a refusal. */
   readonly refusals: Set<string> = new Set<string>();
   readonly #lab: Laboratory;
   readonly #write: WriteKey;
@@ -30,14 +30,14 @@ export class Application {
     this.#write = write;
   }
 
-  /** What a member answers to a write, the first one unless it is named. Rejects when it does not answer. */
+  /** Writes a key to a member (default: the first), and returns its response. Rejects if it is unreachable. */
   async put(key: string, named?: string): Promise<string> {
     await using opened = await this.#lab.openForObservation();
     const [first = ''] = opened.reach.nodes;
     return await this.#write(opened.reach, { node: named ?? first, key });
   }
 
-  /** Writes keys below a prefix, one after the other, through whichever member takes them. */
+  /** Starts writing keys below a prefix, one after the other, to any member that accepts them. */
   begin(prefix: string): void {
     this.#work = this.#writeAll(prefix);
   }

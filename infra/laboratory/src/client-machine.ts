@@ -6,13 +6,13 @@ import {
 import { poll, removeResource } from '@moult/aws';
 import type { Laboratory } from './laboratory.js';
 
-/** A machine boots within this, also on a busy host (ms). */
+/** Boot timeout (ms), sufficient on a busy host. */
 const bootMs = 120_000;
 
-/** A program that was started there is ready within this (ms). */
+/** Timeout for a program on the instance to become ready (ms). */
 const saysMs = 60_000;
 
-/** A machine beside the cluster's, as an application has one. It ends when it is disposed of. */
+/** An application's instance in the cluster's VPC. Disposal terminates it. */
 export class ClientMachine implements AsyncDisposable {
   readonly #lab: Laboratory;
   readonly #instance: string;
@@ -27,7 +27,7 @@ export class ClientMachine implements AsyncDisposable {
     this.#ssh = ssh;
   }
 
-  /** Launches one from the cluster's image. `group`: whether it is in the group that the cluster lets in, or in one of its own only. */
+  /** Launches an instance from the cluster's image. `group` selects whether it joins the clients' security group or has only its own. */
   static async launch(lab: Laboratory, name: string, group: 'clients' | 'own'): Promise<ClientMachine> {
     const { vpcId, choices, clients, imageId, nodes } = await lab.describe();
     const { ec2 } = lab.clients;
@@ -58,12 +58,12 @@ export class ClientMachine implements AsyncDisposable {
     return machine;
   }
 
-  /** What a command says that root runs there. Rejects when it fails. */
+  /** Runs a command as root on the instance, and returns its output. Rejects if it fails. */
   root(command: string): Promise<string> {
     return this.#lab.rootOn(this.#instance, command);
   }
 
-  /** Types a command again and again until what it says has these words. */
+  /** Repeats a command until its output contains these words. */
   async says(command: string, words: string): Promise<void> {
     await poll(
       async () => {
@@ -74,7 +74,7 @@ export class ClientMachine implements AsyncDisposable {
     );
   }
 
-  /** Whether a port of another machine answers. */
+  /** Tests whether a TCP port of another instance is reachable. */
   async reaches(host: string, port: number): Promise<'open' | 'shut'> {
     const tried = `timeout 3 bash -c '</dev/tcp/${host}/${String(port)}' 2>/dev/null`;
     return (await this.root(`${tried} && echo open || echo shut`)) === 'open' ? 'open' : 'shut';

@@ -1,18 +1,18 @@
 /**
- * Loaded into a command before it begins (`node --import`): it ends or freezes its own process exactly between two things
- * that a runner does, which no signal from outside can aim at. Where, says `MOULT_TEST_END_AT` as JSON.
+ * Preloaded into a command with `node --import`. It kills or freezes its own process at an exact journal write, which an external signal
+ * cannot time. `MOULT_TEST_END_AT` gives the point as JSON.
  */
 import { writeSync } from 'node:fs';
 import { PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { z } from 'zod';
 
-/** A moment of a run, and what its process then does to itself. */
+/** A point in a run, and the signal that the process sends itself there. */
 export interface Moment {
-  /** The journal holds the fact and nothing after it was done, or it is about to hold the fact. */
+  /** Whether the signal comes immediately after or immediately before the journal entry is written. */
   readonly when: 'written' | 'not-yet-written';
   readonly fact: string;
   readonly step: string;
-  /** Ends or freezes it. */
+  /** SIGKILL kills the process; SIGSTOP freezes it. */
   readonly signal: 'SIGKILL' | 'SIGSTOP';
 }
 
@@ -27,7 +27,7 @@ const entrySchema = z.looseObject({ fact: z.looseObject({ kind: z.string(), step
 
 const moment = momentSchema.parse(JSON.parse(process.env['MOULT_TEST_END_AT'] ?? ''));
 
-/** Whether a request appends the fact of the moment to a journal. */
+/** Whether an S3 request writes the selected journal entry. */
 function appendsIt(command: unknown): boolean {
   if (!(command instanceof PutObjectCommand)) return false;
   const { Key = '', Body } = command.input;

@@ -6,27 +6,27 @@ import type { InfraRelease, Service } from '@moult/cli';
 import { expect, test } from 'vitest';
 import { describedCluster, frozenSpecs } from './frozen-specs.js';
 
-/** What the machines of a release are, which no Terraform tells. */
+/** The properties of a release's instances that its Terraform does not show. */
 interface FrozenMachines extends Pick<InfraRelease, 'image' | 'userData'> {
   readonly service: Pick<Service, 'name' | 'loginUser' | 'peerPorts'>;
-  /** What the first three nodes' machines are told, at `10.77.0.16`, `10.77.1.16` and `10.77.2.16`. */
+  /** The instance tags for three nodes at `10.77.0.16`, `10.77.1.16` and `10.77.2.16`. */
   readonly instanceTags: Readonly<Record<string, string>>;
-  /** Name of the release it is an upgrade of. */
+  /** Name of the release that it upgrades from. */
   readonly previous: string | undefined;
 }
 
-/** Declares the tests by which a release that is out never changes. `folder`: of its sources, where its goldens are. */
+/** Declares the tests that keep a release frozen. `folder` is its source folder, which has its golden files. */
 export function frozenRelease(release: InfraRelease, folder: string, machines: FrozenMachines): void {
   test.each(frozenSpecs(release))(
     `what ${release.name} makes of Terraform is frozen: %s`,
     async (name, spec) => {
       const made = await synthesised(release, spec);
-      // Vitest would write a golden that is missing; a released one must be there.
+      // Not a file snapshot, because Vitest would create a missing golden file instead of failing.
       expect(made).toEqual(JSON.parse(readFileSync(join(folder, `__golden__/${name}.tf.json`), 'utf8')));
     },
   );
 
-  test('what its machines are is frozen too, which no Terraform tells', () => {
+  test('the image, user data and tags of its instances are frozen too', () => {
     const { image, userData, service, previous } = release;
     const { name, loginUser, peerPorts } = service;
     const instanceTags = service.instanceTags(describedCluster(release));
@@ -34,7 +34,7 @@ export function frozenRelease(release: InfraRelease, folder: string, machines: F
     expect({ ...now, previous: previous?.name }).toEqual(machines);
   });
 
-  test('it is made with the very versions it was released with: a range would let a later one in', () => {
+  test('it pins the exact versions of Moult’s packages, because a range would admit later ones', () => {
     const { dependencies } = manifestIn(folder) as { dependencies: Record<string, string> };
     const own = Object.entries(dependencies).filter(([name]) => name.startsWith('@moult/'));
     expect(own.length).toBeGreaterThan(1);

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { InfraRelease } from '@moult/cli';
 import { type ClusterDescription, type ClusterSpec, consulPeerPorts } from '@moult/cluster-stack';
 
-/** The clusters that a release is frozen by, under the names of their goldens. */
+/** The cluster specs whose Terraform is frozen for a release, with the names of their golden files. */
 export function frozenSpecs(release: InfraRelease): readonly (readonly [string, ClusterSpec])[] {
   const { name: cluster, peerPorts } = release.service;
   const prod: ClusterSpec = {
@@ -17,14 +17,14 @@ export function frozenSpecs(release: InfraRelease): readonly (readonly [string, 
     imageId: 'ami-0123456789abcdef0',
     keyPair: 'operator',
     operatorCidr: '203.0.113.7/32',
-    // Not said where they are what the stack opens by itself: what that is, is frozen too.
+    // Omit the ports if they are the stack's default, so that the default is frozen too.
     ...(isDeepStrictEqual(peerPorts, consulPeerPorts) ? {} : { peerPorts }),
     dataVolumeGiB: 8,
     userData: release.userData,
     lifetime: { kind: 'lasting' },
     stateBucket: 'moult-state',
   };
-  /** Differs in everything in which a cluster may: the stack has no branch that neither of the two takes. */
+  /** This spec differs in the other settings, so that the two cover both sides of the stack's branches. */
   const other: ClusterSpec = {
     ...prod,
     environment: 'test-5',
@@ -45,7 +45,7 @@ export function frozenSpecs(release: InfraRelease): readonly (readonly [string, 
   ];
 }
 
-/** As much of a cluster as its machines' tags are made from. */
+/** A minimal cluster description from which instance tags can be derived. */
 export function describedCluster({ name: release, service }: InfraRelease): ClusterDescription {
   return {
     environment: 'prod',

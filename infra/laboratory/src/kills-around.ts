@@ -1,8 +1,8 @@
 import type { Moment } from './end-at.js';
 
 /**
- * Dead with a step begun and its effect not, and dead with the effect there and not recorded. `wait`: the step has no effect
- * of ours, it waits for what machines do by themselves.
+ * Two kill points for a step: after its intent is journaled but before its effect, and after the effect but before that is journaled. Use
+ * `wait` for a step that has no effect and only waits for the instance.
  */
 export function killsAround(step: string, does: 'effect' | 'wait' = 'effect'): readonly Moment[] {
   const [before, after] =

@@ -24,19 +24,19 @@ import { amiImageStore, imageBuilder, imageStore } from './places.js';
 import { settingsWith } from './settings.js';
 import { type Interference, pasted, typed, type TypedEnd } from './typed.js';
 
-/** A machine that runs lets us in, and does what is asked of it here, within this (ms). */
+/** Timeout for an SSH connection to a running instance, and for a command on it (ms). */
 const machineMs = 30_000;
 
-/** A local cloud with both images of a service, a key, and the commands a person types there. */
+/** A test environment: a local cloud with a service's images and an SSH key, in which tests run Moult's commands. */
 export class Laboratory implements AsyncDisposable {
   readonly service: Service;
   readonly cloud: LocalCloud;
   readonly clients: Clients;
   readonly folder: string;
   readonly bucket: string;
-  /** How every command ended that was typed here, and what it said. */
+  /** The result of every command that was run here. */
   readonly ends: TypedEnd[] = [];
-  /** Variables with the keys of whoever types the commands; without them it is the cloud's root. */
+  /** AWS credential variables for the commands. By default they run as the cloud's root user. */
   keys: Readonly<Record<string, string>> = {};
   readonly #login = newLoginKey('operator');
 
@@ -50,9 +50,9 @@ export class Laboratory implements AsyncDisposable {
   }
 
   /**
-   * `drawn`: the seed unless `MOULT_SEED` says another; said, so that what was seen once can be seen again. `images`: folders
-   * of definitions to have beside those of both releases. `like`: what the cloud is like where that matters; with an image store of its
-   * own it has no image of a release yet.
+   * Starts the cloud and builds the images. `drawn` is the seed unless `MOULT_SEED` is set; it is printed so that a failure can be
+   * reproduced. `images` lists definition folders to build besides v1 and v2. `like` configures the cloud; with its own image store, v1 and
+   * v2 are not built.
    */
   static async open(
     service: Service,
@@ -75,13 +75,13 @@ export class Laboratory implements AsyncDisposable {
     }
   }
 
-  /** Brings the operator's key, and images of these definitions. */
+  /** Imports the operator's key pair, and builds the images of these definitions. */
   async #furnish(images: readonly string[]): Promise<void> {
     const { privateKey, publicKey } = this.#login;
     await writeFile(this.identity, privateKey, { mode: 0o600 });
     await importKeyPair(this.clients.ec2, { name: 'operator', publicKey, tags: {} });
     const subnet = await bakerySubnet(this.clients.ec2);
-    // Found when the store has them; one after the other, because each boots machines.
+    // Existing images are reused. Builds run one at a time, because each boots instances.
     for (const folder of images) {
       const baked = await this.type([imageBuilder, 'build', folder, '--subnet', subnet]);
       if (baked.code !== 0) throw new Error(`${folder} was not built: ${baked.said}`);
@@ -92,7 +92,7 @@ export class Laboratory implements AsyncDisposable {
     return join(this.folder, 'operator.key');
   }
 
-  /** The environment of a command. */
+  /** The environment variables of a command. */
   env(environment: string): Record<string, string> {
     return {
       ...this.cloud.env,
@@ -119,14 +119,14 @@ export class Laboratory implements AsyncDisposable {
     return end;
   }
 
-  /** Pastes the line that a command has named as the next into a shell. Rejects when it has named none. */
+  /** Runs the `next:` line of a command's output in a shell. Rejects if there is none. */
   async pasteNext({ said }: TypedEnd): Promise<TypedEnd & { readonly line: string }> {
     const line = /^next: (.+)$/m.exec(said)?.[1];
     if (line === undefined) throw new Error(`it names no next command: ${said}`);
     return { ...(await this.paste(line)), line };
   }
 
-  /** Pastes a line into a shell in the checkout's folder. */
+  /** Runs a line in a shell in the checkout's folder. */
   async paste(line: string, environment = 'dev'): Promise<TypedEnd> {
     const end = await pasted(line, this.env(environment));
     this.ends.push(end);
@@ -142,7 +142,7 @@ export class Laboratory implements AsyncDisposable {
     expect(code, said).toBe(0);
   }
 
-  /** What Terraform's state says of the cluster. */
+  /** The cluster's description, from the Terraform state. */
   async describe(environment = 'dev', cluster: string = this.service.name): Promise<ClusterDescription> {
     const state = await this.object(`terraform/${environment}/${cluster}`);
     const { outputs } = JSON.parse(state) as { outputs: { cluster: { value: unknown } } };
@@ -160,12 +160,12 @@ export class Laboratory implements AsyncDisposable {
     });
   }
 
-  /** What a command says that root runs on the machine of a node. Rejects when it fails. */
+  /** Runs a command as root on a node's instance, and returns its output. Rejects if it fails. */
   async root(node: string, command: string): Promise<string> {
     return this.rootOn(await this.instanceOf(node), command);
   }
 
-  /** The same on any machine that lets the operator in, by the id of its instance. */
+  /** Like {@link root}, for any instance that accepts the operator's key. */
   async rootOn(instance: string, command: string): Promise<string> {
     await using sshPool = this.sshPool();
     const session = await sshPool.open(instance, machineMs);
@@ -174,7 +174,7 @@ export class Laboratory implements AsyncDisposable {
     throw new Error(`${command}: ${JSON.stringify(outcome.ended)} ${outcome.stderr}`);
   }
 
-  /** The way to the members, as any command has it that changes nothing. */
+  /** Connects to the members as a read-only command does. */
   async openForObservation(environment = 'dev', cluster?: string): Promise<ObservedCluster> {
     return openForObservation({
       clients: this.clients,
@@ -191,7 +191,7 @@ export class Laboratory implements AsyncDisposable {
     return { user: this.service.loginUser, auth: { kind: 'key', privateKey: this.#login.privateKey } };
   }
 
-  /** The calls so far that were meant to change something of EC2, oldest first. */
+  /** The mutating EC2 calls so far, oldest first. */
   changes(): readonly string[] {
     const changing = this.cloud.calls().filter(({ action }) => /^(?!Describe|Get|List|Head)/.test(action));
     return changing.filter(({ service }) => service === 'ec2').map(({ action }) => action);
@@ -203,7 +203,7 @@ export class Laboratory implements AsyncDisposable {
     return (await Body?.transformToString()) ?? '';
   }
 
-  /** Writes an object of the state bucket, as whoever has the keys may. */
+  /** Writes an object to the state bucket directly. */
   async keep(key: string, text: string): Promise<void> {
     await this.clients.s3.send(new PutObjectCommand({ Bucket: this.bucket, Key: key, Body: text }));
   }
@@ -213,17 +213,17 @@ export class Laboratory implements AsyncDisposable {
     return await listObjects(this.clients.s3, { bucket: this.bucket, prefix: '' });
   }
 
-  /** What the machines of a cluster read. What is there before `create` stays as it is. */
+  /** The cluster's secrets in SSM. `create` keeps any that already exist. */
   secrets(environment = 'dev'): ClusterSecrets {
     return new ClusterSecrets(this.clients.ssm, { environment, cluster: this.service.name });
   }
 
-  /** Ids of the instances of the environment's cluster that have not ended, sorted. */
+  /** The sorted ids of the cluster's instances, excluding terminated ones. */
   async instances(environment = 'dev'): Promise<readonly string[]> {
     return (await this.#machines(environment)).map(({ id }) => id).sort();
   }
 
-  /** The same by the node that each one is. */
+  /** The ids of the cluster's instances, by node. */
   async instancesByNode(environment = 'dev'): Promise<Readonly<Record<string, string>>> {
     return byNode(await this.#machines(environment));
   }
@@ -245,7 +245,7 @@ export class Laboratory implements AsyncDisposable {
     return byNode(things.filter(({ kind, node }) => kind === 'volume' && node !== undefined));
   }
 
-  /** How many things of each kind carry the environment's tags. */
+  /** The number of resources of each kind that have the environment's tags. */
   async census(environment = 'dev'): Promise<Readonly<Record<string, number>>> {
     const counts: Record<string, number> = {};
     for (const { kind, node } of await listResources(this.clients.ec2Reads, environment)) {

@@ -2,10 +2,9 @@ import { createServer } from 'node:net';
 import { blocksOfThisMachine } from '@moult/local-cloud';
 
 /**
- * Takes the second byte of an address block `10.x` for this process, the first of a range that nobody on this machine has:
- * neither another suite nor one of another checkout. An abstract socket stands for it: it belongs to the network whose
- * routes the block needs, only one process can have it, and a killed one leaves none. Its bridges may be left: a block that this
- * machine routes is nobody's to take.
+ * Reserves the first free `10.x` block of a range for this process, across all test suites and checkouts on this host, and returns `x`. The
+ * lock is an abstract socket, which belongs to the network namespace and disappears with a killed process. Blocks that this host still
+ * routes, such as leftover bridges, are skipped.
  */
 export async function takeBlock(first: number, count: number): Promise<number> {
   const routed = await blocksOfThisMachine();

@@ -3,11 +3,11 @@ import { join, resolve } from 'node:path';
 /** Folder of this checkout. */
 export const root: string = resolve(import.meta.dirname, '../../..');
 
-/** The command that bakes images. */
+/** The image builder's command. */
 export const imageBuilder = 'packages/image-builder/dist/main.js';
 
-/** Folder that keeps baked images between runs of tests and rehearsals of this checkout. */
+/** The folder that keeps built images between this checkout's tests and rehearsals. */
 export const imageStore: string = join(root, '.moult/images');
 
-/** The same for images of Debian's AMIs: a release takes the newest image of its name, whatever it was baked from. */
+/** A separate store for images based on Debian's AMIs, because a release takes the newest image of its name, whatever its base. */
 export const amiImageStore: string = join(root, '.moult/images-of-debian-amis');

@@ -4,7 +4,7 @@ import type { WriteKey } from './application.js';
 import type { Laboratory } from './laboratory.js';
 import { settingsWith } from './settings.js';
 
-/** Settings of a roll: a bake has to outlast the time after which a standby says that it hears nothing from its leader. */
+/** Engine settings for PostgreSQL. The bake time must exceed the time that a standby takes to notice a lost leader. */
 export const postgresSettings: string = settingsWith({ bakeMs: 10_000, canaryBakeMs: 10_000 });
 
 /** Writes as the superuser. */
@@ -13,7 +13,7 @@ export const writeToPostgres: WriteKey = async (reach, { node, key }) => {
   return 'written';
 };
 
-/** The version that each member says it runs, and what of these keys it does not have. */
+/** Each member's version, and which of these keys it lacks. */
 export async function seenOfPostgres(
   lab: Laboratory,
   keys: readonly string[] = [],
@@ -29,12 +29,12 @@ export async function seenOfPostgres(
   );
 }
 
-/** Clusters of three have data again within this (ms), on a busy host too. */
+/** Timeout for a three-node cluster to initialize again (ms), sufficient on a busy host. */
 const foundedMs = 120_000;
 
 /**
- * Founds the cluster of a laboratory anew with data of an older major version, on machines that have both: an upgrade that was ended
- * before it converted leaves one like that. What was written before is gone.
+ * Reinitializes the cluster with an older major version on instances that have both, as an upgrade leaves it before the conversion. All
+ * existing data is deleted.
  */
 export async function foundAnew(lab: Laboratory, major: number): Promise<void> {
   const nodes = (await lab.describe()).nodes.map(({ name }) => name);
@@ -63,7 +63,7 @@ export async function foundAnew(lab: Laboratory, major: number): Promise<void> {
   );
 }
 
-/** What PostgreSQL on the machine of a node answers to its superuser there: a row a line. */
+/** Runs SQL as the superuser on a node, and returns one row per line. */
 export function askPostgres(lab: Laboratory, node: string, statement: string): Promise<string> {
   return lab.root(
     node,
@@ -71,19 +71,19 @@ export function askPostgres(lab: Laboratory, node: string, statement: string): P
   );
 }
 
-/** The node whose PostgreSQL takes writes. */
+/** The node whose PostgreSQL is the primary. */
 export async function leaderOfPostgres(lab: Laboratory): Promise<string> {
   for (const { name } of (await lab.describe()).nodes)
     if ((await askPostgres(lab, name, 'select pg_is_in_recovery()').catch(() => '')) === 'f') return name;
   throw new Error('no member takes writes');
 }
 
-/** A small database is converted, or back on its old data, within this (ms). */
+/** Timeout for converting or restoring a small database (ms). */
 const convertedMs = 300_000;
 
 /**
- * Has the machine of a node check, convert, copy or restore its data, as an upgrade has it, and waits for the end. Gives `done`, or the last
- * words of what failed.
+ * Runs a data conversion action (check, convert, copy or restore) on a node as an upgrade would, and waits for it. Returns `done`, or the
+ * end of its log if it failed.
  */
 export async function convertData(
   lab: Laboratory,

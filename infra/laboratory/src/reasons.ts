@@ -23,7 +23,7 @@ export interface ExpectedHalt {
   readonly subject?: RegExp;
   readonly step?: StepName;
   readonly cause?: HaltCause;
-  /** A gate that did not hold. */
+  /** The gate that failed. */
   readonly gate?: GateName;
 }
 

@@ -1,4 +1,4 @@
-/** Short bakes and leases: the machines are next door, and what is tested here is not patience. */
+/** Short bake times and leases, because the instances are local and these tests are not about waiting. */
 const quick = { bakeMs: 2_000, canaryBakeMs: 3_000, pollMs: 500, leaseMs: 12_000, callMs: 6_000 };
 
 interface More {
@@ -7,7 +7,7 @@ interface More {
   readonly canaryBakeMs?: number;
 }
 
-/** `MOULT_SETTINGS` of every command in a laboratory; some steps may have another deadline, and a service may need longer bakes (ms). */
+/** The `MOULT_SETTINGS` of the laboratory's commands, with optional deadlines and bake times (ms). */
 export function settingsWith(more: More = {}): string {
   return JSON.stringify({ ...quick, ...more });
 }

@@ -4,7 +4,7 @@ import { parseReasons, type Reason } from '@moult/cli';
 import type { Moment } from './end-at.js';
 import { root } from './places.js';
 
-/** How a command ended, and everything it said. */
+/** The exit code and output of a command. */
 export interface TypedEnd {
   /** Null when it was killed. */
   readonly code: number | null;
@@ -14,26 +14,26 @@ export interface TypedEnd {
   readonly reasons: readonly Reason[];
 }
 
-/** A command that runs. */
+/** A running command. */
 export interface Child {
   readonly pid: number;
   readonly kill: (signal: NodeJS.Signals) => void;
 }
 
-/** What is done to a command while it runs. */
+/** Ways to observe or interrupt a running command. */
 export interface Interference {
-  /** Called with every line it says. */
+  /** Called with each line of standard error. */
   readonly onLine?: (line: string, child: Child) => void;
-  /** It is killed, without a word, as soon as it says a line like this. */
+  /** The command is killed with SIGKILL at the first line that matches. */
   readonly killedAt?: RegExp;
-  /** Where in the journal's course it ends or freezes itself. */
+  /** The journal write at which the command kills or freezes itself. */
   readonly endsAt?: Moment;
 }
 
-/** Read from its source, as all of this package is by the tests that use it. */
+/** Loaded from source, like the rest of this test package. */
 const endAt = join(import.meta.dirname, 'end-at.ts');
 
-/** Types a command line as a person would, of the packages as they are published. */
+/** Runs a command from its compiled package, as a user would. */
 export function typed(
   [script, ...rest]: readonly [script: string, ...string[]],
   env: Readonly<Record<string, string>>,
@@ -49,7 +49,7 @@ export function typed(
   );
 }
 
-/** Pastes a line into a shell as it stands, such as the one that a command has named as the next. */
+/** Runs a line unchanged in a shell, such as a command's `next:` hint. */
 export function pasted(line: string, env: Readonly<Record<string, string>>): Promise<TypedEnd> {
   return runToEnd(['sh', '-c', line], env, {});
 }

@@ -2,7 +2,7 @@ import { type InfraRelease, postgresClientPorts, postgresService } from '@moult/
 import { synthesiseCluster } from '@moult/cluster-stack';
 import { identity } from './identity.js';
 
-/** PostgreSQL 15.18 on Debian 12, from image v1. What this means never changes: a test compares the Terraform it makes with a golden. */
+/** PostgreSQL 15.18 on Debian 12, from image v1. The release is frozen: a test compares its Terraform with a golden file. */
 export const infraPostgresV1: InfraRelease = {
   ...identity,
   service: postgresService,

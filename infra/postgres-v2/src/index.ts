@@ -3,7 +3,7 @@ import { synthesiseCluster } from '@moult/cluster-stack';
 import { infraPostgresV1 } from '@moult/infra-postgres-v1';
 import { identity } from './identity.js';
 
-/** PostgreSQL 15.20 on Debian 13, from image v2. What this means never changes: a test compares the Terraform it makes with a golden. */
+/** PostgreSQL 15.20 on Debian 13, from image v2. The release is frozen: a test compares its Terraform with a golden file. */
 export const infraPostgresV2: InfraRelease = {
   ...identity,
   service: postgresService,

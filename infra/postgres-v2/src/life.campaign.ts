@@ -44,7 +44,7 @@ test('a cluster of PostgreSQL 15.18 is created by the command', async () => {
   await using opened = await lab.openForObservation();
   await postgresService.members(opened.reach).write(values);
   expect(await postgresService.members(opened.reach).missing(values)).toEqual([]);
-  // An index that amcheck of 15.20 does not compare.
+  // An index that amcheck in 15.20 cannot verify.
   const leader = await leaderOfPostgres(lab);
   await askPostgres(
     lab,
@@ -54,7 +54,7 @@ test('a cluster of PostgreSQL 15.18 is created by the command', async () => {
   expect(await seen()).toEqual(all('15.18'));
 }, 600_000);
 
-test('an application writes while its operating system and its minor version are replaced, and put back', async () => {
+test('an application keeps writing while the operating system and minor version are upgraded and rolled back', async () => {
   application.begin('orders/');
   const up = await lab.type([v2, 'upgrade'], { env });
   expect(up.code, up.said).toBe(0);
@@ -68,9 +68,9 @@ test('an application writes while its operating system and its minor version are
   expect(await seen([...application.acknowledged, ...values.keys()])).toEqual(all('15.18'));
 }, 1_800_000);
 
-test('an image that sorts text otherwise than an index stops at the first standby, and the way back is open', async () => {
+test('an image whose collation differs from an index’s halts at the first standby, and can be rolled back', async () => {
   const leader = await leaderOfPostgres(lab);
-  // As if the locales of Debian 12 had sorted like C when the index was written.
+  // Simulates an index that was built when Debian 12's locale sorted like C.
   await askPostgres(
     lab,
     leader,

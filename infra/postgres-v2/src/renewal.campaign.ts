@@ -18,12 +18,12 @@ const env = { MOULT_SETTINGS: postgresSettings };
 const passwords = ['api-password', 'superuser-password'];
 
 let lab: Laboratory;
-/** What applications have: the `ca.pem` from before the renewal, and the one that they get in the middle of it. */
+/** The applications' `ca.pem` from before the rotation, and the one that they get during it. */
 let before: string;
 let between: string;
 const written: string[] = [];
 
-/** What the guide has an application read. */
+/** Reads the CA bundle as the guide tells an application to. */
 async function readAuthority(): Promise<string> {
   const outputs = new ClusterSecrets(lab.clients.ssm, { environment: 'dev', cluster: 'postgres-outputs' });
   return (await outputs.read(['authority'])).get('authority') ?? '';
@@ -31,14 +31,14 @@ async function readAuthority(): Promise<string> {
 
 const certificatesIn = (pem: string): number => pem.split('BEGIN CERTIFICATE').length - 1;
 
-/** The way to the members for somebody who knows them by this file alone. */
+/** A connection to the members that trusts only this CA bundle. */
 const knowingBy = (reach: ServiceReach, authority: string): ServiceReach => ({
   ...reach,
   secrets: async () =>
     new Map([['client-ca', authority], ...(await lab.secrets().read(passwords))] as [string, string][]),
 });
 
-/** What somebody with this file finds at each member. */
+/** The result of connecting to each member with this CA bundle. */
 async function seenWith(authority: string): Promise<readonly string[]> {
   await using opened = await lab.openForObservation();
   const reach = knowingBy(opened.reach, authority);
@@ -54,7 +54,7 @@ async function seenWith(authority: string): Promise<readonly string[]> {
 
 const all = (what: string): readonly string[] => [what, what, what];
 
-/** Types a renewal while an application writes that knows the members by this file alone. */
+/** Runs a rotation while an application that trusts only this CA bundle writes. */
 async function renewed(authority: string, ...options: readonly string[]): Promise<TypedEnd> {
   const application = new Application(lab, async (reach, { node, key }) => {
     const member = await postgresMember(knowingBy(reach, authority), node);
@@ -87,7 +87,7 @@ afterAll(async () => {
   await lab[Symbol.asyncDispose]();
 });
 
-test('after the first round it stops until applications have the new file, and they go on with the old one', async () => {
+test('the rotation stops after the first round until applications have the new bundle, and the old one still works', async () => {
   const end = await renewed(before);
   expect(end.code, end.said).toBe(4);
   expectReasons(end, ['applications-not-ready']);
@@ -96,17 +96,17 @@ test('after the first round it stops until applications have the new file, and t
   expect(await seenWith(before)).toEqual(all('accepted'));
   between = await readAuthority();
   expect([before, between].map(certificatesIn)).toEqual([1, 2]);
-  // Typed again without the option it asks again.
+  // Without the option, a second run stops for the same confirmation.
   expect((await lab.type([v2, 'renew-certificates'], { env })).code).toBe(4);
 }, 1_200_000);
 
-test('an application with the new file writes through the other rounds', async () => {
+test('an application with the new bundle keeps writing through the remaining rounds', async () => {
   const end = await renewed(between, '--applications-ready');
   expect(end.code, end.said).toBe(0);
   expect(end.said).toContain(phrases.renewalDone);
 }, 1_800_000);
 
-test('then members have certificates of the new authority, and every write', async () => {
+test('afterwards members have certificates of the new CA, and every write', async () => {
   const now = await readAuthority();
   expect(certificatesIn(now)).toBe(1);
   expect(await seenWith(now)).toEqual(all('accepted'));

@@ -14,10 +14,10 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 const { v1, v2, v3 } = scripts.postgres;
 const env = { MOULT_SETTINGS: postgresSettings };
 
-/** Of PostgreSQL on every data volume, so that it stays when the machine goes. */
+/** PostgreSQL's folder on the data volume, which outlives the instance. */
 const folder = '/var/lib/moult/data/postgres';
 
-/** PostgreSQL runs it in its data directory. It never replaces a file of the archive by another one. */
+/** The archive command, which PostgreSQL runs in its data directory. It never overwrites an archived file with different contents. */
 const archive = `set -eu
 [ ! -e ${folder}/archive.broken ]
 to=$(cat ${folder}/archive.bucket)/$(cat PG_VERSION)/$2
@@ -34,7 +34,7 @@ const everywhere = async (command: string): Promise<void> => {
   for (const node of await nodes()) await lab.root(node, command);
 };
 
-/** What PostgreSQL has archived so far, by the names of the files. */
+/** The names of the WAL files archived so far. */
 async function archived(major: number): Promise<readonly string[]> {
   const prefix = `archive/${String(major)}/`;
   const names = await lab.objectNames();
@@ -64,7 +64,7 @@ chmod 600 archive.login`);
     `patronictl -c /run/postgres/patroni.json edit-config --force --quiet -p archive_mode=on \\
   -p 'archive_command=sh ${folder}/archive %p %f'`,
   );
-  // Before PostgreSQL has started again it archives nothing. Patroni writes "on" as True.
+  // Archiving starts only after a restart. Patroni writes "on" as True.
   const isRead = `select count(*) from pg_file_settings where name = 'archive_mode' and setting::boolean`;
   await vi.waitFor(async () => expect(await askPostgres(lab, leader, isRead)).toBe('1'), {
     timeout: 60_000,
@@ -78,12 +78,12 @@ afterAll(async () => {
   await lab[Symbol.asyncDispose]();
 });
 
-test('an archive that fails stops an upgrade before the next node, and it goes on once that is mended', async () => {
+test('a failing archive halts an upgrade before the next node, and it resumes once that is fixed', async () => {
   const leader = await leaderOfPostgres(lab);
   await expect.poll(() => askPostgres(lab, leader, 'show archive_mode'), { timeout: 60_000 }).toBe('on');
   await lab.root(
     leader,
-    // As its standbys copy it: by the network, with their login.
+    // Copy the data as a standby does: over the network, with the replication user.
     `set -e
 cd /var/tmp
 own=/run/postgres/patroni.json
@@ -95,7 +95,7 @@ curl -sf -K ${folder}/archive.login -T base/base.tar.gz "$(cat ${folder}/archive
   );
   application.begin('archived/');
   let isBroken: Promise<unknown> | undefined;
-  // Only the leader archives, and its machine is replaced last: its volume is there while those of others are out.
+  // Only the leader archives. It is replaced last, so its volume is available while the others are down.
   const breakArchive = async (): Promise<void> => {
     const node = await leaderOfPostgres(lab);
     await lab.root(node, `touch ${folder}/archive.broken`);
@@ -118,7 +118,7 @@ curl -sf -K ${folder}/archive.login -T base/base.tar.gz "$(cat ${folder}/archive
   await application.stop();
 }, 1_800_000);
 
-test('the archive has every commit of PostgreSQL 15 after the step to 17, and goes on with that', async () => {
+test('the archive has every commit of PostgreSQL 15 after the upgrade to 17, and continues with 17', async () => {
   const end = await lab.type([v3, 'upgrade'], { env });
   expect(end.code, end.said).toBe(0);
   const leader = await leaderOfPostgres(lab);

@@ -36,7 +36,7 @@ function told(words: string): string {
 
 let units = 0;
 
-/** What root's command says that may take minutes on the machine of a node. Rejects when it fails. */
+/** Runs a command that may take minutes as root on a node, and returns its output. Rejects if it fails. */
 async function atLength(node: string, command: string): Promise<string> {
   units += 1;
   const unit = `backup-${String(units)}`;
@@ -55,14 +55,14 @@ systemd-run -q --no-block --unit=${unit} -p Type=oneshot -p RemainAfterExit=yes 
 const pgBackRest = (major: number, command: string): string =>
   `sudo -u postgres pgbackrest --stanza=shop --pg1-path=${data}/${String(major)} --pg1-socket-path=/run/postgres ${command}`;
 
-/** Waits until everything that was to be archived is. */
+/** Waits until all WAL so far is archived. */
 async function archived(leader: string): Promise<void> {
   await askPostgres(lab, leader, 'select pg_switch_wal()');
   const waits = `ls ${data}/$(cat ${data}/major)/pg_wal/archive_status | grep -c ready || :`;
   await expect.poll(() => lab.root(leader, waits), { timeout: 180_000, interval: 1_000 }).toBe('0');
 }
 
-/** The keys in a copy that pgBackRest makes of a backup and the log since then. */
+/** The keys in a copy that pgBackRest restores from a backup and the WAL since then. */
 async function restored(node: string, major: number, backup: string): Promise<ReadonlySet<string>> {
   const programs = `/usr/lib/postgresql/${String(major)}/bin`;
   const said = await atLength(
@@ -133,7 +133,7 @@ afterAll(async () => {
   await lab[Symbol.asyncDispose]();
 });
 
-test('while the data volume of a standby is full, status says so, and no upgrade begins', async () => {
+test('while a standby’s data volume is full, status reports it and no upgrade starts', async () => {
   const leader = await leaderOfPostgres(lab);
   const [full = ''] = (await nodes()).filter((node) => node !== leader);
   const volumeId = (await lab.volumes())[full] ?? '';
@@ -175,7 +175,7 @@ test('pgBackRest archives as soon as the documented commands are run', async () 
   await atLength(now, pgBackRest(15, '--type=full backup'));
 }, 900_000);
 
-test('it goes on through the step to PostgreSQL 17, and both versions can be restored', async () => {
+test('archiving continues through the upgrade to PostgreSQL 17, and both versions can be restored', async () => {
   const first = await newestBackup(await leaderOfPostgres(lab));
   application.begin('orders/');
   let before: readonly string[] = [];

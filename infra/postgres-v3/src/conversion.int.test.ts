@@ -18,13 +18,13 @@ import { plant } from './testing/planted.js';
 
 const to = '17.12';
 
-/** Of a script in place of PostgreSQL 17: the real one runs but where Patroni starts it. pg_upgrade starts it with `-b`. */
+/** The start of a wrapper script for PostgreSQL 17, which runs the real program unless Patroni starts it. pg_upgrade passes `-b`. */
 const unlessStarted = `case " $* " in
 *' -b '* | *' -V '* | *' --describe-config '* | *' -C '* | *' --boot '* | *' --check '* | *' --single '*) exec "$real" "$@" ;;
 esac`;
 
 let lab: Laboratory;
-/** The node that leads. */
+/** The leader's node. */
 let leader: string;
 const written: string[] = [];
 
@@ -40,7 +40,7 @@ async function write(): Promise<void> {
   written.push(key);
 }
 
-/** Every member runs 15 as before, has all that was written, and takes more. */
+/** Expects that every member still runs 15, has all writes, and accepts more. */
 async function expectUnharmed(): Promise<void> {
   await write();
   const all = Array.from({ length: 3 }, () => ['15.20', []]);
@@ -66,7 +66,7 @@ const patronictl = (...words: readonly string[]): Promise<string> =>
   lab.root(leader, `patronictl -c /run/postgres/patroni.json ${words.join(' ')}`);
 const edit = (...settings: readonly string[]): Promise<string> =>
   patronictl('edit-config --force --quiet', ...settings);
-/** Waits until the leader answers so. */
+/** Waits until a statement on the leader returns the expected value. */
 const answers = (statement: string, expected: string): Promise<unknown> =>
   expect.poll(() => askPostgres(lab, leader, statement).catch(String), { timeout: 60_000 }).toBe(expected);
 
@@ -108,7 +108,7 @@ test('a logical replication slot is refused', async () => {
 });
 
 test('settings that PostgreSQL 17 does not start with are refused', async () => {
-  // As an extension that was made for PostgreSQL 15 alone.
+  // Simulates an extension that exists only for PostgreSQL 15.
   const library = '/usr/lib/postgresql/17/lib/auto_explain.so';
   await lab.root(leader, `mv ${library} /root/`);
   await edit('-p shared_preload_libraries=auto_explain');
@@ -136,7 +136,7 @@ test('a standby whose volume has no room for a second copy is refused', async ()
   expect(await convertData(lab, standby, ['check', to])).toBe('done');
 });
 
-test('where pg_upgrade fails, even with all files linked, PostgreSQL 15 goes on and says why', async () => {
+test('if pg_upgrade fails, even with all files linked, PostgreSQL 15 resumes and the error is reported', async () => {
   const script = `"$real" "$@" || exit 1
 case "$*" in *--link*) echo 'the disk is on fire'; exit 1 ;; esac`;
   onTestFinished(await plant(lab, { node: leader, program: 'pg_upgrade', script }));
@@ -144,7 +144,7 @@ case "$*" in *--link*) echo 'the disk is on fire'; exit 1 ;; esac`;
   await expectUnharmed();
 });
 
-test('where PostgreSQL 17 does not start on the converted data, 15 goes on by itself', async () => {
+test('if PostgreSQL 17 does not start on the converted data, 15 resumes automatically', async () => {
   const script = `${unlessStarted}
 echo 'FATAL:  no such luck' >&2
 exit 1`;
@@ -153,7 +153,7 @@ exit 1`;
   await expectUnharmed();
 });
 
-test('where it has started, but ends before it takes writes, a standby goes on with 15 and this member copies it', async () => {
+test('if 17 starts but exits before accepting writes, a standby continues with 15 and this member copies from it', async () => {
   const script = `${unlessStarted}
 (while kill -0 $$; do
   if LC_ALL=C \${real%/*}/pg_controldata /var/lib/moult/data/postgres/17 | grep -q 'in archive recovery'; then
@@ -170,15 +170,15 @@ exec "$real" "$@"`;
   expect(leader).not.toBe(before);
 });
 
-// Safety rule: two versions never take writes at a time, whatever comes back.
-test('what PostgreSQL 17 may have written is given up only when told, and then it never leads again', async () => {
+// Safety rule: two versions never accept writes at the same time, whichever member restarts.
+test('possible writes of PostgreSQL 17 are discarded only on request, and it never leads again', async () => {
   const before = leader;
   expect(await convertData(lab, before, ['convert', to])).toBe('done');
   await lab.root(before, 'systemctl stop postgres.service');
   const standbys = (await lab.describe()).nodes.flatMap(({ name }) => (name === before ? [] : [name]));
   const undo = (node: string, version: string): Promise<string> =>
     lab.root(node, `/usr/lib/moult/convert-data undo ${version} 2>&1 || :`);
-  // One of them has copied its data anew in the test before.
+  // One standby recopied its data in the previous test.
   for (const standby of standbys)
     await expect
       .poll(() => undo(standby, ''), { timeout: 60_000 })
@@ -189,9 +189,9 @@ test('what PostgreSQL 17 may have written is given up only when told, and then i
   expect(leader).not.toBe(before);
 });
 
-// Safety rule: an index in the order of an older ICU misses rows, and a unique one takes duplicates.
+// Safety rule: an index in an older ICU's sort order misses rows, and a unique one accepts duplicates.
 test('afterwards the same data is converted, with indexes in the order of the new ICU, and copied', async () => {
-  // The older ICU has the sign of the rupee before all letters, the new one sorts it as Rs.
+  // The older ICU sorts the rupee sign before all letters; the new one sorts it as Rs.
   await askPostgres(
     lab,
     leader,
@@ -208,9 +208,9 @@ test('afterwards the same data is converted, with indexes in the order of the ne
 });
 
 // Safety rule: a run that is refused must not have changed the stack.
-test('where the archive does not take the new log, upgrade has nothing to do and says so, and a roll is refused before Terraform', async () => {
+test('if archiving fails after the conversion, upgrade reports nothing to do, and a replacement is refused before Terraform', async () => {
   await edit('-p archive_mode=on -p archive_command=/bin/false');
-  // Before PostgreSQL has started again it archives nothing.
+  // Archiving starts only after a restart.
   await answers(`select setting::bool from pg_file_settings where name = 'archive_mode'`, 't');
   await patronictl('restart postgres-17 --force');
   await answers('show archive_mode', 'on');

@@ -33,7 +33,7 @@ afterAll(() => lab[Symbol.asyncDispose]());
 
 const nodes = async (): Promise<readonly string[]> => (await lab.describe()).nodes.map(({ name }) => name);
 
-/** Everything that was acknowledged is on every member, which all run this version. */
+/** Expects that every member runs this version and has every acknowledged write. */
 async function expectAll(version: string, { acknowledged }: Application): Promise<void> {
   expect(acknowledged.length).toBeGreaterThan(10);
   await expect
@@ -41,7 +41,7 @@ async function expectAll(version: string, { acknowledged }: Application): Promis
     .toEqual(all(version));
 }
 
-/** Pulls the plug of a machine, switches it on again, and waits until it lets the operator in. */
+/** Cuts an instance's power, starts it again, and waits until it accepts SSH. */
 async function crash(node: string): Promise<void> {
   const InstanceIds = [await lab.instanceOf(node)];
   const { ec2 } = lab.clients;
@@ -54,7 +54,7 @@ async function crash(node: string): Promise<void> {
   await expect.poll(() => lab.root(node, 'echo back').catch(String), { timeout: 120_000 }).toBe('back');
 }
 
-/** Waits until a program that was planted is at work, which it says by a file. */
+/** Waits until a planted wrapper script signals with a file that it is running. */
 async function atWork(node: string): Promise<void> {
   await expect
     .poll(() => lab.root(node, 'test -e /run/postgres/at-work && echo yes').catch(() => 'no'), {
@@ -63,7 +63,7 @@ async function atWork(node: string): Promise<void> {
     .toBe('yes');
 }
 
-test('an upgrade whose pg_upgrade fails says why, and goes on when that is mended', async () => {
+test('an upgrade whose pg_upgrade fails reports why, and resumes once that is fixed', async () => {
   await foundAnew(lab, 15);
   const application = new Application(lab, writeToPostgres);
   application.begin('failed/');
@@ -83,7 +83,7 @@ case "$*" in *--link*) echo 'the disk is on fire'; exit 1 ;; esac`;
   await expectAll('17.12', application);
 }, 1_200_000);
 
-test('an upgrade goes on after the machine that converts has crashed, and after one that copies has', async () => {
+test('an upgrade resumes after a crash of the converting instance, and after one of a copying instance', async () => {
   await foundAnew(lab, 15);
   const application = new Application(lab, writeToPostgres);
   application.begin('crashed/');
@@ -118,13 +118,13 @@ case "$*" in *--link*) touch /run/postgres/at-work; sleep 600 ;; esac`,
   await expectAll('17.12', application);
 }, 1_800_000);
 
-/** Ends the machine of a node for good. */
+/** Terminates a node's instance. */
 async function terminate(node: string): Promise<void> {
   const InstanceIds = [await lab.instanceOf(node)];
   await lab.clients.ec2.send(new TerminateInstancesCommand({ InstanceIds }));
 }
 
-test('where the machine that converts is gone for good, the run gives its volume to another one, and goes on', async () => {
+test('if the converting instance is terminated, the run moves its volume to a new one and continues', async () => {
   await foundAnew(lab, 15);
   const application = new Application(lab, writeToPostgres);
   application.begin('gone/');
@@ -144,8 +144,8 @@ case "$*" in *--link*) touch /run/postgres/at-work; sleep 600 ;; esac`,
   await expectAll('17.12', application);
 }, 1_800_000);
 
-// Safety rule: what PostgreSQL 17 has acknowledged is on one volume alone until the first copy is complete.
-test('where it is gone before the others have a copy, nobody goes on without its writes, and none is lost', async () => {
+// Safety rule: until the first copy is complete, the writes that PostgreSQL 17 acknowledged exist on only one volume.
+test('if it is terminated before the others have a copy, no member continues without its writes, and none is lost', async () => {
   await foundAnew(lab, 15);
   const application = new Application(lab, writeToPostgres);
   application.begin('window/');

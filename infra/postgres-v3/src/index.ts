@@ -3,7 +3,7 @@ import { synthesiseCluster } from '@moult/cluster-stack';
 import { infraPostgresV2 } from '@moult/infra-postgres-v2';
 import { identity } from './identity.js';
 
-/** PostgreSQL 17.12 on Debian 13, from image v3. What this means never changes: a test compares the Terraform it makes with a golden. */
+/** PostgreSQL 17.12 on Debian 13, from image v3. The release is frozen: a test compares its Terraform with a golden file. */
 export const infraPostgresV3: InfraRelease = {
   ...identity,
   service: postgresService,

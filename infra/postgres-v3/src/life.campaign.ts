@@ -17,7 +17,7 @@ const env = { MOULT_SETTINGS: postgresSettings };
 
 let lab: Laboratory;
 let application: Application;
-/** What was acknowledged until the conversion began. */
+/** The keys that were acknowledged before the conversion started. */
 let unconverted: readonly string[] = [];
 
 beforeAll(async () => {
@@ -51,7 +51,7 @@ test('an application writes while its cluster goes from PostgreSQL 15 to 17', as
   expect(await seen(application.acknowledged)).toEqual(all('17.12'));
 }, 1_800_000);
 
-test('the way back is asked for, has all that was written before the conversion, and can be gone again', async () => {
+test('a rollback needs confirmation, keeps all writes from before the conversion, and allows another upgrade', async () => {
   const before = [...application.acknowledged];
   await using opened = await lab.openForObservation();
   await postgresService.members(opened.reach).write(new Map([['late/1', 'on 17']]));
@@ -68,7 +68,7 @@ test('the way back is asked for, has all that was written before the conversion,
     [version, lost],
   ]);
   expect(version).toBe('15.20');
-  // What came after the conversion, and nothing else.
+  // Only writes from after the conversion may be lost.
   expect(unconverted.length).toBeGreaterThan(50);
   expect(lost.length).toBeLessThanOrEqual(before.length - unconverted.length);
   expect(lost).toEqual(before.slice(before.length - lost.length));

@@ -63,7 +63,7 @@ async function keys(): Promise<readonly (string | undefined)[]> {
   return Contents.map(({ Key }) => Key);
 }
 
-test('an account gets a bucket that is versioned, encrypted and private, and the bucket holds the state of its own making', async () => {
+test('an account gets a versioned, encrypted and private bucket, which holds the setup’s own state', async () => {
   const { code, said } = await setUp();
   expect(said).toContain(Bucket);
   expect(code).toBe(0);
@@ -83,13 +83,13 @@ test('an account gets a bucket that is versioned, encrypted and private, and the
   expect(left.filter((one) => one.endsWith('setup.tfstate'))).toEqual([]);
 });
 
-test('again it changes nothing', async () => {
+test('a second setup changes nothing', async () => {
   const { code, said } = await setUp();
   expect(said).not.toMatch(plannedChange);
   expect(code).toBe(0);
 });
 
-test('what somebody has changed is put back with before and after, and what is gone by its name', async () => {
+test('a manual change is reverted and shown with before and after, and a deleted resource is named', async () => {
   const { s3 } = clients;
   const VersioningConfiguration = { Status: 'Suspended' } as const;
   await s3.send(new PutBucketVersioningCommand({ Bucket, VersioningConfiguration }));
@@ -100,7 +100,7 @@ test('what somebody has changed is put back with before and after, and what is g
   expect(code).toBe(0);
 });
 
-test('a bucket that no state knows is taken over, not made again', async () => {
+test('an existing bucket that is not in the state is imported', async () => {
   await clients.s3.send(new DeleteObjectCommand({ Bucket, Key: 'terraform/setup' }));
   const { code, said } = await setUp();
   expect(said).toMatch(/^ +(import|update) aws_s3_bucket\./m);
@@ -108,7 +108,7 @@ test('a bucket that no state knows is taken over, not made again', async () => {
   expect(await keys()).toEqual(['terraform/setup']);
 });
 
-test('the lock of a setup that was killed is named, with the command that takes it', async () => {
+test('the lock of a killed setup is reported, with the command that removes it', async () => {
   const lock = {
     ID: '0a1b2c3d-4e5f-4a6b-8c7d-000000000001',
     Operation: 'OperationTypeApply',
@@ -127,7 +127,7 @@ test('the lock of a setup that was killed is named, with the command that takes 
     new RegExp(`terraform -chdir=(\\S+) force-unlock ${lock.ID}\\.`).exec(locked.said) ?? [];
   expect(locked.said).toContain('next: npx @moult/infra-setup create --region us-east-1');
   expect(locked.code, locked.said).toBe(3);
-  // What was said is typed.
+  // Run the suggested command.
   const { MOULT_TERRAFORM: binary = 'terraform', MOULT_TF_CLI_CONFIG_FILE: TF_CLI_CONFIG_FILE } = process.env;
   const env = {
     ...cloud.env,
@@ -140,7 +140,7 @@ test('the lock of a setup that was killed is named, with the command that takes 
   expect(code, said).toBe(0);
 });
 
-test('the setup of a second region takes the account’s profile over, and the first stays as it is', async () => {
+test('the setup of a second region imports the account’s instance profile, and leaves the first region unchanged', async () => {
   const { code, said } = await setUp('eu-west-1');
   expect(said).toMatch(/^ +(import|update) aws_iam_instance_profile\./m);
   expect(said).toContain('moult-state-123456789012-eu-west-1');

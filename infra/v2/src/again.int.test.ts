@@ -24,16 +24,16 @@ function plannedActions({ data }: { readonly data: string }): readonly string[] 
   return (JSON.parse(data) as { terraform: { action: string }[] }).terraform.map(({ action }) => action);
 }
 
-test('a local cloud is found without an address or a key to it', async () => {
+test('a local cloud is found without its endpoint or credentials', async () => {
   const env = { AWS_ENDPOINT_URL: '', AWS_ACCESS_KEY_ID: '', AWS_SECRET_ACCESS_KEY: '' };
   const end = await lab.type([v1, 'status', '--cloud', 'local'], { env });
-  // Suites run side by side, each with a cloud of its own; then the command asks which one is meant.
+  // Test suites run concurrently, each with its own cloud. The command then asks which one is meant.
   if (end.code === 0) expect(end.said).toContain('dev/consul, infra-v1');
   else expectReasons(end, ['several-local-clouds']);
 });
 
 // Safety rule: taking `refuseForbidden` out of apply-stack.ts or of plan.ts makes this test fail.
-test('what a living cluster would not survive is refused by plan and by create, and nothing is changed', async () => {
+test('plan and create refuse a change that would break a running cluster, and change nothing', async () => {
   const key = 'terraform/dev/consul';
   const state = await lab.object(key);
   await lab.keep(key, taint(state, 'aws_subnet'));
@@ -51,7 +51,7 @@ test('what a living cluster would not survive is refused by plan and by create, 
   }
 });
 
-test('a volume whose making was interrupted is kept: plan says so, and create does it', async () => {
+test('a volume whose creation was interrupted is kept, as plan announces and create does', async () => {
   const key = 'terraform/dev/consul';
   const volumes = await lab.volumes();
   await lab.keep(key, taint(await lab.object(key), 'aws_ebs_volume'));
@@ -65,7 +65,7 @@ test('a volume whose making was interrupted is kept: plan says so, and create do
   expect(await lab.volumes()).toEqual(volumes);
 });
 
-test('creating it again changes nothing and says so', async () => {
+test('a second create changes nothing, and reports that', async () => {
   const before = await lab.instances();
   const end = await lab.type([v1, 'create', '--json']);
   expect(end.said).toContain(phrases.noTerraformChanges);
@@ -74,7 +74,7 @@ test('creating it again changes nothing and says so', async () => {
   expect(await lab.instances()).toEqual(before);
 });
 
-test('the plan of an upgrade names order and reasons, changes nothing, and says so with its exit code', async () => {
+test('an upgrade plan gives the order and reasons, changes nothing, and signals changes with its exit code', async () => {
   const before = await lab.instances();
   const end = await lab.type([v2, 'plan', '--json']);
   expect(end.code).toBe(2);
@@ -92,7 +92,7 @@ test('the plan of an upgrade names order and reasons, changes nothing, and says 
 });
 
 // Safety rule: taking the comparison of resources out of planned-changes.ts makes this test fail.
-test('a plan starts Terraform only where something has changed, and then names what somebody changed by hand', async () => {
+test('a plan starts Terraform only if something has changed, and then names the manual change', async () => {
   const terraform = await noteTerraform(lab.folder);
   const starts = async (command: 'plan' | 'status') => {
     const end = await lab.type([v2, command, '--json'], { env: terraform.env });
@@ -112,7 +112,7 @@ test('a plan starts Terraform only where something has changed, and then names w
   expect(plannedActions(third)).toEqual(['update', 'update']);
 });
 
-/** Opens SSH to more addresses than the stack does, as somebody might by hand. */
+/** Opens SSH to more addresses than the stack allows, as a manual change. */
 async function widenSsh(): Promise<void> {
   const { ec2Reads: ec2 } = lab.clients;
   const { securityGroupId: GroupId, cidr } = await lab.describe();
@@ -124,7 +124,7 @@ async function widenSsh(): Promise<void> {
   await ec2.send(new ModifySecurityGroupRulesCommand({ GroupId, SecurityGroupRules: changed }));
 }
 
-test('destroy keeps the data and says where, and what is left can be destroyed too', async () => {
+test('destroy keeps the data and reports where, and the rest can be destroyed later', async () => {
   const volumes = await lab.volumes();
   expectReasons(await lab.type([v2, 'destroy']), ['confirmation-required']);
   const end = await lab.type([v2, 'destroy', '--yes']);
@@ -134,7 +134,7 @@ test('destroy keeps the data and says where, and what is left can be destroyed t
   await expect
     .poll(async () => Object.keys(await lab.census()).sort(), { timeout: 20_000 })
     .toEqual(['volume']);
-  // What was kept is to last: an end that is asked for now neither lets it go nor brings it back as a throwaway.
+  // Kept data is permanent: an expiry time given now must neither delete it nor make it a throwaway.
   const env = { MOULT_EXPIRES: '2027-01-01T00:00:00Z' };
   const again = await lab.type([v2, 'destroy', '--yes'], { env });
   expect(again.code, again.said).toBe(0);
@@ -144,6 +144,6 @@ test('destroy keeps the data and says where, and what is left can be destroyed t
   expect(created.said).toContain('--expires');
   expect(created.code).toBe(4);
   expect((await lab.type([v2, 'destroy', '--yes', '--delete-data'])).code).toBe(0);
-  // What EC2 shows lags behind what it has done.
+  // EC2 reads are eventually consistent.
   await expect.poll(() => lab.census(), { timeout: 20_000 }).toEqual({});
 });

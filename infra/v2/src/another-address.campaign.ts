@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 
 const { v1, v2 } = scripts.consul;
 
-/** A block for documentation: nobody comes from there. */
+/** An address from a documentation range, which no real client has. */
 const elsewhere = '203.0.113.7/32';
 
 let lab: Laboratory;
@@ -17,8 +17,8 @@ beforeAll(async () => {
 
 afterAll(() => lab[Symbol.asyncDispose]());
 
-test('a run that goes on from another address opens SSH to it first, and a plan says what it cannot know', async () => {
-  // Killed where it has shut this machine out, as one that moved to another network finds the cluster.
+test('a run resumed from another address first opens SSH to it, and a plan reports what it cannot check', async () => {
+  // Kill the run while SSH is closed to this host, as an operator who has changed networks would find the cluster.
   const begun = await lab.type([v2, 'upgrade'], { killedAt: /launch .*✓/ });
   expect(begun.code).toBeNull();
   const shut = await lab.type([v2, 'upgrade', '--operator-cidr', elsewhere], {

@@ -6,7 +6,7 @@ import { takeOwnBlock } from './testing/own-block.js';
 
 const { v1, v2 } = scripts.consul;
 
-/** What a person types again and again, of a cluster of `infra-v1`. Each release plans otherwise than the one before it. */
+/** Frequent commands on a cluster of `infra-v1`. Each release plans differently from the previous one. */
 const typed = [
   ['plan, an upgrade is due', [v2, 'plan'], 'starts'],
   ['the same again', [v2, 'plan'], 'starts none'],
@@ -15,11 +15,11 @@ const typed = [
   ['status', [v1, 'status'], 'starts none'],
 ] as const;
 
-/** Where the time of one command went (ms). */
+/** The time of one command by category (ms). */
 interface Spent {
-  /** From Enter to the prompt. */
+  /** From the start of the command until it exits. */
   readonly whole: number;
-  /** Until its first request: Node.js, and the program that it loads. */
+  /** Until its first AWS request: starting Node.js and loading the program. */
   readonly loading: number;
   readonly terraform: number;
 }
@@ -42,7 +42,7 @@ async function timed(args: readonly [script: string, ...string[]]): Promise<Spen
   const end = await lab.type(args, { env: terraform.env });
   const whole = Date.now() - since.getTime();
   expect([0, 2], end.said).toContain(end.code);
-  // Machines have keys of their own.
+  // Filter by caller, because instances have their own credentials.
   const [first] = lab.cloud.calls({ since, caller: lab.cloud.credentials.accessKeyId });
   const runs = await terraform.runs();
   return {
@@ -52,13 +52,13 @@ async function timed(args: readonly [script: string, ...string[]]): Promise<Spen
   };
 }
 
-/** The middle one of three. */
+/** The median of three runs. */
 function median(all: readonly Spent[], part: keyof Spent): string {
   const [, middle = 0] = all.map((one) => one[part]).sort((one, other) => one - other);
   return `${(middle / 1_000).toFixed(1)} s`;
 }
 
-test('Terraform is started where something is planned for the first time, and the times are printed', async () => {
+test('Terraform is started only for a new plan, and the times are printed', async () => {
   const times = typed.map((): Spent[] => []);
   for (let round = 1; round <= 3; round += 1) {
     for (const [at, [name, args, expected]] of typed.entries()) {

@@ -13,7 +13,7 @@ import { z } from 'zod';
 
 const { v1, v2 } = scripts.consul;
 
-/** As everywhere in the laboratory, but a launch has little time: where there is no capacity the run halts with nobody taken down. */
+/** The laboratory's settings with a short launch deadline, so that without capacity the run halts before any node is down. */
 const hasty = settingsWith({ deadlinesMs: { launch: 3_000 } });
 
 const entrySchema = z.looseObject({ seq: z.number(), fact: z.looseObject({ kind: z.string() }) });
@@ -28,18 +28,18 @@ beforeAll(async () => {
 
 afterAll(() => lab[Symbol.asyncDispose]());
 
-/** Whether autopilot is kept from removing an absent member now, as the leader says. */
+/** Asks the leader whether Autopilot's removal of dead servers is currently disabled. */
 async function guard(): Promise<string> {
   await using cluster = await lab.openForObservation();
   return (await cluster.eyes.driver.look(['consul-1', 'consul-2', 'consul-3'])).guard.kind;
 }
 
-/** The one command that an operator is told to type next, without what is in front of it. */
+/** The command in the output's `next:` line, without its prefix. */
 function next({ said }: TypedEnd): string | undefined {
   return /^next: .*npx @moult\/(infra-v2 .*)$/m.exec(said)?.[1];
 }
 
-/** Types `upgrade`, and answers its lines with Ctrl-C: once where the first of `when` is seen, again at the second. */
+/** Runs `upgrade`, and sends Ctrl-C at a line that matches each pattern of `when`, in order. */
 function interrupted(when: readonly RegExp[]): Promise<TypedEnd> {
   const left = [...when];
   return lab.type([v2, 'upgrade'], {
@@ -51,7 +51,7 @@ function interrupted(when: readonly RegExp[]): Promise<TypedEnd> {
   });
 }
 
-test('a halted run is aborted with its guard put back and nobody out', async () => {
+test('aborting a halted run restores the service settings, with no node down', async () => {
   expect(await guard()).toBe('off');
   const [before, volumes] = [await lab.instances(), await lab.volumes()];
   lab.cloud.faults.add({ kind: 'capacity', name: 'full' });
@@ -73,7 +73,7 @@ test('a halted run is aborted with its guard put back and nobody out', async () 
   expect(await lab.volumes()).toEqual(volumes);
 }, 300_000);
 
-test('Ctrl-C once stops where no node is out, says so, and the same command goes on', async () => {
+test('one Ctrl-C stops when no node is down and reports that, and the same command resumes', async () => {
   const end = await interrupted([/launch .*✓/]);
   expect(end.said).toContain(phrases.stopRequested);
   expectReasons(end, ['interrupted', 'stopped-at-safe-point']);
@@ -92,7 +92,7 @@ test('Ctrl-C twice stops at once, with everything in the journal', async () => {
   expect(next(end)).toBe('infra-v2 upgrade');
 }, 300_000);
 
-test('a pause from elsewhere stops the runner where no node is out, and the journal has the reason', async () => {
+test('a pause from another process stops the runner when no node is down, and the journal has the reason', async () => {
   let pause: Promise<TypedEnd> | undefined;
   const end = await lab.type([v2, 'upgrade'], {
     onLine: (line) => {
@@ -128,7 +128,7 @@ test('a journal is followed until the run that is resumed has finished', async (
   const lines = followed.data.trimEnd().split('\n');
   expect(lines.filter((line) => / resumed .*back from lunch/.test(line))).toHaveLength(1);
   expect(lines.at(-1)).toMatch(/ finished /);
-  // Each entry once, whether it was there before or came while it was watched.
+  // Each entry appears once, whether it was written before or during the follow.
   const all = (await lab.type([v2, 'journal'])).data;
   expect(followed.data).toBe(all);
   process.stdout.write(`${writes.exec(end.said)?.[0] ?? ''}\n`);

@@ -18,7 +18,7 @@ import { typedWithTerraformKilled } from './testing/terraform-killed.js';
 
 const { v1 } = scripts.consul;
 
-/** A cluster of three and its network, whatever happened on the way there. */
+/** The expected resources of a three-node cluster and its network. */
 const whole = {
   instance: 3,
   volume: 3,
@@ -35,17 +35,17 @@ const values: ReadonlyMap<string, string> = new Map(
   Array.from({ length: 50 }, (_, at) => [`kept/${String(at)}`, `value ${String(at)}`]),
 );
 
-/** Every phase of a creation once, in its order: by what a person sees, or by the fact in the journal. */
+/** One kill point in each phase of a creation, in order, given as an output line or a journal write. */
 const phases: readonly (RegExp | Moment)[] = [
-  // The runner alone; a terraform that is killed too has a campaign of its own.
+  // Only the runner is killed. Killing Terraform too has its own campaign.
   new RegExp(`^terraform: \\d+ ${phrases.terraformAdds}`),
   new RegExp(phrases.terraformProgress),
   ...killsAround('launch'),
   ...['move-address', 'attach-volume'].flatMap((step) => killsAround(step)),
-  // A machine may have done either by itself before it is told to.
+  // An instance may mount and start by itself, before the runner tells it to.
   ...['mount-volume', 'start-service'].flatMap((step) => killsAround(step, 'wait')),
   { when: 'not-yet-written', fact: 'step-passed', step: 'prove', signal: 'SIGKILL' },
-  // All is well, and nobody has withdrawn the permission to found a cluster, or looked.
+  // The cluster is healthy, but the permission to bootstrap is not yet withdrawn and the final check has not run.
   { when: 'written', fact: 'step-passed', step: 'restore-guard', signal: 'SIGKILL' },
   new RegExp(phrases.valueVerified),
 ];
@@ -58,7 +58,7 @@ beforeAll(async () => {
 
 afterAll(() => lab[Symbol.asyncDispose]());
 
-/** Types `create`, which dies in a phase. */
+/** Runs `create`, and kills it in a phase. */
 async function killedIn(phase: RegExp | Moment): Promise<void> {
   const end = await lab.type(
     [v1, 'create'],
@@ -69,7 +69,7 @@ async function killedIn(phase: RegExp | Moment): Promise<void> {
   expect(end.code, `${where}: ${end.said}`).toBeNull();
 }
 
-/** Types `create`, which dies together with its Terraform. */
+/** Runs `create`, and kills it together with its Terraform. */
 async function killedWithTerraform(
   at: 'init' | 'plan',
   isTime?: (lab: Laboratory) => Promise<boolean>,
@@ -80,12 +80,12 @@ async function killedWithTerraform(
   return end;
 }
 
-// Safety rule: whoever is killed before it has met a dead lock must not take the proof with it.
-test('killed with Terraform in a plan, in init and in a plan again, each lock is proved to be dead by the next', async () => {
+// Safety rule: a command that is killed before it reaches a stale lock must preserve the evidence that the lock is stale.
+test('after kills with Terraform in plan, init and plan again, the next command proves each lock to be stale', async () => {
   await killedWithTerraform('plan', isLockNoted);
   const first = await lockSeen(lab);
   expect(first.there).not.toBeNull();
-  // A folder that was initialised is not initialised again.
+  // Delete the folder, because an initialized one is not initialized again.
   await rm(join(lab.folder, 'home/dev/consul/terraform'), { recursive: true });
   await killedWithTerraform('init');
   expect(await lockSeen(lab)).toEqual(first);
@@ -97,19 +97,19 @@ test('killed with Terraform in a plan, in init and in a plan again, each lock is
   expect((await lockSeen(lab)).there).not.toBeNull();
 }, 300_000);
 
-test('a creation killed once in every phase ends as the same cluster: nothing twice, nothing left over', async () => {
+test('a creation killed once in every phase yields the same cluster, with no duplicate or leftover', async () => {
   for (const phase of phases) await killedIn(phase);
   const last = await lab.type([v1, 'create']);
   expect(last.said).toContain(phrases.valueVerified);
   expect(last.code, last.said).toBe(0);
-  // What a run of before has shut down is shown for a while.
+  // EC2 lists the instances that an earlier run terminated for a while.
   await expect.poll(() => lab.census(), { timeout: 20_000 }).toEqual(whole);
   const plan = await lab.type([v1, 'plan']);
 
   expect(plan.code, plan.said).toBe(0);
 }, 1_800_000);
 
-test('who creates while another does is told who that is, and changes nothing', async () => {
+test('a concurrent create is told who holds the cluster, and changes nothing', async () => {
   let second: Promise<Awaited<ReturnType<Laboratory['type']>>> | undefined;
   const first = await lab.type([v1, 'create'], {
     onLine: (line) => {
@@ -117,7 +117,7 @@ test('who creates while another does is told who that is, and changes nothing', 
     },
   });
   expect(first.code, first.said).toBe(0);
-  // The first may be done before the second has begun: then it finds nothing to do, on a busy machine.
+  // On a busy host the first may finish before the second starts, which then has nothing to do.
   const { code, said } = (await second) ?? { code: null, said: 'it was never typed' };
   if (code === 0) expect(said).toContain(phrases.nothingToDo);
   else {
@@ -128,7 +128,7 @@ test('who creates while another does is told who that is, and changes nothing', 
   expect(await lab.census()).toEqual(whole);
 }, 300_000);
 
-test('a machine is closed to whoever is not a member or the operator, and its metadata to who asks without a token', async () => {
+test('an instance accepts connections only from members and the operator, and its metadata requires a token', async () => {
   const description = await lab.describe();
   const [first, second] = description.nodes;
   await using outsider = await launchOutsider(lab, description);
@@ -139,7 +139,7 @@ test('a machine is closed to whoever is not a member or the operator, and its me
   const said = async (instance: string): Promise<readonly string[]> =>
     (await saysOn(sshPool, instance, dialling(targets))).split('\n');
   expect(await said(outsider.instance)).toEqual(targets.map((target) => `${target} closed`));
-  // The check can fail: a member reaches its peers, on the ports of the service alone.
+  // Control: a member reaches its peers, but only on the service's ports.
   expect(await said(member)).toEqual([
     ...[`${other}:22 closed`, `${other}:8300 open`, `${other}:8301 open`, `${other}:8500 closed`],
   ]);
@@ -151,7 +151,7 @@ test('a machine is closed to whoever is not a member or the operator, and its me
   expect(await saysOn(sshPool, member, script)).toBe('401\n200');
 }, 120_000);
 
-test('a cluster that was destroyed with its data kept comes back where it was, with its volumes and what they hold', async () => {
+test('a cluster destroyed without its data returns with the same addresses, volumes and data', async () => {
   {
     await using cluster = await lab.openForObservation();
     await consulService.members(cluster.reach).write(values);
@@ -166,13 +166,13 @@ test('a cluster that was destroyed with its data kept comes back where it was, w
   }
   expect(created.said).toContain(cidr);
   expect(created.code, created.said).toBe(0);
-  // Each takes seconds: plan and apply. The folder is initialised already.
+  // Only plan and apply, which take seconds each. The folder is already initialized.
   expect(JSON.parse(created.data)).toMatchObject({ took: { terraformCalls: 2 } });
   expect(await lab.volumes()).toEqual(volumes);
   expect((await lab.describe()).cidr).toBe(cidr);
   await using cluster = await lab.openForObservation();
   const members = consulService.members(cluster.reach);
   expect(await members.missing(values)).toEqual([]);
-  // The check can fail: what was never written is missed on every member.
+  // Negative control: a key that was never written is missing on every member.
   expect(await members.missing(new Map([['kept/no', 'x']]))).toHaveLength(3);
 }, 600_000);

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 
 const { v1, v2 } = scripts.consul;
 
-/** Two regions of one account, whose bases have the services and users of Debian's AMIs. */
+/** Two regions of one account, whose base images have the services and users of Debian's AMIs. */
 let home: Laboratory;
 let abroad: Laboratory;
 const opened: Laboratory[] = [];
@@ -25,11 +25,11 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  // The first one keeps the account.
+  // The first laboratory hosts the shared account.
   for (const lab of opened) await lab[Symbol.asyncDispose]();
 });
 
-/** Types a command in one of the regions; it has to succeed. */
+/** Runs a command in one of the regions, and expects it to succeed. */
 async function succeeds(lab: Laboratory, args: readonly [script: string, ...string[]]): Promise<void> {
   const env = { MOULT_CIDR: lab === home ? cidr.home : cidr.abroad };
   const { code, said } = await lab.type(args, { env });
@@ -43,7 +43,7 @@ async function missing(lab: Laboratory): Promise<readonly string[]> {
   return await consulService.members(cluster.reach).missing(values);
 }
 
-/** Names of what the images were baked from. */
+/** The names of the images' base images. */
 async function bases(): Promise<readonly string[]> {
   const { ec2Reads } = home.clients;
   const { Images: own = [] } = await ec2Reads.send(new DescribeImagesCommand({ Owners: ['self'] }));
@@ -68,14 +68,14 @@ test('images from Debian’s AMIs carry a cluster with its data to the next rele
   }
 });
 
-test('a cluster in another region of the account comes and goes, and the first stays whole', async () => {
+test('creating and destroying a cluster in another region leaves the first intact', async () => {
   const instances = await home.instances();
   await succeeds(abroad, [v1, 'create']);
   await succeeds(home, [v1, 'status']);
   await succeeds(abroad, [v1, 'destroy', '--yes', '--delete-data']);
   await expect.poll(() => abroad.census(), { timeout: 20_000 }).toEqual({});
   expect(await home.instances()).toEqual(instances);
-  // Its machines still have their role: a new one comes up with it.
+  // The first cluster's role still exists, so a new instance boots with it.
   await succeeds(home, [v2, 'upgrade']);
   expect(await missing(home)).toEqual([]);
 });

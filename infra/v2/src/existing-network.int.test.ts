@@ -27,11 +27,11 @@ beforeAll(async () => {
 
 afterAll(() => lab[Symbol.asyncDispose]());
 
-/** Service addresses by node, as the stack tells them. */
+/** The service addresses by node, from the stack's output. */
 const addresses = async () =>
   Object.fromEntries((await lab.describe()).nodes.map(({ name, serviceAddress }) => [name, serviceAddress]));
 
-test('subnets from which machines could not read their secrets are refused, and nothing is made', async () => {
+test('subnets from which instances could not read their secrets are refused, and nothing is created', async () => {
   await addEndpoint(lab.clients.ec2, network, { region: lab.cloud.region, service: 's3' });
   const end = await lab.type([v2, 'create', '--subnets', subnets]);
   expectReasons(end, ['no-route-to-aws']);
@@ -41,7 +41,7 @@ test('subnets from which machines could not read their secrets are refused, and 
   expect(await lab.census()).toEqual({});
 });
 
-test('a cluster is created in private subnets of a VPC that somebody else made', async () => {
+test('a cluster is created in the private subnets of an existing VPC', async () => {
   for (const service of ['ssm', 'ec2'])
     await addEndpoint(lab.clients.ec2, network, { region: lab.cloud.region, service });
   const end = await lab.type([v2, 'create', '--subnets', subnets, '--clients', 'group']);
@@ -77,10 +77,10 @@ test('nodes are replaced there, each under its address, with one SSH session eac
   expect(await addresses()).toEqual(kept);
 });
 
-// Safety rule: members know each other by their addresses; data that comes back under another one is a stranger.
-test('data comes back under its addresses, and not while somebody else has one of them', async () => {
+// Safety rule: members identify each other by address, so data must return with its old address.
+test('kept data returns with its addresses, and is refused while another resource has one of them', async () => {
   const [kept, volumes] = [await addresses(), await lab.volumes()];
-  // As a newer Consul leaves it on a cluster that was destroyed eight days ago: with this file there, its servers would not start again.
+  // Simulates the file that a newer Consul leaves in a cluster destroyed eight days ago, with which its servers would refuse to start.
   const note = '/var/lib/moult/data/consul/server_metadata.json';
   const leaveNote = `printf '{"last_seen_unix":%s}' "$(($(date +%s) - 8 * 86400))" >${note}`;
   await lab.root('consul-1', 'consul kv put moult/kept yes');
@@ -105,7 +105,7 @@ test('data comes back under its addresses, and not while somebody else has one o
   expect(await lab.root('consul-1', 'consul kv get moult/kept')).toBe('yes');
 });
 
-test('destroy leaves nothing of the cluster, and everything of the owner as it was', async () => {
+test('destroy removes the whole cluster, and leaves the owner’s network unchanged', async () => {
   const end = await lab.type([v2, 'destroy', '--yes', '--delete-data']);
   expect(end.code, end.said).toBe(0);
   await expect.poll(() => lab.census(), { timeout: 20_000 }).toEqual({});

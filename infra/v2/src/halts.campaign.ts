@@ -15,15 +15,15 @@ import { saysOn } from './testing/shells.js';
 
 const { v1, v2 } = scripts.consul;
 
-/** The laboratory's own settings, and short deadlines for the steps that are made impossible. */
+/** The laboratory's settings, with short deadlines for the steps that these tests make fail. */
 const env = {
   MOULT_SETTINGS: settingsWith({ deadlinesMs: { 'test-replacement': 20_000, 'snapshot-volume': 8_000 } }),
 };
 
-/** A service that will never be healthy is given this long to be, instead of a quarter of an hour (ms). */
+/** Deadline for the broken service to become healthy (ms), instead of the default of 15 minutes. */
 const hopelessMs = 40_000;
 
-/** Makes a service start, stay up and never answer. */
+/** Makes the service start and stay active, but never respond. */
 const neverHealthy = `sudo sh -c '
   mkdir -p /run/systemd/system/consul.service.d
   printf "[Service]\\nType=exec\\nExecStart=\\nExecStart=/bin/sleep infinity\\n" > /run/systemd/system/consul.service.d/no.conf
@@ -43,7 +43,7 @@ beforeAll(async () => {
 
 afterAll(() => lab[Symbol.asyncDispose]());
 
-/** A run that needs an operator: where, why, and that all machines of before are still there. */
+/** Expects a halted run with this step and cause, and that all earlier instances still exist. */
 async function expectHalted(
   { code, said }: TypedEnd,
   halt: ExpectedHalt,
@@ -59,7 +59,7 @@ async function expectHalted(
   expect(healthy.length).toBeGreaterThanOrEqual(2);
 }
 
-/** Does something once, when a line is seen for the first time; waited for by whoever asks for `done`. */
+/** Runs an action at the first matching output line. `done` waits for it. */
 function atFirst(moment: RegExp, act: (line: string) => Promise<void>) {
   const seen: { done?: Promise<void> } = {};
   return {
@@ -70,9 +70,9 @@ function atFirst(moment: RegExp, act: (line: string) => Promise<void>) {
   };
 }
 
-test('a replacement that nobody can log in to halts the run with nobody taken down', async () => {
+test('a replacement that refuses SSH halts the run before any node is down', async () => {
   const before = await lab.instances();
-  // While it boots: a machine that runs may have passed its test within the same look.
+  // Cut it off while it boots, because a running instance may pass its test within the same observation.
   const cut = atFirst(/launch .*i-\w+ .*pending/, async (line) => {
     const [instanceId = ''] = /i-\w+/.exec(line) ?? [];
     await lab.cloud.machineFaults.inject({
@@ -105,7 +105,7 @@ test('a snapshot that is lost while its run is dead halts the run, and a rollbac
   const { ec2, ec2Reads } = lab.clients;
   const taken = (): ReturnType<typeof keptSnapshots> =>
     keptSnapshots(ec2Reads, { environment: 'dev', cluster: 'consul' });
-  // What EC2 shows lags behind what it has done.
+  // EC2 reads are eventually consistent.
   await expect.poll(taken, { timeout: 20_000 }).toHaveLength(1);
   for (const { id } of await taken()) await removeResource(ec2, { kind: 'snapshot', id });
   const halted = await lab.type([v2, 'upgrade'], { env });
@@ -121,14 +121,14 @@ test('a snapshot that is lost while its run is dead halts the run, and a rollbac
   await lab.expectConverged();
 }, 600_000);
 
-test('a new machine whose service never answers halts the run, and the line it prints brings the node back', async () => {
+test('a new instance whose service never responds halts the run, and the printed command restores the node', async () => {
   const [before, volumes] = [await lab.instancesByNode(), await lab.volumes()];
   const spoilt = atFirst(/test-replacement .*✓/, async () => {
     const [replacement = ''] = (await lab.instances()).filter((id) => !Object.values(before).includes(id));
     await using sshPool = lab.sshPool();
     expect(await saysOn(sshPool, replacement, neverHealthy)).toContain('sleep infinity');
   });
-  // As an operator in a checkout types it, who reads of the next command in the same words.
+  // Simulates an operator who uses Nx in a checkout, so that the hints are Nx commands too.
   const typed = { MOULT_NX: 'yes', MOULT_SETTINGS: settingsWith({ deadlinesMs: { prove: hopelessMs } }) };
   const halted = await lab.type([v2, 'upgrade'], { env: typed, onLine: spoilt.onLine });
   await spoilt.done();
@@ -146,7 +146,7 @@ test('a new machine whose service never answers halts the run, and the line it p
   expect(await consulService.members(cluster.reach).missing(values)).toEqual([]);
 }, 600_000);
 
-test('an old machine that is frozen before its take-down is stopped, and waited for until it is', async () => {
+test('an old instance that freezes before its take-down is stopped, and the run waits for that', async () => {
   const { data } = await lab.type([v2, 'plan', '--json'], { env });
   const { roll } = JSON.parse(data) as { roll: { moves: { from: string }[] } };
   const instanceId = roll.moves[0]?.from ?? '';
@@ -163,7 +163,7 @@ test('an old machine that is frozen before its take-down is stopped, and waited 
   expect(await consulService.members(cluster.reach).missing(values)).toEqual([]);
 }, 600_000);
 
-test('a volume that says it belongs to another node is not started on, and everybody else goes on', async () => {
+test('no member starts on a volume that is marked as another node’s, and the others keep serving', async () => {
   const before = await lab.instances();
   await using sshPool = lab.sshPool();
   const lie =

@@ -12,13 +12,13 @@ afterAll(() => rmSync(coverage, { recursive: true }));
 
 const root = resolve(import.meta.dirname, '../../..');
 
-/** Files that Node.js has loaded when the command has ended, as its coverage tells them. */
+/** The files that Node.js loaded for a command, according to its coverage report. */
 function loadedBy(main: string, args: readonly string[]): readonly string[] {
   const source = ['--conditions=@moult/source', '--import', 'tsx', join(root, main)];
   const folder = mkdtempSync(join(coverage, 'of-'));
   const env = { ...process.env, NODE_V8_COVERAGE: folder };
   execFileSync(process.execPath, [...source, ...args], { env, stdio: 'ignore' });
-  // One for each process: the loader of the sources has some of its own.
+  // There is one report per process, and the TypeScript loader starts its own.
   const urls = readdirSync(folder).flatMap((report) => {
     const { result } = JSON.parse(readFileSync(join(folder, report), 'utf8')) as {
       readonly result: readonly { readonly url: string }[];
@@ -28,15 +28,15 @@ function loadedBy(main: string, args: readonly string[]): readonly string[] {
   return urls.map((url) => url.replace(`file://${root}/`, '').replace(/\?.*/, ''));
 }
 
-/** What reads TypeScript here: the published command is JavaScript, and has none of it. */
+/** The TypeScript loader's packages, which the published JavaScript does not need. */
 const readers = ['esbuild', 'get-tsconfig', 'resolve-pkg-maps', 'tsx'];
 
-// Of `moult`, a command that is its own: without one it looks for the package that has all commands.
+// For `moult`, use one of its own commands. Without one, it looks for the package that has all commands.
 test.each([
   ['infra/v2/src/main.ts', ['--help']],
   ['infra/setup/src/main.ts', ['--help']],
   ['packages/cli/src/main.ts', ['cluster', '--help']],
-])('the help text of %s is there at once, because it loads nothing that does the work', (main, args) => {
+])('the help text of %s loads none of the modules that do the work', (main, args) => {
   const files = loadedBy(main, args);
   const loaded = files.filter((path) => /^(infra|packages)\/(?!.*node_modules)/.test(path));
   expect(loaded).toContain(main);

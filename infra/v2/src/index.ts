@@ -3,7 +3,7 @@ import { synthesiseCluster } from '@moult/cluster-stack';
 import { infraV1 } from '@moult/infra-v1';
 import { identity } from './identity.js';
 
-/** Consul on Debian 12, from image v2. What this means never changes: a test compares the Terraform it makes with a golden. */
+/** Consul on Debian 12, from image v2. The release is frozen: a test compares its Terraform with a golden file. */
 export const infraV2: InfraRelease = {
   ...identity,
   service: consulService,

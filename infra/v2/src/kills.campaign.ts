@@ -12,9 +12,9 @@ type OtherStep = 'rebuild-member' | 'snapshot-root' | 'replace-root' | 'complete
 type StepName = Exclude<Extract<Entry['fact'], { readonly kind: 'step-started' }>['step'], OtherStep>;
 
 /**
- * Every other kind of step there is, so that a new one is not left out unseen. `effect`: it does something of ours. `wait`: it waits for
- * what machines do by themselves, often before they are told to: a test of its own has one that does nothing unless it is told.
- * Consul 1.8 hands no leadership over, so that step only looks. `aborts`: taken after an abort alone.
+ * Every other step, so that the compiler flags a new one. `effect`: the step changes something. `wait`: it waits for the instance, which
+ * often acts by itself; a separate test covers one that does not. `aborts`: it runs only after an abort. Consul 1.8 cannot transfer
+ * leadership, so `hand-over` only observes.
  */
 const kinds: Readonly<Record<StepName, 'effect' | 'wait' | 'aborts'>> = {
   'set-guard': 'effect',
@@ -35,7 +35,7 @@ const kinds: Readonly<Record<StepName, 'effect' | 'wait' | 'aborts'>> = {
   'remove-unused': 'aborts',
 };
 
-/** In the order of a roll by each strategy. */
+/** The order of the steps in each strategy. */
 const orders: Readonly<Record<'swap' | 'replace', readonly StepName[]>> = {
   swap: [
     ...(['set-guard', 'launch', 'test-replacement', 'save-snapshot', 'hand-over', 'take-down'] as const),
@@ -56,7 +56,7 @@ const orders: Readonly<Record<'swap' | 'replace', readonly StepName[]>> = {
   ],
 };
 
-/** These kinds alone, with commas in between; all of them by both strategies take an hour. */
+/** A comma-separated list of the steps to test. All steps with both strategies take an hour. */
 const chosen = process.env['MOULT_STEPS']?.split(',');
 
 function momentsOf(strategy: keyof typeof orders): readonly Moment[] {
@@ -81,16 +81,16 @@ beforeAll(async () => {
 
 afterAll(() => lab[Symbol.asyncDispose]());
 
-test('no step of a roll is left out', () => {
+test('every step of an upgrade is covered', () => {
   const all = (Object.keys(kinds) as StepName[]).filter((step) => kinds[step] !== 'aborts').sort();
   for (const order of Object.values(orders)) expect([...order].sort()).toEqual(all);
 });
 
 test.each([['swap'], ['replace']] as const)(
-  'a roll by %s that is killed before and after every kind of step ends like one that was left alone',
+  'an upgrade by %s that is killed before and after every step ends like an uninterrupted one',
   async (strategy) => {
     const env = { MOULT_STRATEGY: strategy };
-    // There and back again, so that each row has something to do, also alone.
+    // Alternate between upgrade and rollback, so that each case has work to do, also when run alone.
     const { release } = await lab.describe();
     const command = [v2, release === 'infra-v1' ? 'upgrade' : 'rollback'] as const;
     const [instances, volumes, before] = [await lab.instances(), await lab.volumes(), await lab.census()];
@@ -112,13 +112,13 @@ test.each([['swap'], ['replace']] as const)(
     expect(await lab.census()).toMatchObject({ instance: 3, volume: 3, 'root volume': 3, snapshot });
     await using cluster = await lab.openForObservation();
     expect(await consulService.members(cluster.reach).missing(values)).toEqual([]);
-    // The check can fail: what was never written is missed on every member.
+    // Negative control: a key that was never written is missing on every member.
     expect(await consulService.members(cluster.reach).missing(new Map([['kept/no', 'x']]))).toHaveLength(3);
   },
   2_400_000,
 );
 
-test('a machine that mounts and starts nothing by itself is told to, and a runner that is killed around that is no harm', async () => {
+test('an instance that does not mount and start by itself is told to, even if the runner is killed around that', async () => {
   const [instances, volumes] = [await lab.instances(), await lab.volumes()];
   const { release } = await lab.describe();
   const command = [v2, release === 'infra-v1' ? 'upgrade' : 'rollback'] as const;
@@ -150,10 +150,10 @@ test('a machine that mounts and starts nothing by itself is told to, and a runne
   expect(await consulService.members(cluster.reach).missing(values)).toEqual([]);
 }, 600_000);
 
-test('an abort that is killed around each thing it does ends as if it had not been', async () => {
+test('an abort that is killed around each of its actions ends like an uninterrupted one', async () => {
   const [instances, volumes, before] = [await lab.instances(), await lab.volumes(), await lab.census()];
   const { release } = await lab.describe();
-  // A replacement is there, and no node has had its turn.
+  // A replacement instance exists, and no node has been taken down.
   const begun = await lab.type([v2, release === 'infra-v1' ? 'upgrade' : 'rollback'], {
     // The cluster keeps the strategy of an earlier test, and `replace` launches only after the member has stopped.
     env: { MOULT_STRATEGY: 'swap' },
@@ -167,7 +167,7 @@ test('an abort that is killed around each thing it does ends as if it had not be
   }
   const last = await lab.type(abort);
   expectReasons(last, ['aborted']);
-  // What EC2 shows lags behind what it has done.
+  // EC2 reads are eventually consistent.
   await expect.poll(() => lab.census(), { timeout: 20_000 }).toEqual(before);
   expect(await lab.instances()).toEqual(instances);
   expect(await lab.volumes()).toEqual(volumes);

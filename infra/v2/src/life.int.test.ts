@@ -15,10 +15,10 @@ import { saysOn } from './testing/shells.js';
 
 const { v1, v2 } = scripts.consul;
 
-/** Which moments are killed; `MOULT_SEED` chooses others, and campaigns try all. */
+/** The seed selects the kill points. `MOULT_SEED` chooses others, and the campaigns try them all. */
 const seed = Number(process.env['MOULT_SEED'] ?? 1);
 
-/** What a person sees when a phase has begun: creating, rolling. */
+/** Output lines that mark the phases of a creation and of an upgrade. */
 const createMoments = [
   new RegExp(phrases.terraformProgress),
   /launch .*✓/,
@@ -45,7 +45,7 @@ beforeAll(async () => {
 
 afterAll(() => lab[Symbol.asyncDispose]());
 
-test('a creation that is killed goes on to the same cluster, with no orphan and no duplicate', async () => {
+test('a killed creation resumes to the same cluster, with no orphan and no duplicate', async () => {
   expect((await lab.type([v1, 'create'], { killedAt: pick(createMoments) })).code).toBeNull();
   const end = await lab.type([v1, 'create', '--events']);
   expect(end.said).toContain(phrases.valueVerified);
@@ -71,7 +71,7 @@ test('every node lives in a zone of its own', async () => {
   expect(new Set(zones.map((one) => one?.AvailabilityZone)).size).toBe(3);
 });
 
-/** An operator's script, which knows of Consul only what its own variables say. It ends with 7 when the last write was taken. */
+/** An operator's script that uses only Consul's standard variables. It exits with 7 if its last write was accepted. */
 const writer = `
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -89,7 +89,7 @@ process.exit(isTaken === true ? 7 : 1);
 /** An operator's tunnel, opened before the upgrade. */
 let tunnel: ReturnType<Laboratory['type']>;
 
-test('an operator connects from a machine that no port of Consul is open to', async () => {
+test('an operator connects from a host that cannot reach any Consul port', async () => {
   const asked = 'await fetch("http://" + process.env.CONSUL_HTTP_ADDR + "/v1/status/leader")';
   const look = `console.log(await (${asked}).text())`;
   const command = (script: string) => ['--', process.execPath, '--input-type=module', '-e', script] as const;
@@ -99,13 +99,13 @@ test('an operator connects from a machine that no port of Consul is open to', as
   tunnel = lab.type([v1, 'connect', ...command(writer)], { env: { STOP: join(lab.folder, 'stop') } });
 });
 
-test('an upgrade that is killed goes on by the same command: new machines, the same volumes, the tags of others', async () => {
+test('a killed upgrade is resumed by the same command, with new instances, the same volumes and other tools’ tags', async () => {
   const [before, volumes] = [await lab.instances(), await lab.volumes()];
   const Tags = [{ Key: 'Backup', Value: 'daily' }];
   await lab.clients.ec2Reads.send(new CreateTagsCommand({ Resources: [...before], Tags }));
   const killed = await lab.type([v2, 'upgrade'], { killedAt: pick(rollMoments) });
   expect(killed.code).toBeNull();
-  // Nobody has set anything that a new machine could not be given.
+  // No instance has a manual setting that its replacement would lose.
   expect(killed.said).not.toContain(phrases.settingLost);
   const status = await lab.type([v2, 'status', '--json']);
   expect(JSON.parse(status.data)).toMatchObject({ run: { intent: 'upgrade' }, phase: { kind: 'running' } });
@@ -123,14 +123,14 @@ test('an upgrade that is killed goes on by the same command: new machines, the s
   expect(tagged).toEqual(expect.arrayContaining([...after]));
 });
 
-test('the tunnel led to the members all the while, and gives the exit code of its program', async () => {
+test('the tunnel kept reaching the members, and returns its program’s exit code', async () => {
   await writeFile(join(lab.folder, 'stop'), '');
   const end = await tunnel;
   expect(end.code, end.said).toBe(7);
   expect(Number(end.data)).toBeGreaterThan(100);
 });
 
-test('gossip key and AWS key are in no state, no journal, no log, no user data, and in nothing that was said', async () => {
+test('the gossip key and AWS key are in no state, journal, log, user data or output', async () => {
   const name = '/moult/dev/consul/gossip-key';
   const { Parameter } = await lab.clients.ssm.send(
     new GetParameterCommand({ Name: name, WithDecryption: true }),
@@ -138,7 +138,7 @@ test('gossip key and AWS key are in no state, no journal, no log, no user data, 
   const key = Parameter?.Value ?? '';
   expect(Buffer.from(key, 'base64')).toHaveLength(32);
   const userData = await userDataOfTemplates();
-  // One per release, each as a machine reads it.
+  // One user data script per release, decoded as an instance reads it.
   expect(userData.map(({ text }) => text.startsWith('#'))).toEqual([true, true]);
   const said = lab.ends.map(({ said, data }, at) => ({ from: `command ${String(at)}`, text: said + data }));
   const log = await logOfMember();
@@ -148,7 +148,7 @@ test('gossip key and AWS key are in no state, no journal, no log, no user data, 
     expect(secret.length).toBeGreaterThan(15);
     expect(texts.filter(({ text }) => text.includes(secret)).map(({ from }) => from)).toEqual([]);
   }
-  // The check can fail: what is written there is found, each time.
+  // Control: the search finds a string that is known to be in each source.
   for (const some of [await objects(), said, [log]]) {
     expect(some.some(({ text }) => text.includes('consul-1'))).toBe(true);
   }
@@ -167,7 +167,7 @@ test('destroy with its data leaves nothing', async () => {
     exitCode: 0,
     reasons: [],
   });
-  // What EC2 shows lags behind what it has done.
+  // EC2 reads are eventually consistent.
   await expect.poll(() => lab.census(), { timeout: 20_000 }).toEqual({});
 });
 
@@ -195,7 +195,7 @@ async function expectUpgradeEvents(events: readonly CommandEvent[]): Promise<voi
   });
 }
 
-/** What instances are launched with: every version of every template, decoded. */
+/** The decoded user data of every version of every launch template. */
 async function userDataOfTemplates(): Promise<{ from: string; text: string }[]> {
   const { ec2Reads } = lab.clients;
   const { LaunchTemplates = [] } = await ec2Reads.send(new DescribeLaunchTemplatesCommand({}));
@@ -210,7 +210,7 @@ async function userDataOfTemplates(): Promise<{ from: string; text: string }[]> 
   return (await Promise.all(all)).flat();
 }
 
-/** Everything that a machine has logged since it was started, its service included. */
+/** An instance's whole system log since it booted, including its service's. */
 async function logOfMember(): Promise<{ from: string; text: string }> {
   await using sshPool = lab.sshPool();
   const instance = await lab.instanceOf('consul-1');
@@ -219,7 +219,7 @@ async function logOfMember(): Promise<{ from: string; text: string }> {
 
 async function objects(): Promise<{ from: string; text: string }[]> {
   const found: { from: string; text: string }[] = [];
-  // One after the other: a journal has hundreds, and the cloud of a laptop is a small one.
+  // Read sequentially: a journal has hundreds of objects, which would overload the local cloud.
   for (const name of await lab.objectNames()) found.push({ from: name, text: await lab.object(name) });
   return found;
 }

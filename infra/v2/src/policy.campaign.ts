@@ -7,7 +7,7 @@ import { Permissions } from './testing/permissions.js';
 
 const { v1, v2 } = scripts.consul;
 
-/** A life with its data kept and taken over again. Nothing is killed: what it asks of AWS is the same each time. */
+/** A cluster's life cycle, including a destroy that keeps the data and its reuse. Nothing is killed, so the AWS calls are repeatable. */
 const life: readonly (readonly [string, ...string[]])[] = [
   [v1, 'create'],
   [v2, 'upgrade'],
@@ -24,7 +24,7 @@ beforeAll(async () => {
 
 afterAll(() => lab[Symbol.asyncDispose]());
 
-/** Attaches a policy to the cluster's role, as the administrators of an account do: `destroy` has to take it off. */
+/** Attaches a policy to the cluster's role, as an account's administrator might. `destroy` must detach it. */
 async function attachPolicy(): Promise<void> {
   const { iam } = lab.clients;
   const Statement = [{ Effect: 'Allow', Action: 'logs:PutLogEvents', Resource: '*' }];
@@ -34,10 +34,10 @@ async function attachPolicy(): Promise<void> {
   await iam.send(new AttachRolePolicyCommand({ RoleName: role?.name, PolicyArn: Policy?.Arn }));
 }
 
-test('the policy of an operator allows what was called, on these very things, and nothing that was not', async () => {
-  // An account has its bucket before anybody works there: no operator makes one.
+test('the operator’s policy allows exactly the calls that were made, on the resources that they used', async () => {
+  // The account's setup creates the bucket, not an operator.
   await ensureBucket(lab.clients.s3, lab.bucket);
-  // An operator types, and the log tells whose calls are whose.
+  // Run the commands as a separate IAM user, so that the call log identifies their calls.
   const permissions = await Permissions.watch(lab);
   for (const command of life) {
     if (command === life.at(-1)) await attachPolicy();
@@ -47,7 +47,7 @@ test('the policy of an operator allows what was called, on these very things, an
   }
   const { data } = await lab.type([v2, 'policy']);
   expect(permissions.compare(data)).toEqual({ denied: [], missing: [], needless: [] });
-  // The check can fail: who may do all this in another environment may do nothing here.
+  // Negative control: the policy of another environment denies these calls.
   const elsewhere = await lab.type([v2, 'policy'], { environment: 'other' });
   expect(permissions.compare(elsewhere.data).denied.length).toBeGreaterThan(100);
 }, 900_000);

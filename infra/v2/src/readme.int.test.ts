@@ -13,20 +13,20 @@ beforeAll(async () => {
 
 afterAll(() => lab[Symbol.asyncDispose]());
 
-/** The commands below a heading of the project's README, as they stand there. */
+/** The commands below a heading of the project's README, verbatim. */
 async function commandsBelow(heading: string): Promise<readonly string[]> {
   const readme = await readFile(new URL('../../../README.md', import.meta.url), 'utf8');
   const [, block] = new RegExp(`^## ${heading}$.*?^\`\`\`$(.*?)^\`\`\`$`, 'ms').exec(readme) ?? [];
   return (block ?? '').split('\n').filter((line) => line.startsWith('npx '));
 }
 
-// It takes 8 minutes on a quiet machine, and a multiple beside other work. Every command has deadlines of its own.
-test('what the README types for AWS works in the order in which it stands there', async () => {
+// This takes 8 minutes on an idle host, and several times that under load. Every command has its own deadlines.
+test('the README’s commands for AWS work in the given order', async () => {
   const commands = await commandsBelow('Ready-made releases');
   expect(commands.length).toBeGreaterThan(6);
   for (const command of commands) {
     const end = await lab.paste(command, 'prod');
-    // A plan with changes is no success; Nx makes 1 of the command's own 2.
+    // A plan with changes exits with 2, which Nx turns into 1.
     const code = command.includes(':plan ') ? 1 : 0;
     expect(end.code, `${command}\n${end.said}\n${end.data}`).toBe(code);
   }

@@ -25,11 +25,11 @@ test('an image that was revoked is refused, and nothing is created', async () =>
   ];
   const { Images = [] } = await ec2.send(new DescribeImagesCommand({ Owners: ['self'], Filters }));
   const Resources = Images.map(({ ImageId = '' }) => ImageId);
-  // The store may hold earlier ones too.
+  // The store may also hold images from earlier runs.
   expect(Resources.length).toBeGreaterThan(0);
   const judge = (Value: string) =>
     ec2.send(new CreateTagsCommand({ Resources, Tags: [{ Key: 'moult:status', Value }] }));
-  // Also after a failure: the store keeps the tags for every later test of this checkout.
+  // Restore the tags even after a failure, because later tests of this checkout share the store.
   onTestFinished(async () => {
     await judge('tested');
   });
@@ -48,7 +48,7 @@ test('an image that was revoked is refused, and nothing is created', async () =>
   expect(await lab.census()).toEqual({});
 }, 120_000);
 
-test('an agent without the key is refused, and nothing is created', async () => {
+test('an SSH agent without the key is refused, and nothing is created', async () => {
   await using agent = await emptyAgent();
   const end = await lab.type([v1, 'create'], {
     env: { MOULT_IDENTITY_FILE: '', SSH_AUTH_SOCK: agent.socket },
@@ -59,7 +59,7 @@ test('an agent without the key is refused, and nothing is created', async () => 
   expect(await lab.census()).toEqual({});
 }, 60_000);
 
-test('a state that somebody else has locked is refused with who and since when, and nothing is created', async () => {
+test('a locked state is refused with the lock’s holder and time, and nothing is created', async () => {
   const at = { Bucket: lab.bucket, Key: 'terraform/dev/consul.tflock' };
   const lock = {
     ID: '5f0c6b4e-7a3c-4f0e-9d6d-1b2c3d4e5f60',

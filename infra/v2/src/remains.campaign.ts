@@ -25,7 +25,7 @@ beforeAll(async () => {
 
 afterAll(() => lab[Symbol.asyncDispose]());
 
-/** Everything that there is of an environment, by name: things, roles, objects. */
+/** The names of all EC2 resources, roles and S3 objects of an environment. */
 async function everythingOf(environment: string): Promise<readonly string[]> {
   const roles = await listInstanceRoles(lab.clients.iam);
   return [
@@ -35,17 +35,17 @@ async function everythingOf(environment: string): Promise<readonly string[]> {
   ];
 }
 
-/** EC2 shows for a while what is gone already. */
+/** Polls, because EC2 lists deleted resources for a while. */
 async function expectNothingOf(environment: string): Promise<void> {
   await expect.poll(() => everythingOf(environment), { timeout: 20_000, interval: 1_000 }).toEqual([]);
 }
 
-/** The throwaway environment that a command has made. */
+/** The name of the throwaway environment in a command's output. */
 function environmentIn({ said }: TypedEnd): string {
   return /\b(test-[0-9a-f]{8})\b/.exec(said)?.[1] ?? said;
 }
 
-/** Types `test-create`, and answers with Ctrl-C, once, as soon as it says something. */
+/** Runs `test-create`, and sends Ctrl-C at the first matching line. */
 function interruptedAt(moment: RegExp): Promise<TypedEnd> {
   let isSent = false;
   return lab.type([v1, 'test-create'], {
@@ -73,7 +73,7 @@ test.each([
 );
 
 test('a test-create that fails keeps everything when it is told to, and the command that it prints removes it', async () => {
-  // Nothing is proved within a millisecond.
+  // A deadline of 1 ms makes `prove` fail.
   const env = { MOULT_SETTINGS: settingsWith({ deadlinesMs: { prove: 1 } }) };
   const end = await lab.type([v1, 'test-create', '--keep-on-failure'], { env });
   expectReason(end, 'halted');
@@ -92,7 +92,7 @@ test('a test-create that fails keeps everything when it is told to, and the comm
   await expect.poll(() => lab.census(environment), { timeout: 20_000 }).toEqual({});
 }, 400_000);
 
-test('what is only partly created can be destroyed, and created again', async () => {
+test('a partly created cluster can be destroyed and created again', async () => {
   const killed = await lab.type([v1, 'create'], {
     onLine: (line, child) => {
       if (!line.includes(phrases.terraformProgress)) return;
@@ -111,7 +111,7 @@ test('what is only partly created can be destroyed, and created again', async ()
   expect(created.code, created.said).toBe(0);
 }, 600_000);
 
-test('a sweep removes what a killed run left once its time is over, and nothing of anybody else', async () => {
+test('a sweep removes only the expired leftovers of a killed run', async () => {
   const dev = await everythingOf('dev');
   const living = await lab.type([v1, 'test-create'], { killedAt: /launch .*✓/ });
   expect(living.code).toBeNull();
@@ -137,7 +137,7 @@ test('a sweep removes what a killed run left once its time is over, and nothing 
   expect(await everythingOf('dev')).toEqual(dev);
 }, 600_000);
 
-/** Types a command until nobody is at work any more: a lease and its margin later. */
+/** Repeats a command until the earlier runner's lease and its margin have expired. */
 async function onceTheLeaseHasEnded(args: Parameters<Laboratory['type']>[0]): Promise<TypedEnd> {
   const until = Date.now() + 120_000;
   for (;;) {
@@ -147,7 +147,7 @@ async function onceTheLeaseHasEnded(args: Parameters<Laboratory['type']>[0]): Pr
   }
 }
 
-/** Makes who is noted to run Terraform here somebody on another computer: of one on this it is known that it lives. */
+/** Changes Terraform's recorded owner to another host, because a process on this host would be known to be alive. */
 async function moveElsewhere(): Promise<void> {
   const at = { Bucket: lab.bucket, Key: 'moult/dev/consul/terraform.json' };
   const note = (await lab.object(at.Key)).replaceAll(hostname(), 'elsewhere');
@@ -155,7 +155,7 @@ async function moveElsewhere(): Promise<void> {
   await lab.clients.s3.send(new PutObjectCommand({ ...at, Body: note }));
 }
 
-test('a destroy that was frozen removes nothing of the cluster that was created meanwhile', async () => {
+test('a frozen destroy that wakes up removes nothing of a cluster created meanwhile', async () => {
   const created = await lab.type([v1, 'create']);
   expect(created.code, created.said).toBe(0);
   let frozen: Promise<TypedEnd> | undefined;
@@ -186,12 +186,12 @@ test('a destroy that was frozen removes nothing of the cluster that was created 
   expect(lab.changes()).toEqual(calls);
 }, 600_000);
 
-test('a state that was lost is refused while machines run, and brought back from its versions', async () => {
+test('a lost state is refused while instances run, and can be restored from the bucket’s versions', async () => {
   const created = await lab.type([v1, 'create']);
   expect(created.code, created.said).toBe(0);
   const { s3 } = lab.clients;
   const [Bucket, Key] = [lab.bucket, 'terraform/dev/consul'];
-  // As the setup of an account makes it; a local cloud's bucket begins without.
+  // Enable versioning as `setup` does. A local cloud's bucket starts without it.
   const VersioningConfiguration = { Status: 'Enabled' } as const;
   await s3.send(new PutBucketVersioningCommand({ Bucket, VersioningConfiguration }));
   const [instances, calls] = [await lab.instances(), lab.changes()];
@@ -201,7 +201,7 @@ test('a state that was lost is refused while machines run, and brought back from
   expect(lost.said).toContain(`s3://${Bucket}/${Key}`);
   expect(lost.code, lost.said).toBe(4);
   expect(lab.changes()).toEqual(calls);
-  // The version before is what stands below the mark of its deletion.
+  // Deleting the delete marker restores the previous version.
   await s3.send(new DeleteObjectCommand({ Bucket, Key, VersionId }));
   const plan = await lab.type([v1, 'plan']);
 

@@ -21,7 +21,7 @@ afterAll(() => lab[Symbol.asyncDispose]());
 const storedKey = async (): Promise<string> =>
   (await secrets.read(['gossip-key'])).get('gossip-key') ?? 'absent';
 
-/** The keys of each server's own rings, LAN and WAN, as Consul's own tool has them. */
+/** The keys in a server's LAN and WAN keyrings, from Consul's API. */
 async function keysOn(node: string): Promise<readonly string[]> {
   const said = await lab.root(node, 'curl -sf http://127.0.0.1:8500/v1/operator/keyring');
   const rings = JSON.parse(said) as { readonly Keys: Readonly<Record<string, number>> }[];
@@ -29,7 +29,7 @@ async function keysOn(node: string): Promise<readonly string[]> {
   return [...new Set(rings.flatMap(({ Keys }) => Object.keys(Keys)))];
 }
 
-test('a gossip key is renewed by a command that was killed in between, and no machine is replaced', async () => {
+test('a gossip key rotation that is killed resumes, and no instance is replaced', async () => {
   const [old, machines] = [await storedKey(), await lab.instances()];
   const killed = await lab.type([v2, 'renew-certificates'], {
     killedAt: new RegExp(phrases.bothGossipKeys),
@@ -48,7 +48,7 @@ test('a gossip key is renewed by a command that was killed in between, and no ma
   for (const { said } of lab.ends) for (const one of [old, key]) expect(said).not.toContain(one);
 }, 600_000);
 
-test('what somebody has stored is read by new machines, one after the other, which join with the new key', async () => {
+test('new instances read a manually stored key, one after the other, and join with it', async () => {
   const before = await lab.instances();
   const end = await lab.type([v2, 'renew-certificates', '--reread']);
   expect(end.code, end.said).toBe(0);

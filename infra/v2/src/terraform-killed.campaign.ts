@@ -16,11 +16,11 @@ afterAll(() => lab[Symbol.asyncDispose]());
 
 const isLocked = async (): Promise<boolean> => (await lockSeen(lab)).there !== null;
 
-/** In the middle of the apply: the subnets need the VPC. */
+/** Whether the apply is half-way: subnets are created only after the VPC. */
 const someAreMade = async (): Promise<boolean> =>
   (await isLockNoted(lab)) && ((await lab.census())['subnet'] ?? 0) > 0;
 
-test('a terraform that is killed leaves its lock, and the command says what becomes of it', async () => {
+test('a killed Terraform leaves its lock, and the command explains what happens to it', async () => {
   const end = await typedWithTerraformKilled(lab, [v1, 'create'], {
     at: 'apply',
     who: 'terraform',
@@ -33,7 +33,7 @@ test('a terraform that is killed leaves its lock, and the command says what beco
   expect(await isLocked()).toBe(true);
 }, 300_000);
 
-test('killed with its runner, it is proved to be dead by the next one, and so is the one before', async () => {
+test('if it is killed with its runner, the next runner proves both locks to be stale', async () => {
   const end = await typedWithTerraformKilled(lab, [v1, 'create'], {
     at: 'apply',
     who: 'both',
@@ -44,7 +44,7 @@ test('killed with its runner, it is proved to be dead by the next one, and so is
   expect(await isLocked()).toBe(true);
 }, 300_000);
 
-test('typed once more it is the same cluster: nothing twice, nothing left over, no lock', async () => {
+test('another run yields the same cluster, with no duplicate, leftover or lock', async () => {
   const end = await lab.type([v1, 'create']);
   expect(end.said).toContain(phrases.staleLockRemoved);
   expect(end.said).toContain(phrases.valueVerified);
@@ -63,9 +63,9 @@ test('typed once more it is the same cluster: nothing twice, nothing left over, 
   });
 }, 400_000);
 
-test('flags that are forgotten the second time change nothing, and what cannot be is refused before Terraform', async () => {
+test('omitting flags the second time changes nothing, and impossible changes are refused before Terraform', async () => {
   const before = await lab.object('terraform/dev/consul');
-  // The laboratory gives the size of the volumes with every command; this is one that did not hear of it.
+  // The laboratory passes the volume size to every command, so unset it for this one.
   const forgotten = await lab.type([v1, 'create'], { env: { MOULT_DATA_VOLUME_GIB: '' } });
   expect(forgotten.said).toContain(phrases.noTerraformChanges);
   expect(forgotten.said).not.toContain('changes: ');
@@ -82,9 +82,9 @@ test('flags that are forgotten the second time change nothing, and what cannot b
   expect(await lab.object('terraform/dev/consul')).toBe(before);
 }, 300_000);
 
-/** Types what was killed once more: it takes the lock and replaces every node. */
+/** Repeats the killed command, and expects it to take over the lock and replace every node. */
 async function rolledAfter(command: 'upgrade' | 'rollback', before: readonly string[]): Promise<void> {
-  // A roll that was killed in its apply has replaced nothing.
+  // An upgrade that was killed during Terraform's apply has replaced no node.
   expect(await lab.instances()).toEqual(before);
   const end = await lab.type([v2, command]);
   expect(end.said).toContain(phrases.staleLockRemoved);
@@ -93,7 +93,7 @@ async function rolledAfter(command: 'upgrade' | 'rollback', before: readonly str
   expect((await lab.instances()).filter((id) => before.includes(id))).toEqual([]);
 }
 
-test('killed in the apply of an upgrade, nothing is rolled, and the same command upgrades', async () => {
+test('a kill during an upgrade’s apply replaces no node, and the same command upgrades', async () => {
   const before = await lab.instances();
   const death = { at: 'apply', who: 'terraform', isTime: isLockNoted } as const;
   const killed = await typedWithTerraformKilled(lab, [v2, 'upgrade'], death);
@@ -104,7 +104,7 @@ test('killed in the apply of an upgrade, nothing is rolled, and the same command
   await rolledAfter('upgrade', before);
 }, 600_000);
 
-test('killed with its runner in the apply of a rollback, nothing is rolled, and the same command rolls back', async () => {
+test('a kill of Terraform and its runner during a rollback’s apply replaces no node, and the same command rolls back', async () => {
   const before = await lab.instances();
   const death = { at: 'apply', who: 'both', isTime: isLockNoted } as const;
   expect((await typedWithTerraformKilled(lab, [v2, 'rollback'], death)).code).toBeNull();

@@ -43,7 +43,7 @@ test.each<[string, Record<string, string>, number, Reason, RegExp]>([
   expect(await lab.census()).toEqual({});
 });
 
-test('test-create makes a cluster, proves it, and leaves nothing of it: machines, keys, secrets, roles, state', async () => {
+test('test-create creates and verifies a cluster, and leaves no instance, key, secret, role or state', async () => {
   const end = await lab.type([v1, 'test-create']);
   expect(end.said).toContain(phrases.valueVerified);
   expect(end.code, end.said).toBe(0);

@@ -15,14 +15,14 @@ beforeAll(async () => {
 
 afterAll(() => lab[Symbol.asyncDispose]());
 
-/** Everything of the cluster that a runner may change, by id. */
+/** The ids of all of the cluster's resources that a runner may change. */
 const everything = async () => ({
   instances: await lab.instances(),
   volumes: await lab.volumes(),
   census: await lab.census(),
 });
 
-/** Types the same command until whoever is frozen is no longer taken to be at work: a lease and its margin later. */
+/** Repeats the command until the frozen runner's lease and its margin have expired. */
 async function onceTheLeaseHasEnded(): Promise<TypedEnd> {
   const until = Date.now() + 60_000;
   for (;;) {
@@ -32,7 +32,7 @@ async function onceTheLeaseHasEnded(): Promise<TypedEnd> {
   }
 }
 
-test('a runner frozen between its entry and its call changes nothing once another has finished', async () => {
+test('a runner frozen between its journal entry and its call changes nothing once another has finished', async () => {
   const moment = {
     when: 'written',
     fact: 'effect-intended',

@@ -22,14 +22,14 @@ let machine: ClientMachine;
 
 beforeAll(async () => {
   lab = await Laboratory.open(consulForClients, Math.floor(Math.random() * 1_000));
-  // Debian's, because a test asks nobody outside for HashiCorp's release.
+  // Use Debian's package, because tests do not download from HashiCorp.
   const subnet = await bakerySubnet(lab.clients.ec2);
   const baked = await lab.type([
     imageBuilder,
     ...['build', 'images/consul/v3', '--source', 'debian', '--subnet', subnet],
   ]);
   if (baked.code !== 0) throw new Error(baked.said);
-  // As in a cluster from before: its servers come to TLS for RPC in stages.
+  // Simulates an older cluster, whose servers enable TLS for RPC in stages.
   await lab.secrets().ensure('rpc-tls', () => 'accept');
 }, 900_000);
 
@@ -41,22 +41,22 @@ afterAll(async () => {
   }
 });
 
-test('create ends with servers that ask everybody for a token, and with those of agents and of Moult', async () => {
+test('create ends with ACLs enforced, and with tokens for the agents and for Moult', async () => {
   const end = await lab.type([v3, 'create', '--clients', 'group']);
   expect(end.said).toContain(phrases.valueVerified);
   expect(end.code, end.said).toBe(0);
   expect(await lab.root('consul-1', 'consul kv get moult/created 2>&1 || :')).toContain('403');
   const status = await lab.type([v3, 'status', '--json']);
-  // Its servers talk to each other without TLS still.
+  // The servers still use RPC without TLS.
   const warnings = [expect.stringContaining('verify_server_hostname') as string];
   expect(JSON.parse(status.data)).toMatchObject({ cluster: { warnings } });
-  // Agents have a token of their own: until it exists, or while it has too few rights, they complain of it every few seconds.
+  // Agents have their own token. While it is missing or lacks permissions, they log an error every few seconds.
   const complaints =
     'journalctl -u consul -o cat --since=-15s | grep -E "ACL not found|blocked by ACLs" || :';
   expect(await lab.root('consul-1', `sleep 16; ${complaints}`)).toBe('');
 }, 600_000);
 
-test('a gossip key that is gone from SSM is stored again as the servers have it', async () => {
+test('a gossip key that is missing from SSM is restored from the servers', async () => {
   const key = await lab.root('consul-1', 'cat /run/consul/secrets/gossip-key');
   await lab.secrets().delete(['gossip-key']);
   const end = await lab.type([v3, 'create', '--clients', 'group']);
@@ -74,12 +74,12 @@ test('an application writes below its prefix and nowhere else, by TLS', async ()
   expect(await shop.put('other/a')).toContain('403');
 }, 120_000);
 
-test('its agent joins and writes with what was issued, and a machine in another group is let in nowhere', async () => {
+test('its agent joins and writes with the issued files, and an instance in another security group cannot connect', async () => {
   machine = await ClientMachine.launch(lab, 'shop', 'clients');
   await startAgent(machine, issued.files);
   await agentSays(machine, 'shop/agent', 'Success!');
   const addresses = (await lab.describe()).nodes.map(({ serviceAddress }) => serviceAddress);
-  // Its agent has a token, with which it answers names; a server of a Consul before 1.17 has none for them.
+  // The agent answers DNS queries with its token. Before Consul 1.17, a server has no token for DNS.
   const resolving = 'getent ahostsv4 consul.service.consul || :';
   for (const address of addresses) await machine.says(resolving, address);
   expect(await lab.root('consul-1', resolving)).toBe('');
@@ -97,17 +97,17 @@ test('its agent joins and writes with what was issued, and a machine in another 
   }
 }, 300_000);
 
-/** The certificate that a server shows, by its number. */
+/** The serial number of a server's certificate. */
 const certificate = (node: string): Promise<string> =>
   lab.root(node, `openssl x509 -in /run/consul/secrets/https-${node} -noout -serial`);
 
-/** The cluster's own tokens: of Moult, of people who look, and of the first leader. */
+/** The cluster's own tokens: Moult's, the read-only one, and the initial management token. */
 async function ownTokens(): Promise<readonly string[]> {
   await using opened = await lab.openForObservation();
   return [...((await opened.reach.operatorOnly?.())?.values() ?? [])];
 }
 
-test('it goes on while the cluster gets new tokens and certificates, and every node is replaced', async () => {
+test('the application keeps writing while tokens and certificates are rotated and every node is replaced', async () => {
   const old = await ownTokens();
   expect(old).toHaveLength(3);
   const shown = await certificate('consul-1');
@@ -130,12 +130,12 @@ test('it goes on while the cluster gets new tokens and certificates, and every n
     for (const value of (await opened.reach.operatorOnly?.())?.values() ?? [])
       expect(token).not.toContain(value);
     const member = await consulMember(opened.reach, 'consul-1');
-    // Moult's own token shows it none of the application's keys.
+    // Moult's own token cannot read the application's keys.
     expect((await member.readPrefix('shop/', 'stale')).entries).toEqual([]);
   }
 }, 1_800_000);
 
-test('TLS for RPC does not begin while an agent was issued no certificate', async () => {
+test('TLS for RPC is not enabled while an agent has no certificate', async () => {
   const { 'agent.json': told = '' } = issued.files;
   const gossip = await lab.root('consul-1', 'cat /run/consul/secrets/gossip-key');
   const agent = { ...(JSON.parse(told) as object), encrypt: gossip, node_name: 'orders-1' };
@@ -153,7 +153,7 @@ test('TLS for RPC does not begin while an agent was issued no certificate', asyn
   await agentSays(machine, 'shop/back', 'Success!');
 }, 300_000);
 
-test('Consul begins to use TLS for RPC, also when the command is killed, and the agent goes on', async () => {
+test('TLS for RPC is enabled, even if the command is killed, and the agent keeps working', async () => {
   const killed = await lab.type([v3, 'renew-certificates', '--rpc-tls'], {
     killedAt: new RegExp(`secrets: ${phrases.rpcTlsStage}`),
   });
@@ -164,7 +164,7 @@ test('Consul begins to use TLS for RPC, also when the command is killed, and the
   await agentSays(machine, 'shop/after', 'Success!');
   const status = await lab.type([v3, 'status', '--json']);
   expect(status.data).not.toContain('verify_server_hostname');
-  // Whoever calls without TLS is refused, with a good token and the gossip key.
+  // An agent without TLS is refused, even with a valid token and the gossip key.
   const { ca_file, cert_file, key_file, verify_outgoing, ...plain } = JSON.parse(
     issued.files['agent.json'] ?? '',
   ) as Record<string, unknown>;
@@ -186,12 +186,12 @@ test('Consul begins to use TLS for RPC, also when the command is killed, and the
   await machine[Symbol.asyncDispose]();
 }, 1_800_000);
 
-test('its token opens nothing once its access is ended', async () => {
+test('its token is refused once its access is revoked', async () => {
   expect((await lab.type([v3, 'access', 'end', 'shop'])).code).toBe(0);
   expect(await shop.put('shop/a')).toContain('403');
 }, 120_000);
 
-test('no release takes it back whose image knows no tokens, and destroy leaves no secret', async () => {
+test('a rollback to an image without ACL support is refused, and destroy leaves no secret', async () => {
   for (const command of [
     [v3, 'rollback'],
     [v2, 'upgrade'],

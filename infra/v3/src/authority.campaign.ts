@@ -18,7 +18,7 @@ const replace = [v3, 'renew-certificates', '--authority'] as const;
 
 let lab: Laboratory;
 let machine: ClientMachine;
-/** What the applications were issued before: one uses the API, the other one has an agent. */
+/** The applications' files from before the rotation. One uses the API, and the other runs an agent. */
 let before: { readonly shop: Issued; readonly orders: Issued };
 
 async function issue(name: string): Promise<Issued> {
@@ -27,7 +27,7 @@ async function issue(name: string): Promise<Issued> {
   return JSON.parse(end.data) as Issued;
 }
 
-/** Types a command while an application writes through whichever server takes it. */
+/** Runs a command while an application writes to any server that accepts it. */
 async function whileWriting(
   shop: Application,
   args: Parameters<Laboratory['type']>,
@@ -42,7 +42,7 @@ async function whileWriting(
   return end;
 }
 
-/** Writes through every server itself, with these files. */
+/** Writes directly to every server with these files. */
 async function everyServerTakes(issued: Issued): Promise<void> {
   const shop = applicationWith(lab, issued);
   for (const { name } of (await lab.describe()).nodes)
@@ -71,7 +71,7 @@ afterAll(async () => {
   await lab[Symbol.asyncDispose]();
 });
 
-test('servers trust both authorities first, and nothing goes on before applications have new files', async () => {
+test('servers first trust both CAs, and the rotation waits until applications have new files', async () => {
   const end = await whileWriting(applicationWith(lab, before.shop), [replace]);
   expect(end.code, end.said).toBe(4);
   expect(end.said).toContain(phrases.serversTrustBoth);
@@ -85,7 +85,7 @@ test('servers trust both authorities first, and nothing goes on before applicati
   await agentSays(machine, 'orders/both', 'Success!');
 }, 1_200_000);
 
-test('then it goes on, also when it is killed, while both applications write with what they have now', async () => {
+test('the rotation then continues, even if it is killed, while both applications write with their new files', async () => {
   const issued = { shop: await issue('shop'), orders: await issue('orders') };
   await reloadAgent(machine, issued.orders.files);
   await agentSays(machine, 'orders/issued', 'Success!');
@@ -100,7 +100,7 @@ test('then it goes on, also when it is killed, while both applications write wit
   expect(status.said).not.toContain(phrases.renewalUnfinished);
 }, 1_800_000);
 
-test('whoever has files from before is refused, and new ones know the new authority alone', async () => {
+test('the old files are refused, and new ones trust only the new CA', async () => {
   await expect(everyServerTakes(before.shop)).rejects.toThrow(/certificate/);
   await startAgent(machine, before.orders.files);
   await machine.says('journalctl -u agent.service -o cat --no-pager -n 20', 'unknown authority');

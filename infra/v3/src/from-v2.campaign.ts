@@ -55,7 +55,7 @@ async function newest(of: string): Promise<Listed> {
   return found;
 }
 
-/** Upgrades as somebody does who types through Nx, while the newest image of v3 says that it has this Consul. */
+/** Runs the upgrade with Nx-style hints, while the newest v3 image is tagged with this Consul version. */
 async function upgradeTo(version: string): Promise<TypedEnd> {
   const { imageId, sources } = await newest('v3');
   const tag = (Value: string) =>
@@ -70,7 +70,7 @@ async function upgradeTo(version: string): Promise<TypedEnd> {
   }
 }
 
-test('where v3 has a Consul that is too far, the command names the one that begins with the Consul of v2', async () => {
+test('if v3’s Consul is too many versions ahead, the refusal names the command that starts from v2’s version', async () => {
   const refused = await upgradeTo('2.1.0');
   expect(refused.code, refused.said).toBe(4);
   expectReason(refused, 'version-path');
@@ -84,7 +84,7 @@ test('where v3 has a Consul that is too far, the command names the one that begi
   expect(end.code, end.said).toBe(0);
 }, 1_200_000);
 
-test('a cluster from v2 requires no token, and lets in over the network whoever has a certificate', async () => {
+test('a cluster from v2 requires no token, and accepts any network client with a certificate', async () => {
   const end = await lab.type([v3, 'access', 'issue', 'shop', '--json', '--yes']);
   expect(end.code, end.said).toBe(0);
   const issued = JSON.parse(end.data) as Issued;
@@ -94,7 +94,7 @@ test('a cluster from v2 requires no token, and lets in over the network whoever 
   await expect(stranger.put('shop/a')).rejects.toThrow();
 }, 120_000);
 
-test('no node goes back to v2 while servers use TLS for RPC, until that is undone', async () => {
+test('a rollback to v2 is refused until TLS for RPC is disabled again', async () => {
   const killed = await lab.type([v3, 'renew-certificates', '--rpc-tls'], {
     killedAt: new RegExp(`secrets: ${phrases.rpcTlsStage}`),
   });
@@ -109,14 +109,14 @@ test('no node goes back to v2 while servers use TLS for RPC, until that is undon
   expect(await shop.put('shop/undone')).toBe('written');
 }, 1_200_000);
 
-test('it does not begin to ask with a Consul that would refuse everybody meanwhile, and goes back to v2', async () => {
+test('enabling ACLs is refused on a Consul that would reject all requests meanwhile, and the cluster rolls back to v2', async () => {
   shop.begin('shop/');
-  // Debian's is older than 1.15.
+  // Debian's Consul is older than 1.15.
   const enable = await lab.type([v3, 'access', 'enable', '--yes']);
   expect(enable.code, enable.said).toBe(4);
   expectReasons(enable, ['access-refused']);
   expect(enable.said).toContain('1.15');
-  // The API for applications ends with the image that has it.
+  // Stop the application, because only the v3 image exposes the API to it.
   await shop.stop();
   expect(shop.acknowledged.length).toBeGreaterThan(5);
   expect([...shop.refusals]).toEqual([]);

@@ -4,8 +4,8 @@ import { infraV2 } from '@moult/infra-v2';
 import { identity } from './identity.js';
 
 /**
- * Consul 2.1 on Debian 12, from image v3; clients may use its API over the network, and servers of new clusters ask everybody for a token. What
- * this means never changes: a test compares the Terraform it makes with a golden.
+ * Consul 2.1 on Debian 12, from image v3. Clients may use its API over the network, and new clusters require ACL tokens. The release is
+ * frozen: a test compares its Terraform with a golden file.
  */
 export const infraV3: InfraRelease = {
   ...identity,

@@ -42,7 +42,7 @@ test('servers of a new cluster use TLS for RPC from the start, and nothing is le
   expectReasons(back, ['image-lacks-tokens']);
 }, 120_000);
 
-/** The agent's configuration with its API by TLS as well, which shows its certificate. */
+/** Adds an HTTPS port to the agent's configuration, so that its certificate can be inspected. */
 const showing = (files: Issued['files'], more: object = {}): Issued['files'] => {
   const told = JSON.parse(files['agent.json'] ?? '') as object;
   return { ...files, 'agent.json': JSON.stringify({ ...told, ports: { https: 8501 }, ...more }) };
@@ -50,7 +50,7 @@ const showing = (files: Issued['files'], more: object = {}): Issued['files'] => 
 
 const shown = 'openssl s_client -connect 127.0.0.1:8501 </dev/null 2>/dev/null | openssl x509 -noout';
 
-test('a token is all that an agent needs: servers certify it for 72 hours, and no more once its access is ended', async () => {
+test('an agent needs only a token: servers issue it 72-hour certificates until its access is revoked', async () => {
   const end = await lab.type([v3, 'access', 'issue', 'shop', '--json']);
   expect(end.code, end.said).toBe(0);
   const issued = JSON.parse(end.data) as Issued;
@@ -63,7 +63,7 @@ test('a token is all that an agent needs: servers certify it for 72 hours, and n
   await using machine = await ClientMachine.launch(lab, 'shop', 'clients');
   await startAgent(machine, showing(files));
   await agentSays(machine, 'shop/agent', 'Success!');
-  // Of the authority that may not name a server.
+  // The certificate comes from the agents' CA, which cannot issue server names.
   expect(await machine.root(`${shown} -issuer`)).toContain('moult consul agents');
   expect(await machine.root(`${shown} -checkend ${String(71 * 3_600)}`)).toContain('will not expire');
   expect(await machine.root(`${shown} -checkend ${String(72 * 3_600)} || :`)).toContain('will expire');

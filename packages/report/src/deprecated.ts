@@ -1,4 +1,4 @@
-// Names of earlier versions. Programs that use them go on working.
+// Aliases for names from earlier versions, kept for compatibility.
 
 export {
   /** @deprecated Use `LeaderTerm`. */

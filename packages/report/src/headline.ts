@@ -21,7 +21,7 @@ export interface Headline {
   readonly lostWrites: LostWrites;
   /** The longest time without an acknowledged write, its limit and the step it overlaps most; null without traffic. */
   readonly writePause: { readonly value: string; readonly note: string } | null;
-  /** The longest time that a node was out of the voters, and the node; null if the members were not sampled. */
+  /** The longest time that a node was not a voter, and that node; null if the members were not sampled. */
   readonly nodeOut: { readonly value: string; readonly note: string } | null;
 }
 

@@ -1,14 +1,14 @@
-/** Text that is markup already; everything else is escaped where it is put in. */
+/** Text that is already markup. Any other value is escaped when it is inserted. */
 export interface Markup {
   readonly markup: string;
 }
 
-/** What may stand in a template: null and empty lists leave nothing. */
+/** A value in a template. Null and empty lists produce no output. */
 export type Content = Markup | string | number | null | readonly Content[];
 
 /**
- * HTML or SVG in which every value is escaped unless it is markup itself, so that a node's name or an error's text from
- * the outside can never become part of the page's structure.
+ * A template tag for HTML or SVG that escapes every value except {@link Markup}, so that external text such as a node name or an error
+ * cannot inject markup.
  */
 export function html(strings: TemplateStringsArray, ...values: readonly Content[]): Markup {
   let text = strings[0] ?? '';
@@ -18,7 +18,7 @@ export function html(strings: TemplateStringsArray, ...values: readonly Content[
   return { markup: text };
 }
 
-/** Markup that is known to be safe because it is ours: a style sheet, a path made of numbers. */
+/** Marks trusted text as markup, such as Moult's style sheet or a numeric SVG path. */
 export function verbatim(markup: string): Markup {
   return { markup };
 }
@@ -42,7 +42,7 @@ function escaped(text: string): string {
   return withoutControls(text).replace(/[&<>"']/g, (one) => entities[one] ?? one);
 }
 
-/** Control characters (a terminal's colours in an error's text) are no characters of HTML. */
+/** Replaces control characters, such as terminal colours in an error, which are invalid in HTML. */
 function withoutControls(text: string): string {
   return text.replace(/\p{Cc}/gu, (one) => (one === '\n' || one === '\t' ? one : '\u{fffd}'));
 }

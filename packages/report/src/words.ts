@@ -1,7 +1,7 @@
 import { spanText } from '@moult/rolling-upgrade';
 import type { RunReport } from './model/report.js';
 
-/** A length of time as one reads it: `3.2 ms`, `0.85 s`, `42 s`, `3 min 20 s`, `1 h 5 min`. */
+/** Formats a duration: `3.2 ms`, `0.85 s`, `42 s`, `3 min 20 s`, `1 h 5 min`. */
 export function duration(ms: number): string {
   if (ms === 0) return '0 s';
   if (ms < 100) return `${ms.toFixed(ms < 10 ? 1 : 0)} ms`;
@@ -16,7 +16,7 @@ export function sinceStart(report: Pick<RunReport, 'window'>, at: number): strin
   return `${Math.floor(tenths / 600)}:${((tenths % 600) / 10).toFixed(1).padStart(4, '0')}`;
 }
 
-/** `99.97 %`; never rounded up to a hundred. */
+/** Formats a share as `99.97 %`, never rounding up to 100. */
 export function percent(share: number): string {
   if (share === 1) return '100 %';
   return `${(Math.floor(share * 10_000) / 100).toFixed(2)} %`;
@@ -27,12 +27,12 @@ export function grouped(count: number): string {
   return String(count).replaceAll(/\B(?=(\d{3})+$)/g, ',');
 }
 
-/** `1 node`, `3 nodes`. */
+/** Formats a count with its noun: `1 node`, `3 nodes`. */
 export function plural(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-/** The first twelve characters of a digest; the whole one stands in the JSON. */
+/** The first twelve characters of a digest. The JSON has all of it. */
 export function short(digest: string): string {
   const bare = digest.replace(/^sha256:/, '');
   return bare.length > 12 ? bare.slice(0, 12) : bare;
@@ -45,12 +45,12 @@ const origins: Readonly<Record<string, string>> = {
   url: 'the URL in the definition',
 };
 
-/** Where software came from: an image's tag has only the kind of source. */
+/** Describes the kind of source that an image's tag records. Other values are returned unchanged. */
 export function originInWords(from: string): string {
   return origins[from] ?? from;
 }
 
-/** The terms for members that take part, and for one that does not. */
+/** The labels for available and unavailable members, which differ for a leaderless service. */
 export function memberWords({ quorum }: Pick<RunReport, 'quorum'>): {
   readonly present: string;
   readonly out: string;
@@ -60,5 +60,5 @@ export function memberWords({ quorum }: Pick<RunReport, 'quorum'>): {
     : { present: 'voters', out: 'out of the voters' };
 }
 
-/** What is not known, in a table. */
+/** The placeholder for an unknown value in a table. */
 export const unknown = 'not known';

@@ -10,13 +10,13 @@ const manifestSchema = z.object({
 });
 const sourceSchema = z.object({ '@moult/source': z.string() });
 
-/** A package that is published, and what can be imported from it. */
+/** A published package and its entry points. */
 export interface PublicPackage {
   readonly name: string;
   readonly description: string;
   /** Path of its folder in the repository. */
   readonly folder: string;
-  /** Each with the source file behind it. */
+  /** Its import paths, each with its source file. */
   readonly imports: readonly { readonly name: string; readonly file: string }[];
 }
 

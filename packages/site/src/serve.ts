@@ -10,7 +10,7 @@ const types: Readonly<Record<string, string>> = {
   '.svg': 'image/svg+xml',
 };
 
-/** Serves a folder on this machine alone. Answers once the port is open; port 0 is any free one. */
+/** Serves a folder on loopback, and resolves once the port is open. Port 0 selects a free port. */
 export async function serveFolder(folder: string, port: number): Promise<Server> {
   const server = createServer((request, response) => {
     void answer(folder, request.url ?? '/').then(({ status, type, body }) => {
@@ -29,7 +29,7 @@ async function answer(
 ): Promise<{ readonly status: number; readonly type: string; readonly body: Buffer | string }> {
   const missing = { status: 404, type: 'text/plain; charset=utf-8', body: 'There is no such page.\n' };
   try {
-    // A path that leads out of the folder is made to begin at it.
+    // Normalizing from the root keeps `..` from leaving the folder.
     const path = normalize(`/${decodeURIComponent(new URL(url, 'http://localhost').pathname)}`);
     const file = join(folder, path.endsWith('/') ? `${path}index.html` : path);
     return {

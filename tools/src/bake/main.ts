@@ -1,5 +1,5 @@
-// Bakes the default images once into the store that suites of this checkout share. Suites that run side by side and miss an
-// image would all begin to bake it, and a build that finds another one under way refuses, as it should.
+// Builds the default images once, into the store that this checkout's test suites share. Otherwise concurrent suites would all build a
+// missing image, and the builder refuses concurrent builds of one image.
 import { resolve } from 'node:path';
 import { LocalCloud } from '@moult/local-cloud';
 import { bake } from '../workspace/bake.js';

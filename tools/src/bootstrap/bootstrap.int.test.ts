@@ -18,8 +18,8 @@ afterEach(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-describe('on a machine where everything is there', () => {
-  test('a second run says what it found and installs nothing', async () => {
+describe('on a host with all prerequisites', () => {
+  test('a second run lists what it found and installs nothing', async () => {
     await bootstrap({});
     const again = await bootstrap({});
     expect(again.exitCode, again.stderr).toBe(0);
@@ -36,7 +36,7 @@ describe('on a machine where everything is there', () => {
     expect(again.stderr).not.toContain('installing');
   });
 
-  // It is some four and a half, a second and a half by the clock; asking moto anything would double that.
+  // It usually costs about 4.5 bare starts, or 1.5 s. Starting moto would double that.
   test('a second run costs less than seven bare starts of its runtime, its children included', async () => {
     await bootstrap({});
     const ratios: number[] = [];
@@ -65,7 +65,7 @@ describe('on a machine where everything is there', () => {
     expect(await userFiles()).toEqual(planted);
   });
 
-  /** What is now in the places that were planted, by path; anything that was added there too. */
+  /** The contents of the planted user files by path, including any files added beside them. */
   async function userFiles(): Promise<Record<string, string>> {
     const entries = await readdir(folder, { recursive: true, withFileTypes: true });
     const paths = entries
@@ -131,14 +131,14 @@ describe('a missing prerequisite gives one sentence and a next step, and nothing
     );
   });
 
-  test('an ordinary user, who may neither make loop devices nor talk to the engine', async () => {
+  test('an ordinary user, who may neither create loop devices nor use Docker', async () => {
     const answer = await bootstrapAsNobody();
     expect(answer.exitCode).toBe(1);
     expect(answer.stderr).toMatch(/^bootstrap: rights: the local cloud needs root, .*\.\n {2}next: sudo /);
     expect(answer.stderr).toMatch(/\nbootstrap: Docker Engine: .*\.\n {2}next: sudo /);
   });
 
-  test('Terraform too old, with no newer one to be had', async () => {
+  test('Terraform too old, with no newer one available', async () => {
     const bin = await pathWithout('terraform', 'tofu');
     await executable(join(bin, 'terraform'), '#!/bin/sh\necho Terraform v1.5.7\n');
     const answer = await bootstrap({ PATH: bin, MOULT_OFFLINE: '1' });
@@ -148,7 +148,7 @@ describe('a missing prerequisite gives one sentence and a next step, and nothing
     );
   });
 
-  test('no browser, with none to be had', async () => {
+  test('no browser, with none available', async () => {
     const bin = await pathWithout('chromium', 'google-chrome', 'google-chrome-stable');
     const answer = await bootstrap({ PATH: bin, MOULT_CHROMIUM: '', MOULT_OFFLINE: '1' });
     expect(answer.exitCode).toBe(1);
@@ -184,8 +184,8 @@ async function bootstrap(env: Record<string, string>): Promise<Ended> {
 }
 
 /**
- * The second stage as an ordinary user: on a user's machine the test already runs as one. Rights are given up after
- * the modules are loaded, because the checkout may lie in a folder that only its owner can read.
+ * Runs bootstrap's second stage as an unprivileged user. Privileges are dropped after the modules are loaded, because the checkout may be
+ * readable only by its owner.
  */
 async function bootstrapAsNobody(): Promise<Ended> {
   const module = pathToFileURL(join(root, 'tools/src/bootstrap/bootstrap.ts')).href;
@@ -220,7 +220,7 @@ async function executable(path: string, text: string): Promise<void> {
   await chmod(path, 0o755);
 }
 
-/** Time that Node.js and everything it starts keep a processor busy with these arguments. */
+/** The CPU time of Node.js and its children with these arguments. */
 async function processorSeconds(...args: readonly string[]): Promise<number> {
   const timed = await execa('bash', [
     ...['-c', 'TIMEFORMAT="%U %S"; time "$0" "$@" 2>/dev/null', process.execPath, ...args],

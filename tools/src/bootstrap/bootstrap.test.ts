@@ -26,7 +26,7 @@ describe('versions', () => {
   });
 });
 
-test('who is not root is told to type the same command again as root', async () => {
+test('a user other than root is told to repeat the command as root', async () => {
   const env = { npm_lifecycle_event: 'test' };
   expect(await probeRights(machine({ isRoot: false, env }))).toMatchObject({
     kind: 'missing',
@@ -34,8 +34,8 @@ test('who is not root is told to type the same command again as root', async () 
   });
 });
 
-describe('the right to install', () => {
-  test('root on Debian or a descendant of it may, everyone else may not', () => {
+describe('permission to install', () => {
+  test('only root on Debian or a derivative may install', () => {
     expect(canInstallDebianPackages(machine({}))).toBe(true);
     expect(canInstallDebianPackages(machine({ distributions: ['mint', 'ubuntu'] }))).toBe(true);
     expect(canInstallDebianPackages(machine({ isRoot: false }))).toBe(false);
@@ -50,14 +50,14 @@ describe('the right to install', () => {
 });
 
 describe('without an engine', () => {
-  test('root on Debian gets one, everybody else is told what to type', async () => {
+  test('root on Debian gets one installed, and other users get the command', async () => {
     expect(await probeDocker(machine({}))).toMatchObject({ kind: 'installable' });
     expect(await probeDocker(machine({ isRoot: false }))).toMatchObject({
       kind: 'missing',
       reason: 'no Docker Engine answers here.',
       next: 'sudo env PATH="$PATH" npm run bootstrap',
     });
-    // Installed from a package or a git URL, there are no scripts of npm.
+    // An installation from a package or a git URL has no npm scripts.
     expect(await probeDocker(machine({ isRoot: false, env: { MOULT_COMMAND: 'npx moult' } }))).toMatchObject({
       next: 'sudo env PATH="$PATH" npx moult rehearse',
     });
@@ -124,7 +124,7 @@ test('the environment file holds the variables of what was found', () => {
 describe('the browser of the tests', () => {
   const browserOn = async (env: Record<string, string>) => probeChromium(machine({ env }));
 
-  test('the one that is named is taken, wherever it lies, and the tests are told where', async () => {
+  test('a configured browser is used wherever it is, and passed to the tests', async () => {
     expect(await browserOn({ MOULT_CHROMIUM: process.execPath })).toMatchObject({
       kind: 'found',
       detail: process.execPath,
@@ -132,21 +132,21 @@ describe('the browser of the tests', () => {
     });
   });
 
-  test('an empty name is none: the PATH is searched', async () => {
+  test('an empty variable is ignored, and the PATH is searched', async () => {
     await using bin = await fakePath({ chromium: '' });
     expect(await browserOn({ MOULT_CHROMIUM: '', PATH: bin.path })).toMatchObject({
       environment: { MOULT_CHROMIUM: join(bin.path, 'chromium') },
     });
   });
 
-  test('one under another name, anywhere on the PATH, is one, and the tests are told where', async () => {
+  test('a browser with another known name on the PATH is used, and passed to the tests', async () => {
     await using bin = await fakePath({ 'google-chrome': '' });
     expect(await browserOn({ PATH: bin.path })).toMatchObject({
       environment: { MOULT_CHROMIUM: join(bin.path, 'google-chrome') },
     });
   });
 
-  test('a name that leads nowhere is not passed over', async () => {
+  test('a configured browser that does not exist is an error', async () => {
     await using bin = await fakePath({ chromium: '' });
     expect(await browserOn({ MOULT_CHROMIUM: '/nowhere/chromium', PATH: bin.path })).toMatchObject({
       kind: 'missing',
@@ -158,7 +158,7 @@ describe('the browser of the tests', () => {
     ['offline', machine({ offline: true }), 'apt-get install chromium'],
     ['as an ordinary user', machine({ offline: false, isRoot: false }), 'sudo apt-get install chromium'],
     ['on Ubuntu', machine({ offline: false, distributions: ['ubuntu', 'debian'] }), 'MOULT_CHROMIUM'],
-  ])('%s its absence is said with the next step', async (_, where, next) => {
+  ])('%s its absence is reported with the next step', async (_, where, next) => {
     expect(await probeChromium(where)).toMatchObject({
       kind: 'missing',
       next: expect.stringContaining(next) as string,

@@ -17,15 +17,15 @@ import { probeTerraform } from './terraform.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 
-/** Only a checkout has it. */
+/** Only a checkout has a lock file. */
 const isCheckout = existsSync(join(root, 'package-lock.json'));
 
-/** What bootstrap makes itself, and where it writes down what it found: installed as a package, where rehearsals look for it. */
+/** The folder for bootstrap's own files and detected settings. In an installed package it is where rehearsals look for them. */
 const givenHome = process.env['MOULT_HOME']?.trim() ?? '';
 const home = isCheckout ? join(root, '.moult') : resolve(givenHome === '' ? '.moult' : givenHome);
 const foundFile = isCheckout ? join(root, '.env.local') : join(home, 'found.env');
 
-/** What a rehearsal needs, in the order in which what is absent is installed. */
+/** The prerequisites of a rehearsal, in installation order. */
 const ofRehearsals: readonly Prober[] = [
   probeRights,
   probeDocker,
@@ -36,10 +36,13 @@ const ofRehearsals: readonly Prober[] = [
   roomAt('/proc/sys/fs/inotify/max_user_instances'),
 ];
 
-/** What only the tests need beside that. */
+/** The additional prerequisites of the tests. */
 const ofTests: readonly Prober[] = [probeChromium, probeAwsCli, probeBoto3];
 
-/** Finds or installs what the work needs. Answers with the exit code: 0, or 1 after saying what is missing. `quiet` omits the table of what was found. */
+/**
+ * Finds or installs the prerequisites. Returns the exit code: 0, or 1 after printing what is missing. `quiet` omits the table of what was
+ * found.
+ */
 export async function bootstrap({ quiet }: { readonly quiet: boolean }): Promise<number> {
   const machine = await readMachine(home);
   const settled = await settleAll(

@@ -5,10 +5,10 @@ import { canInstallDebianPackages, type Found, type Machine, type Probe } from '
 
 const name = 'Chromium';
 
-/** Under any of these names a browser that the tests can steer; Debian's comes first. */
+/** The command names of browsers that the tests can drive, Debian's first. */
 const commands = ['chromium', 'google-chrome', 'google-chrome-stable'];
 
-/** The browser in which the tests look at a report's page. They are told where it is: the PATH is not theirs to search. */
+/** Finds the browser for the tests of the report page. Its path is passed to them, so they do not search the PATH. */
 export async function probeChromium(machine: Machine): Promise<Probe> {
   const there = await find(machine);
   if (there !== undefined) return found(there);
@@ -17,7 +17,7 @@ export async function probeChromium(machine: Machine): Promise<Probe> {
     const reason = `MOULT_CHROMIUM is ${named}, and that is nothing that can be run.`;
     return { kind: 'missing', name, reason, next: 'unset MOULT_CHROMIUM' };
   }
-  // Ubuntu's package of that name only fetches a snap, which does not run everywhere.
+  // Ubuntu's `chromium` package only installs a snap, which does not run everywhere.
   const isUbuntu = machine.distributions.includes('ubuntu');
   if (machine.offline || isUbuntu || !canInstallDebianPackages(machine)) {
     const reason = 'no browser is on the PATH, and the tests look at the page of a report in one.';
@@ -33,7 +33,7 @@ async function install(machine: Machine): Promise<Found> {
   return found(installed);
 }
 
-/** The one that is named, else the first on the PATH. */
+/** The browser in MOULT_CHROMIUM, or else the first on the PATH. */
 async function find(machine: Machine): Promise<string | undefined> {
   const named = nameGiven(machine);
   if (named === undefined) {
@@ -47,7 +47,7 @@ async function find(machine: Machine): Promise<string | undefined> {
   return runs ? named : undefined;
 }
 
-/** An empty variable names nothing. */
+/** An empty variable counts as unset. */
 function nameGiven(machine: Machine): string | undefined {
   const named = machine.env['MOULT_CHROMIUM'];
   return named === '' ? undefined : named;

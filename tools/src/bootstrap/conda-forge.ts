@@ -13,7 +13,7 @@ export interface CondaPackage {
   readonly name: string;
   readonly version: string;
   readonly build: string;
-  /** Of the `.conda` archive, as `micromamba search --json` shows it. */
+  /** SHA-256 of the `.conda` archive, as `micromamba search --json` shows it. */
   readonly sha256: string;
 }
 

@@ -2,14 +2,14 @@ import { readdir } from 'node:fs/promises';
 import { execa, type Options } from 'execa';
 import type { Machine } from './probe.js';
 
-/** Installs Debian packages; on failure the error carries apt's own last words. */
+/** Installs Debian packages. On failure, the error includes apt's output. */
 export async function installDebianPackages(machine: Machine, packages: readonly string[]): Promise<void> {
-  // Out of reach the lists are what they are, and a mirror on this machine may have the packages all the same.
+  // Offline, use the existing package lists: a local mirror may still have the packages.
   if (!machine.offline) await execa('apt-get', ['update', '-qq'], apt(machine));
   await execa('apt-get', ['install', '-y', '-qq', '--no-install-recommends', ...packages], apt(machine));
 }
 
-/** The version apt would install by the package lists that are here, or undefined when none of them has the package. */
+/** The version that apt would install according to the current package lists; undefined if they lack the package. */
 export async function debianCandidate(machine: Machine, name: string): Promise<string | undefined> {
   const policy = await execa('apt-cache', ['policy', name], {
     ...apt(machine),
@@ -20,12 +20,12 @@ export async function debianCandidate(machine: Machine, name: string): Promise<s
   return version === '(none)' ? undefined : version;
 }
 
-/** False in a container image as it comes: apt says there that there is no package at all. */
+/** Whether apt has package lists. A fresh container image has none, so apt finds no package there. */
 export async function hasPackageLists(machine: Machine): Promise<boolean> {
   return (await readdir(machine.packageLists).catch(() => [])).some((file) => file.includes('_Packages'));
 }
 
-/** Part of an installation, never of a probe: it changes the machine, and a slow mirror takes minutes. */
+/** Runs `apt-get update`. Call it only when installing, never in a probe: it changes the host and may take minutes. */
 export async function readPackageLists(machine: Machine): Promise<void> {
   await execa('apt-get', ['update', '-qq'], { ...apt(machine), reject: false });
 }

@@ -13,10 +13,10 @@ import { asRoot } from './rights.js';
 
 const name = 'Docker Engine';
 
-/** A cold engine answers in about 5 s here; a minute covers a slow disk and is still an answer. */
+/** Timeout for Docker to start. A cold start takes about 5 s; a minute allows for a slow disk. */
 const startDeadlineMs = 60_000;
 
-/** Uses the engine that answers; starts or installs Debian's one where that needs nobody's permission. */
+/** Finds a running Docker Engine. As root on Debian, offers to start or install one. */
 export async function probeDocker(machine: Machine): Promise<Probe> {
   const chosen = machine.env['DOCKER_HOST'] ?? '';
   if (chosen !== '' && !chosen.startsWith('unix:///')) {
@@ -67,7 +67,7 @@ async function installEngine(machine: Machine): Promise<void> {
   await installDebianPackages(machine, ['docker.io', ...command, 'iptables', 'iproute2']);
 }
 
-/** Starts dockerd as a process of its own, which stays when bootstrap ends. Answers with its version. */
+/** Starts dockerd as a detached process that outlives bootstrap, and returns its version. */
 async function spawnEngine(machine: Machine, socket: string): Promise<string> {
   await mkdir(machine.stateDir, { recursive: true });
   const log = openSync(logFile(machine), 'a');
@@ -123,7 +123,7 @@ type EngineAnswer = Engine | { readonly kind: 'forbidden' | 'silent' };
 
 const info = z.object({ ServerVersion: z.string(), SecurityOptions: z.array(z.string()).nullish() });
 
-/** Asks the engine itself, because a `docker` command on the PATH says nothing about an engine behind it. */
+/** Queries the engine's socket, because a `docker` command on the PATH does not prove that an engine runs. */
 async function askEngine(socketPath: string): Promise<EngineAnswer> {
   return new Promise((resolve) => {
     const call = request({ socketPath, path: '/info', timeout: 5000 }, (response) => {

@@ -1,11 +1,9 @@
 import { execa } from 'execa';
 import type { Machine } from './probe.js';
 
-/*
- * curl, not fetch: it goes through the proxies that the environment names, as npm and apt do.
- */
+/** These functions use curl instead of fetch, because it honours the proxy variables as npm and apt do. */
 
-/** Whether a download would succeed. Silence for five seconds is a no. */
+/** Whether a URL responds successfully within five seconds. */
 export async function isReachable({ env }: Machine, url: string): Promise<boolean> {
   const answer = await execa('curl', ['--silent', '--fail', '--location', '--head', '--max-time', '5', url], {
     env,
@@ -16,7 +14,7 @@ export async function isReachable({ env }: Machine, url: string): Promise<boolea
   return !answer.failed;
 }
 
-/** Downloads a file into memory; throws curl's own message. */
+/** Downloads a file into memory. Throws with curl's error message. */
 export async function download({ env }: Machine, url: string): Promise<Uint8Array> {
   const answer = await execa(
     'curl',

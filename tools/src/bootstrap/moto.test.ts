@@ -16,7 +16,7 @@ test('bootstrap looks for the same moto as the local cloud', async () => {
   });
 });
 
-test('moto_server is started once a day to see that it can be, not on every run', async () => {
+test('moto_server is test-started once a day, not on every run', async () => {
   await using sound = await fakePath({ moto_server: '' });
   const stateDir = sound.path;
   const { now } = machine();
@@ -34,7 +34,7 @@ test('moto_server is started once a day to see that it can be, not on every run'
 });
 
 describe('on a Debian without moto', () => {
-  test('what there are no package lists for is not looked up before it is installed', async () => {
+  test('without package lists, the package is not looked up before installation', async () => {
     await using bin = await debian('5.1.6');
     const probe = await probeMoto(without(bin, { offline: false }));
     expect(await asked(bin)).toEqual([]);
@@ -47,7 +47,7 @@ describe('on a Debian without moto', () => {
     ]);
   });
 
-  test('the image is pulled where the lists, once read, have nothing new enough', async () => {
+  test('the image is pulled if the updated lists have no version that is new enough', async () => {
     await using bin = await debian('4.0.0');
     const probe = await probeMoto(without(bin, { offline: false }));
     if (probe.kind !== 'installable') throw new Error(`it is ${probe.kind}`);
@@ -55,7 +55,7 @@ describe('on a Debian without moto', () => {
     expect(await asked(bin)).toEqual(['apt-get update -qq', `docker pull --quiet ${motoImage}`]);
   });
 
-  test('out of reach nothing is asked, and what the lists at hand have is installed from where they say', async () => {
+  test('offline, nothing is queried, and the version in the existing lists is installed', async () => {
     await using bin = await debian('5.1.6');
     await writeFile(join(bin.path, 'lists'), '');
     const probe = await probeMoto(without(bin, { offline: true }));
@@ -64,13 +64,13 @@ describe('on a Debian without moto', () => {
     expect(await asked(bin)).toEqual(['apt-get install -y -qq --no-install-recommends python3-moto']);
   });
 
-  test('out of reach and without lists it is missing', async () => {
+  test('offline and without lists, it is missing', async () => {
     await using bin = await debian('5.1.6');
     expect(await probeMoto(without(bin, { offline: true }))).toMatchObject({ kind: 'missing' });
     expect(await asked(bin)).toEqual([]);
   });
 
-  /** apt as it is: no candidate before its lists are read, the package importable once it is installed. */
+  /** A fake apt, which has no candidate before an update and makes the module importable once it is installed. */
   async function debian(candidate: string): Promise<FakePath> {
     const here = '${0%/*}';
     const log = `echo "\${0##*/} $*" >> "${here}/log"`;

@@ -6,21 +6,21 @@ import { canInstallDebianPackages, type Found, type Machine, type Probe } from '
 import { atLeast } from './version.js';
 
 const name = 'moto';
-/** The image the local cloud runs where one is present; a test holds the two names together. */
+/** The moto image that the local cloud uses if it is present. A test keeps both names equal. */
 export const motoImage = 'motoserver/moto:5.2.1';
-/** The oldest version the local cloud was tried with. */
+/** The oldest moto version that the local cloud was tested with. */
 export const oldestMoto = '5.1.0';
 const pythonModule = 'python3-moto';
 
 /**
- * The control plane behind the local cloud, wherever the local cloud would find it: its image, a command on the PATH, a
- * Python module. Otherwise Debian's package where it is new enough, or else the image, pulled.
+ * Finds moto, the local cloud's AWS API emulator, as the local cloud does: as an image, a command on the PATH, or a Python module.
+ * Otherwise it offers Debian's package if that is new enough, or else the image.
  */
 export async function probeMoto(machine: Machine): Promise<Probe> {
   if (await succeeds(machine, 'docker', ['image', 'inspect', motoImage])) return found(`image ${motoImage}`);
   const server = await onPath(machine, 'moto_server');
   if (server !== undefined) {
-    // It loads all of moto to say anything: most of what a whole run takes.
+    // Even `--help` loads all of moto, which would take most of bootstrap's time.
     if (await answeredLately(machine, 'moto', server)) return found(server);
     if (await succeeds(machine, server, ['--help']))
       return { ...found(server), files: answered(machine, 'moto', server) };
@@ -41,7 +41,7 @@ async function installable(machine: Machine): Promise<Probe> {
     const reason = `the control plane behind the local cloud is neither here as image ${motoImage} nor as moto_server on the PATH.`;
     return { kind: 'missing', name, reason, next: `docker pull ${motoImage}` };
   }
-  // What Debian has is not known before its lists are read, and reading them is already an installation.
+  // Debian's version is unknown until the package lists are updated, which a probe may not do.
   if (mayInstall && !(await hasPackageLists(machine))) {
     const what = `Debian's ${pythonModule}, or image ${motoImage} where that is too old`;
     return { kind: 'installable', name, what, install: () => installEither(machine) };

@@ -1,6 +1,6 @@
 /**
- * What was learned about one prerequisite. Probing changes nothing; only `installable` carries an action, so that
- * nothing is installed before it is known that nothing is missing.
+ * The result of checking one prerequisite. Probing changes nothing: `installable` only carries an action, which runs once no prerequisite
+ * is missing.
  */
 export type Probe =
   | Found
@@ -8,7 +8,7 @@ export type Probe =
   | {
       readonly kind: 'installable';
       readonly name: string;
-      /** What will be done, for the progress line: "Debian's docker.io". */
+      /** What will be installed, for the progress line: "Debian's docker.io". */
       readonly what: string;
       readonly install: () => Promise<Found>;
     }
@@ -17,58 +17,58 @@ export type Probe =
       readonly name: string;
       /** One sentence: what is wrong. */
       readonly reason: string;
-      /** The command to type, or the one thing to do. */
+      /** The command to run, or another next step. */
       readonly next: string;
     };
 
-/** A prerequisite that is there. */
+/** A prerequisite that is present. */
 export interface Found {
   readonly kind: 'found';
   readonly name: string;
-  /** Version and place, for the summary. */
+  /** Its version and path, for the summary. */
   readonly detail: string;
   /** Variables that Moult's own commands need in order to use it. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** Files that go with it, by absolute path; written only once everything is there. */
+  /** Files to write for it, by absolute path. They are written only once all prerequisites are met. */
   readonly files?: Readonly<Record<string, string>>;
 }
 
-/** A prerequisite that is not there and that nothing of the verdict needs: it is said, and stops nobody. */
+/** An optional prerequisite that is absent. It is reported, but does not stop bootstrap. */
 interface Optional {
   readonly kind: 'optional';
   readonly name: string;
-  /** What is not to be had without it, and how to get it. */
+  /** What is unavailable without it, and how to install it. */
   readonly without: string;
 }
 
-/** What a run knows of one prerequisite once everything that had to be installed is. */
+/** The state of a prerequisite after all installations. */
 export type Settled = Found | Optional;
 
-/** What of the machine decides whether something may be installed. */
+/** The properties of the host that decide what can be installed. */
 export interface Machine {
   readonly isRoot: boolean;
   /** `ID` and `ID_LIKE` of /etc/os-release, lower case; empty elsewhere. */
   readonly distributions: readonly string[];
   readonly platform: NodeJS.Platform;
   readonly arch: string;
-  /** Folder for what bootstrap makes itself (inside the checkout, ignored by git). */
+  /** The folder for bootstrap's own files (inside the checkout, and ignored by git). */
   readonly stateDir: string;
   /** The folder below which system-wide provider mirrors are searched: `/`. */
   readonly systemRoot: string;
-  /** Where the engine answers unless `DOCKER_HOST` says otherwise. */
+  /** Docker's socket, unless `DOCKER_HOST` overrides it. */
   readonly dockerSocket: string;
-  /** Where apt keeps the package lists that it has read. */
+  /** The folder of apt's package lists. */
   readonly packageLists: string;
-  /** Where Debian's packages put the keys that archives are signed with. */
+  /** The folder of Debian's archive signing keys. */
   readonly keyrings: string;
-  /** Set by `MOULT_OFFLINE=1`: nobody outside is asked whether a download would be possible. */
+  /** Set by `MOULT_OFFLINE=1`, which skips all checks of remote download sites. */
   readonly offline: boolean;
   /** When the run began, in milliseconds since 1970. */
   readonly now: number;
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
-/** True where Debian's packages can be installed without asking anyone. */
+/** Whether Debian packages can be installed without a prompt: as root on Debian or Ubuntu. */
 export function canInstallDebianPackages(machine: Machine): boolean {
   return machine.isRoot && machine.distributions.some((id) => id === 'debian' || id === 'ubuntu');
 }

@@ -21,7 +21,7 @@ afterEach(async () => {
 const terraform = { terraform: 'echo "Terraform v1.11.4"; echo "on linux_amd64"' };
 const tofu = { tofu: 'echo "OpenTofu v1.10.6"; echo "on linux_amd64"' };
 
-/** Of a kind that no mirror of the real machine serves, so that only the test's own can be found. */
+/** A platform that no real mirror on this host serves, so that only the test's own mirror is found. */
 const at = (bin: FakePath, changes: Partial<Machine> = {}): Machine =>
   machine({
     arch: 'imagined',
@@ -36,7 +36,7 @@ async function mirrored(registry: string): Promise<void> {
   await mkdir(join(mirror(), registry, 'hashicorp/aws/5.100.0/linux_imagined'), { recursive: true });
 }
 
-describe('the provider comes from where the binary that is here looks for it', () => {
+describe('the provider comes from the registry of the installed binary', () => {
   test.each([
     ['Terraform', terraform, 'registry.terraform.io'],
     ['OpenTofu', tofu, 'registry.opentofu.org'],
@@ -52,7 +52,7 @@ describe('the provider comes from where the binary that is here looks for it', (
     expect(text).toContain(`exclude = ["${registry}/hashicorp/aws"]`);
   });
 
-  test('a mirror of Terraform’s registry is of no use to OpenTofu, and that is said', async () => {
+  test('a mirror of Terraform’s registry does not serve OpenTofu, and the message explains that', async () => {
     await using bin = await fakePath(tofu);
     await mirrored('registry.terraform.io');
     expect(await probeProvider(at(bin))).toMatchObject({
@@ -62,7 +62,7 @@ describe('the provider comes from where the binary that is here looks for it', (
     });
   });
 
-  test('a Terraform that is too old gives way to an OpenTofu that is not, for the provider too', async () => {
+  test('a recent OpenTofu is preferred to an outdated Terraform, for the provider too', async () => {
     await using bin = await fakePath({ terraform: 'echo "Terraform v1.5.7"', ...tofu });
     await mirrored('registry.opentofu.org');
     expect(await probeTerraform(at(bin))).toMatchObject({
@@ -77,7 +77,7 @@ describe('the provider comes from where the binary that is here looks for it', (
   });
 });
 
-describe('where no mirror is, the registry is asked', () => {
+describe('without a mirror, the registry is checked', () => {
   const curl = (status: number) => ({ curl: `exit ${String(status)}` });
 
   async function probed(commands: Record<string, string>, changes: Partial<Machine>) {
@@ -99,7 +99,7 @@ describe('where no mirror is, the registry is asked', () => {
     expect(await probed(curl(0), { now, offline: true })).toMatchObject({ kind: 'missing' });
   });
 
-  test('one that answered to Terraform says nothing of the other', async () => {
+  test('a cached check of Terraform’s registry does not apply to OpenTofu’s', async () => {
     const { now } = machine();
     await writeFile(join(home, 'registry-answered'), `${String(now)} registry.terraform.io\n`);
     expect(await probed(curl(1), { now })).toMatchObject({ kind: 'missing' });

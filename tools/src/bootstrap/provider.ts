@@ -21,7 +21,7 @@ const condaPackage: CondaPackage = {
   sha256: 'c38b4cb0e755103ffc7aacc88ea3afa914aaf12389fa672843f524587f494dd4',
 };
 
-/** Where `hashicorp/aws` is looked for: OpenTofu has a registry of its own, and a mirror of the other is none to it. */
+/** The registry host of `hashicorp/aws` for each program. OpenTofu has its own, and ignores mirrors of Terraform's. */
 const registries = { Terraform: 'registry.terraform.io', OpenTofu: 'registry.opentofu.org' } as const;
 type Registry = (typeof registries)[keyof typeof registries];
 
@@ -67,7 +67,10 @@ function found(from: string): Found {
   return { kind: 'found', name, detail: `${version} (${from})` };
 }
 
-/** Terraform's implied mirrors, the one from conda-forge, then one level below the places where software is put by hand. */
+/**
+ * The folders to search for a mirror: Terraform's implied ones, the one from conda-forge, and those directly below common installation
+ * folders.
+ */
 async function mirrorCandidates(machine: Machine): Promise<string[]> {
   const home = machine.env['HOME'] ?? homedir();
   const system = (path: string): string => join(machine.systemRoot, path);
@@ -87,7 +90,7 @@ async function mirrorCandidates(machine: Machine): Promise<string[]> {
   return [...implied, condaMirror(machine), ...children.flat()];
 }
 
-/** The first folder that holds the pinned provider for this platform, unpacked or as the archive it came in. */
+/** The first folder that has the pinned provider for this platform, packed or unpacked. */
 function findMirror(
   machine: Pick<Machine, 'platform' | 'arch'>,
   registry: Registry,
@@ -100,7 +103,7 @@ function findMirror(
   );
 }
 
-/** The provider comes from the mirror alone, so that `init` never waits for a registry that does not answer. */
+/** A CLI configuration that takes the provider only from the mirror, so that `init` never waits for an unreachable registry. */
 export function cliConfiguration(mirror: string, registry: Registry): string {
   return [
     'disable_checkpoint = true',

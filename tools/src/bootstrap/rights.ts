@@ -2,7 +2,7 @@ import type { Machine, Probe } from './probe.js';
 
 const name = 'rights';
 
-/** The local cloud makes loop devices, routes and network namespaces: said before the first test fails for want of them. */
+/** Checks for root on Linux, which the local cloud needs for loop devices, routes and network namespaces. */
 export function probeRights(machine: Machine): Promise<Probe> {
   if (machine.platform !== 'linux') {
     const next = 'run it inside a Linux VM (Lima, or the dev container)';
@@ -22,9 +22,9 @@ export function probeRights(machine: Machine): Promise<Probe> {
   });
 }
 
-/** What was typed, to be typed again as root, whose PATH may lack the Node.js that this user has. Pure. */
+/** The command that repeats the current one as root. It keeps the PATH, because root's may lack this user's Node.js. Pure. */
 export function asRoot({ env }: Pick<Machine, 'env'>): string {
-  // npm says which of its scripts this is part of: as another user the rest of it would be refused as well.
+  // Repeat the whole npm script, because its later steps need root too.
   const script = `npm run ${env['npm_lifecycle_event'] ?? 'bootstrap'}`;
   const starter = env['MOULT_COMMAND'];
   return `sudo env PATH="$PATH" ${starter === undefined ? script : `${starter} rehearse`}`;

@@ -13,7 +13,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true }));
 
-test('a kernel with room for twenty machines is given room for eighty, once everything else is there', async () => {
+test('an inotify limit for twenty instances is raised to one for eighty, once all else is present', async () => {
   await writeFile(limit, '128\n');
   const probe = await roomAt(limit)(machine({ isRoot: true }));
   if (probe.kind !== 'installable') throw new Error(`it is ${probe.kind}`);
@@ -21,14 +21,14 @@ test('a kernel with room for twenty machines is given room for eighty, once ever
   expect(await probe.install()).toMatchObject({ kind: 'found', detail: '512 instances of inotify' });
 });
 
-test('a kernel with more is left as it is, and so is one that does not say', async () => {
+test('a higher or unknown limit is unchanged', async () => {
   await writeFile(limit, '8192\n');
   expect(await roomAt(limit)(machine({ isRoot: true }))).toMatchObject({ kind: 'found' });
   await rm(limit);
   expect(await roomAt(limit)(machine({ isRoot: true }))).toMatchObject({ kind: 'found' });
 });
 
-test('who may not change it is told what to type, and is not stopped', async () => {
+test('a user who cannot change the limit gets the command, and is not stopped', async () => {
   await writeFile(limit, '128\n');
   expect(await roomAt(limit)(machine({ isRoot: false }))).toMatchObject({
     kind: 'optional',
@@ -36,7 +36,7 @@ test('who may not change it is told what to type, and is not stopped', async () 
   });
 });
 
-test('a kernel that does not let itself be changed stops nobody', async () => {
+test('a read-only limit does not stop bootstrap', async () => {
   await writeFile(limit, '128\n');
   const probe = await roomAt(limit)(machine({ isRoot: true }));
   if (probe.kind !== 'installable') throw new Error(`it is ${probe.kind}`);

@@ -4,13 +4,12 @@ import type { Found, Machine, Probe } from './probe.js';
 const name = 'room';
 
 /**
- * Each machine of the local cloud runs a systemd, which takes about six of the instances of inotify that all of root's processes
- * share. Four integration suites at a time hold some fifteen machines, and the kernel's usual 128 bears about twenty: the one
- * too many does not boot, and says only that it ended. Enough here for eighty.
+ * An inotify limit for eighty local instances. Each runs systemd, which uses about six of root's inotify instances. Four concurrent test
+ * suites run about fifteen, and the default of 128 supports about twenty; a further one exits at boot without a reason.
  */
 const enough = 512;
 
-/** Room for machines. `limit` is the kernel's file (proc_sys_fs(5)); a change of it lasts until the next boot. */
+/** Checks and raises the inotify limit. `limit` is the kernel's file (proc_sys_fs(5)); a change lasts until the next boot. */
 export const roomAt =
   (limit: string) =>
   async (machine: Machine): Promise<Probe> => {
@@ -21,7 +20,7 @@ export const roomAt =
       return { kind: 'optional', name, without };
     }
     const install = async (): Promise<Found> => {
-      // A container may not change its host's kernel; it goes on with the room that there is.
+      // A container may not change its host's kernel settings, so continue with the current limit.
       await writeFile(limit, String(enough)).catch(() => undefined);
       return found(await instances(limit));
     };
@@ -33,7 +32,7 @@ export const roomAt =
     };
   };
 
-/** Undefined where this kernel does not say: other systems count otherwise, or not at all. */
+/** The current limit; undefined if this kernel does not report one. */
 async function instances(limit: string): Promise<number | undefined> {
   const text = await readFile(limit, 'utf8').catch(() => '');
   return /^\d+\s*$/.test(text) ? Number(text) : undefined;

@@ -8,7 +8,7 @@ const found: Found = { kind: 'found', name: 'there', detail: '1.0' };
 const absent: Probe = { kind: 'missing', name: 'absent', reason: 'it is not here.', next: 'get it' };
 const optional: Probe = { kind: 'optional', name: 'wanted', without: 'one thing less' };
 
-/** An installable that says when it was installed. */
+/** An installable prerequisite that records its installation. */
 function installable(calls: string[], name: string, install = () => Promise.resolve(found)): Probe {
   return {
     kind: 'installable',
@@ -28,10 +28,10 @@ async function settled(...probes: readonly Probe[]) {
   return { answer, said };
 }
 
-describe('what bootstrap does with what was probed', () => {
+describe('bootstrap’s handling of probe results', () => {
   // The rule: nothing is installed before it is known that nothing is missing.
   test.each(['before', 'after'])(
-    'nothing is installed while anything is missing, be it asked %s',
+    'nothing is installed while anything is missing, whether it is probed %s',
     async (where) => {
       const calls: string[] = [];
       const one = installable(calls, 'engine');
@@ -42,7 +42,7 @@ describe('what bootstrap does with what was probed', () => {
     },
   );
 
-  test('what is not here is installed one after the other, each said first', async () => {
+  test('absent prerequisites are announced and installed one after the other', async () => {
     const calls: string[] = [];
     const { answer, said } = await settled(installable(calls, 'engine'), found, installable(calls, 'tool'));
     expect(calls).toEqual(['engine', 'tool']);
@@ -50,7 +50,7 @@ describe('what bootstrap does with what was probed', () => {
     expect(said).toBe('engine: installing a engine …\ntool: installing a tool …\n');
   });
 
-  test('an installation that fails is said with its reason, and none after it begins', async () => {
+  test('a failed installation is reported with its reason, and no later one starts', async () => {
     const calls: string[] = [];
     const failing = installable(calls, 'engine', () => Promise.reject(new Error('no route')));
     const { answer, said } = await settled(failing, installable(calls, 'tool'));
@@ -59,7 +59,7 @@ describe('what bootstrap does with what was probed', () => {
     expect(said).toContain('bootstrap: engine: no route\n  next: ');
   });
 
-  test('what is optional stops nobody, and the summary says what is not to be had', async () => {
+  test('an absent optional prerequisite does not stop bootstrap, and the summary explains it', async () => {
     const calls: string[] = [];
     const { answer } = await settled(optional, installable(calls, 'engine'));
     expect(calls).toEqual(['engine']);

@@ -1,12 +1,12 @@
 import type { Machine, Probe, Settled } from './probe.js';
 import { missingText } from './render.js';
 
-/** Looks for one prerequisite on a machine, and changes nothing there. */
+/** Checks one prerequisite without changing the host. */
 export type Prober = (machine: Machine) => Promise<Probe>;
 
 /**
- * Asks every probe first; installs only when nothing is missing, so that a refusal leaves nothing half-installed.
- * Answers with undefined after saying what is missing, or what could not be installed.
+ * Runs all probes, and installs only if nothing is missing, so that a refusal leaves no partial installation. Returns undefined after
+ * printing what is missing or failed to install.
  */
 export async function settleAll(
   machine: Machine,

@@ -17,7 +17,7 @@ test('a machine with every tool and with the key of Debian’s archive lacks not
   });
 });
 
-// Ubuntu's mmdebstrap comes without either, and a base image of Debian is then refused by apt.
+// Ubuntu's mmdebstrap comes without the keyring and gpg, so apt would reject Debian's archive.
 test('mmdebstrap alone is not enough: the key of Debian’s archive, and gpg to read it, are installed too', async () => {
   await using bin = await fakePath(withoutGpg);
   const ubuntu = machine({ distributions: ['ubuntu', 'debian'], env: { PATH: bin.path } });

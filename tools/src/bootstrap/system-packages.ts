@@ -8,13 +8,13 @@ const name = 'system tools';
 
 const keyring = 'debian-archive-keyring.gpg';
 
-/** A command, or the one file, and the Debian package it comes from. */
+/** A command or the keyring file, and its Debian package. */
 interface Tool {
   readonly is: string;
   readonly debianPackage: string;
 }
 
-/** What the local cloud runs on the host, and what a base image is made with. */
+/** The host tools that the local cloud runs, including those that build its base images. */
 const tools: readonly Tool[] = [
   { is: 'ip', debianPackage: 'iproute2' },
   { is: 'iptables', debianPackage: 'iptables' },
@@ -22,12 +22,12 @@ const tools: readonly Tool[] = [
   { is: 'mkfs.ext4', debianPackage: 'e2fsprogs' },
   { is: 'nsenter', debianPackage: 'util-linux' },
   { is: 'mmdebstrap', debianPackage: 'mmdebstrap' },
-  // Both are only recommended by mmdebstrap: without them apt on Ubuntu has no key that Debian's archive is signed with.
+  // mmdebstrap only recommends these two, and without them apt on Ubuntu cannot verify Debian's archive.
   { is: 'gpg', debianPackage: 'gpg' },
   { is: keyring, debianPackage: 'debian-archive-keyring' },
 ];
 
-/** The host side of the local cloud: networks, block devices, and a base image made without a registry. */
+/** Checks the local cloud's host tools for networks, block devices and base images. */
 export async function probeSystemTools(machine: Machine): Promise<Probe> {
   const absent = await absentTools(machine);
   if (absent.length === 0) return found();
@@ -51,7 +51,7 @@ export async function probeSystemTools(machine: Machine): Promise<Probe> {
 }
 
 async function absentTools(machine: Machine): Promise<Tool[]> {
-  // Debian keeps some of them where an ordinary user's PATH does not look.
+  // Debian keeps some of these in sbin, which is not on an ordinary user's PATH.
   const path = `${machine.env['PATH'] ?? ''}:/usr/sbin:/sbin`;
   const wide = { ...machine, env: { ...machine.env, PATH: path } };
   const there = await Promise.all(

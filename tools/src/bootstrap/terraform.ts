@@ -30,10 +30,10 @@ const condaPackage: CondaPackage = {
   sha256: '7c671f95d7dda7e554aae1584a190df4500755b1002455700ae50082e8ebb553',
 };
 
-/** A binary that does what Terraform does. */
+/** A Terraform or OpenTofu binary. */
 export interface Binary {
   readonly path: string;
-  /** Whose it is: the two look for providers in registries of their own. */
+  /** Which program it is. They use different provider registries. */
   readonly maker: 'Terraform' | 'OpenTofu';
   readonly version: string;
 }
@@ -65,12 +65,12 @@ async function installWithMicromamba(machine: Machine, micromamba: string): Prom
   return found({ path: condaBinary(machine), maker: 'Terraform', version: condaPackage.version });
 }
 
-/** Whose binary the stacks will be given to: what is downloaded where there is none is Terraform. */
+/** Which program will apply the stacks. If none is installed, Terraform is downloaded. */
 export async function makerOf(machine: Machine): Promise<Binary['maker']> {
   return (await binariesOf(machine)).find(isNewEnough)?.maker ?? 'Terraform';
 }
 
-/** In the order in which they are preferred. */
+/** The installed binaries, in order of preference. */
 async function binariesOf(machine: Machine): Promise<Binary[]> {
   const downloaded = join(machine.stateDir, 'bin', 'terraform');
   const onIt = await Promise.all([onPath(machine, 'terraform'), onPath(machine, 'tofu')]);
@@ -86,9 +86,9 @@ function unfit([first]: readonly Binary[]): string {
   return `${first.path} is ${first.version}, and Moult needs ${minimum} or newer.`;
 }
 
-/** Whose it is stands in the answer alone: OpenTofu is often installed under the name `terraform`. */
+/** Identifies a binary by its version output, because OpenTofu is often installed as `terraform`. */
 async function ask(path: string, machine: Machine): Promise<Binary | undefined> {
-  // Without its configuration file variable: a broken one would only add warnings to the answer.
+  // Ignore the CLI configuration, because a broken one would add warnings to the output.
   const env = { ...machine.env, TF_CLI_CONFIG_FILE: '', CHECKPOINT_DISABLE: '1' };
   const answer = await execa(path, ['version'], { env, extendEnv: false, reject: false, timeout: 20_000 });
   if (answer.failed) return undefined;

@@ -9,7 +9,7 @@ import { writeBundle } from './bundle.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 
-/** Programs that others start, by where those look for them. */
+/** Programs that run as child processes, by the path at which their parents expect them. */
 const started = {
   'e2e/src/clients/main': 'e2e/src/clients/main.ts',
   'e2e/src/own/runner-main': 'e2e/src/own/runner-main.ts',
@@ -55,7 +55,7 @@ async function buildId(folder: string): Promise<string> {
   return `${(JSON.parse(manifest) as { readonly version: string }).version}+${hash.digest('hex').slice(0, 12)}`;
 }
 
-/** Every export says its type, so that no compiler has to look at other files. */
+/** Generates one file's declarations. `isolatedDeclarations` makes that possible without reading other files. */
 async function declarationsOf(source: string): Promise<string> {
   const compilerOptions = { isolatedDeclarations: true, declaration: true, module: ts.ModuleKind.NodeNext };
   return ts.transpileDeclaration(await readFile(join(root, source), 'utf8'), { compilerOptions }).outputText;

@@ -17,7 +17,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true }));
 
-test('every command starts from the bundle alone, and another one is refused', async () => {
+test('every command starts from the bundle alone, and an unknown one is refused', async () => {
   const type = (...args: string[]) =>
     execa(process.execPath, [join(folder, 'one/main.js'), ...args], { cwd: folder, reject: false });
   for (const { name } of programs) {
@@ -28,9 +28,9 @@ test('every command starts from the bundle alone, and another one is refused', a
   expect((await type('infra-v9')).exitCode).toBe(1);
 });
 
-// The one of an image in JavaScript is what newer versions of Node.js do with TypeScript.
+// `image.js` stands in for newer Node.js versions, which load TypeScript natively.
 test.each(['image.ts', 'image.js'])(
-  'an %s of somebody else finds the image builder, where there is no other package',
+  'a user’s %s finds the image builder without any other package',
   async (name) => {
     const own = join(folder, 'own', name);
     await mkdir(own, { recursive: true });
@@ -63,7 +63,7 @@ const images = ['consul', 'etcd', 'postgres'].flatMap((service) =>
   ['v1', 'v2', 'v3'].map((version) => `${service}/${version}`),
 );
 
-// Else whoever has baked an image in a checkout would bake it again, and a cluster would have two that are called the same.
+// Otherwise an image built in a checkout would be built again, and a cluster would have two images with one name.
 test.each(images)('the definition of image %s is the same in the bundle', async (image) => {
   const [here, there] = await Promise.all(
     [root, join(folder, 'one')].map((place) => loadDefinition(join(place, 'images', image))),

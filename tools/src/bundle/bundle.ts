@@ -8,22 +8,22 @@ import { beginningOf, ownPlaces } from './own-places.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 
-/** What goes into a bundle. All paths start from the repository's root, and stay what they are in the bundle. */
+/** The contents of a bundle. Paths are relative to the repository root, and stay the same in the bundle. */
 export interface BundleRequest {
-  /** Modules to start, by their path in the bundle without its ending. */
+  /** The entry points, by their path in the bundle without an extension. */
   readonly programs: Readonly<Record<string, string>>;
-  /** Patterns of files that programs read as they are. */
+  /** Patterns of data files, which are copied unchanged. */
   readonly files: readonly string[];
   /** Packages whose manifest is read for their name and version. */
   readonly manifests: readonly string[];
 }
 
-/** Not in a bundle: without them `ssh2` and `pg` do the same more slowly, and they must be compiled for each machine. */
+/** Optional native add-ons, which are not bundled because they are compiled per machine. `ssh2` and `pg` are only slower without them. */
 const native = ['cpu-features', 'pg-native', '*.node'];
 
 /**
- * Writes programs of this repository with all packages that they use into a folder, which is emptied before: Node.js is all that
- * is needed to start them. The same sources give the same bytes. Returns the paths of the repository's own modules in the bundle.
+ * Empties a folder and bundles programs with all their dependencies into it, so that they need only Node.js. The output is reproducible.
+ * Returns the paths of the repository's own modules in the bundle.
  */
 export async function writeBundle(
   folder: string,
@@ -41,12 +41,12 @@ export async function writeBundle(
     platform: 'node',
     target: 'node20.19',
     conditions: ['@moult/source'],
-    // Names stay: errors and constructs are told apart by those of their classes.
+    // Names are not minified, because errors and constructs are identified by their class names.
     minifyWhitespace: true,
     minifySyntax: true,
     legalComments: 'none',
     external: native,
-    // Modules before CommonJS: of those, only what is used is bundled, and loaded.
+    // Prefer ES modules to CommonJS, because they can be tree-shaken.
     mainFields: ['module', 'main'],
     plugins: [lateImports, ownPlaces(root)],
     metafile: true,
@@ -61,7 +61,7 @@ export async function writeBundle(
   }
   for (const file of await glob([...files], { cwd: root, dot: true }))
     await cp(join(root, file), join(folder, file), { recursive: true });
-  // By this Node.js takes the files for modules, wherever the folder is put.
+  // This makes Node.js treat the files as ES modules, wherever the folder is.
   await writeFile(join(folder, 'package.json'), JSON.stringify({ type: 'module' }));
   for (const name of manifests) await writeManifest(folder, name);
   await writeFile(
@@ -71,7 +71,7 @@ export async function writeBundle(
   return Object.keys(metafile.inputs).filter((path) => !path.includes('node_modules/'));
 }
 
-/** A module with a beginning; the line that names its interpreter stays the first. Pure. */
+/** Prepends a header to a module, keeping any shebang line first. Pure. */
 function begun(text: string, beginning: string): string {
   const [, interpreter = '', rest = text] = /^(#!.*\n)([\s\S]*)$/.exec(text) ?? [];
   return `${interpreter}${beginning}\n${rest}`;

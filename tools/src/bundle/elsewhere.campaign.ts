@@ -9,14 +9,14 @@ import { bundleMoult } from './bundle-moult.js';
 
 const moult = resolve(import.meta.dirname, '../../../packages/moult');
 
-/** What `--json` prints, as far as it is read here. */
+/** The part of the `--json` output that this test reads. */
 const outcomeSchema = z.looseObject({ verdict: z.looseObject({ kind: z.string() }) });
 
 let kept: string;
 const folders: string[] = [];
 
 beforeAll(async () => {
-  // Images are baked by the first rehearsal and found by the second.
+  // The first rehearsal builds the images, and the second reuses them.
   kept = await emptyFolder();
 });
 
@@ -30,7 +30,7 @@ async function emptyFolder(): Promise<string> {
   return folder;
 }
 
-/** Installs what npm is given into an empty folder and rehearses there, with nothing that a checkout would know. */
+/** Installs an npm specifier into an empty folder and rehearses there, without the checkout's settings. */
 async function rehearsedWith(spec: string): Promise<void> {
   const cwd = await emptyFolder();
   await writeFile(join(cwd, 'package.json'), '{ "private": true }\n');
@@ -44,7 +44,7 @@ async function rehearsedWith(spec: string): Promise<void> {
   });
   expect(outcomeSchema.parse(JSON.parse(ran.stdout)).verdict.kind, ran.stderr).toBe('passed');
   expect(ran.exitCode).toBe(0);
-  // What it keeps is in the folder that was named, and nothing beside the packages here.
+  // Moult's files are in MOULT_HOME, so this folder has only the installation.
   expect((await readdir(cwd)).sort()).toEqual(['node_modules', 'package-lock.json', 'package.json']);
 }
 

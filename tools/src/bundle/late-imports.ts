@@ -4,8 +4,8 @@ import type { Plugin } from 'esbuild';
 const named = 'late-import';
 
 /**
- * `await import('package')` gives the names of a CommonJS package too, which Node.js reads from its text; esbuild would give its
- * default export alone, and who looks for credentials late would find no function. So each is asked for its names here.
+ * An esbuild plugin that keeps the named exports of a dynamically imported CommonJS package, as Node.js does. esbuild would provide only
+ * the default export, which breaks lazily loaded credential providers.
  */
 export const lateImports: Plugin = {
   name: 'late-imports',

@@ -1,14 +1,11 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** Licences that allow a copy in a bundle as long as their text goes with it. */
+/** Licences that allow bundling if their text is included. */
 const permissive =
   /^\(?(0BSD|Apache-2\.0|BlueOak-1\.0\.0|BSD-[23]-Clause|ISC|MIT|MPL-2\.0|Public Domain|Unlicense)\b/;
 
-/**
- * The licences of all packages that modules belong to, with their texts. `modules` are paths from `root`. Rejects for a package whose
- * licence is not a permissive one.
- */
+/** The licence texts of all packages that `modules` (paths from `root`) belong to. Rejects if a licence is not permissive. */
 export async function licencesOf(root: string, modules: readonly string[]): Promise<string> {
   const folders = new Set(
     modules.flatMap((path) => /^[^:]*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []),
@@ -33,6 +30,6 @@ interface Manifest {
   readonly name: string;
   readonly version: string;
   readonly license?: string;
-  /** As older packages write it. */
+  /** The legacy form of `license`. */
   readonly licenses?: readonly { readonly type: string }[];
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { atItsPlace, beginningOf } from './own-places.js';
 
-test('a module finds in a bundle what lay beside its source', () => {
+test('a bundled module finds the files that were beside its source', () => {
   const text = "const one = join(import.meta.dirname, '../x');\nconst two = new URL('y', import.meta.url);\n";
   expect(atItsPlace(text, 'infra/v2/src/identity.ts')).toBe(
     'const one = join(moultPath("infra/v2/src"), \'../x\');\n' +

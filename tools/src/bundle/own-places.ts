@@ -3,8 +3,8 @@ import { dirname, relative, sep } from 'node:path';
 import type { Plugin } from 'esbuild';
 
 /**
- * A bundled module is no longer where its source was, and reads files beside it all the same: image definitions, manifests,
- * programs that it starts. So it takes the bundle's root folder for that of the repository, and itself to be where it was.
+ * An esbuild plugin that makes `import.meta` refer to a module's original path below the bundle's root. Modules then still find
+ * neighbouring files, such as image definitions, manifests and child programs.
  */
 export function ownPlaces(root: string): Plugin {
   return {
@@ -15,7 +15,7 @@ export function ownPlaces(root: string): Plugin {
         if (own.startsWith('..') || own.includes('node_modules/')) return undefined;
         return { contents: atItsPlace(await readFile(path, 'utf8'), own), loader: 'ts' };
       });
-      // It loads its compiler by a path that only it knows.
+      // jiti loads its compiler through `createRequire`, which esbuild cannot follow.
       build.onLoad({ filter: /[\\/]jiti[\\/]lib[\\/]jiti\.mjs$/ }, async ({ path }) => {
         const text = await readFile(path, 'utf8');
         const bundled = text.replace(
@@ -29,19 +29,19 @@ export function ownPlaces(root: string): Plugin {
   };
 }
 
-/** The text of a module whose `import.meta` names its source, `own` being the path from the repository's root. Pure. */
+/** Rewrites a module's `import.meta` to refer to `own`, its source path from the repository root. Pure. */
 export function atItsPlace(text: string, own: string): string {
   return text
     .replaceAll('import.meta.dirname', `moultPath(${JSON.stringify(dirname(own))})`)
     .replaceAll('import.meta.url', `moultUrl(${JSON.stringify(own)})`);
 }
 
-/** What every file of a bundle begins with. `up` leads from it to the bundle's root: `./`, `../../`. Pure. */
+/** The header of every file in a bundle. `up` is the relative path to the bundle's root, such as `../../`. Pure. */
 export function beginningOf(up: string): string {
   return [
     "import { createRequire as moultRequire } from 'node:module';",
     "import { fileURLToPath as moultToPath } from 'node:url';",
-    // CommonJS packages ask for these.
+    // CommonJS packages need these globals.
     'const require = moultRequire(import.meta.url);',
     'const __filename = moultToPath(import.meta.url);',
     'const __dirname = import.meta.dirname;',

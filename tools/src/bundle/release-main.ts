@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { glob } from 'tinyglobby';
 import { writeBundle } from './bundle.js';
 
-/** A running command loads parts of its bundle late, so a bundle is kept for this long after its last use (ms). */
+/** A running command loads parts of its bundle lazily, so a bundle is kept for this long after its last use (ms). */
 const keptMs = 7 * 24 * 3_600_000;
 
 const root = resolve(import.meta.dirname, '../../..');

@@ -7,7 +7,7 @@ import { CannotBuild } from './cannot-build.js';
 
 let folder: string;
 
-/** Stands in for the docker client: it has the images and reaches the registry that a file in `folder` says. */
+/** A fake docker client. Files in `folder` define its images and whether it reaches the registry. */
 const client = `#!/bin/sh
 for last; do :; done
 case $1 in
@@ -22,7 +22,7 @@ beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'moult-base-'));
   await program('docker', client);
   for (const name of ['images', 'asked']) await writeFile(join(folder, name), '');
-  // Nothing else is on the PATH but what these programs are made of.
+  // The PATH has only the commands that the fake programs need.
   for (const name of ['grep', 'sed', 'cat'])
     await program(name, `#!/bin/sh\nPATH=/usr/bin:/bin exec ${name} "$@"\n`);
   vi.stubEnv('PATH', folder);
@@ -41,20 +41,20 @@ async function program(name: string, text: string): Promise<void> {
 const asked = async (): Promise<string[]> =>
   (await readFile(join(folder, 'asked'), 'utf8')).trimEnd().split('\n');
 
-test('where a registry answers the base is of its image, whatever is installed here', async () => {
+test('with a reachable registry, the base comes from Debian’s image', async () => {
   await program('mmdebstrap', '#!/bin/sh\n');
   await writeFile(join(folder, 'registry'), '');
   await baseImage({});
   expect(await asked()).toEqual(['pull debian:trixie-slim', 'build from debian:trixie-slim']);
 });
 
-test('where none answers the base is made of packages', async () => {
+test('without a registry, the base is built from packages', async () => {
   await program('mmdebstrap', '#!/bin/sh\n');
   await baseImage({});
   expect(await asked()).toEqual(['pull debian:trixie-slim', 'import']);
 });
 
-test('offline no registry is asked, and an image that is here is taken', async () => {
+test('offline, no registry is contacted and a local image is used', async () => {
   await program('mmdebstrap', '#!/bin/sh\n');
   await baseImage({ MOULT_OFFLINE: '1' });
   await writeFile(join(folder, 'images'), 'debian:trixie-slim\n');
@@ -62,7 +62,7 @@ test('offline no registry is asked, and an image that is here is taken', async (
   expect(await asked()).toEqual(['import', 'build from debian:trixie-slim']);
 });
 
-test('where there is neither it says what to install', async () => {
+test('with neither, the error says what to install', async () => {
   const refused = await baseImage({}).catch((error: unknown) => error);
   expect(refused).toBeInstanceOf(CannotBuild);
   expect(String(refused)).toContain('next: sudo apt-get install mmdebstrap');

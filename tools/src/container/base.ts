@@ -5,46 +5,45 @@ import { execa } from 'execa';
 import { CannotBuild } from './cannot-build.js';
 import { docker, inspected } from './docker.js';
 
-/** Debian's release whose Node.js is new enough. */
+/** The Debian version whose Node.js is new enough. */
 const suite = 'trixie';
 
 /** Debian's public image, which has little more than apt. */
 const published = `debian:${suite}-slim`;
 
-/** `openssh-client` for who reaches machines through a jump host, `iproute2` for the routes of a host that has a local cloud. */
+/** `openssh-client` is for jump hosts, and `iproute2` for reading the routes of a host with a local cloud. */
 const packages = ['nodejs', 'ca-certificates', 'openssh-client', 'iproute2'];
 
-/** Of packages only what runs; their licences stay. */
+/** Exclude documentation and locales, but keep the licences. */
 const left = ['man', 'locale', 'doc', 'info'].map((name) => `--dpkgopt=path-exclude=/usr/share/${name}/*`);
 const kept = '--dpkgopt=path-include=/usr/share/doc/*/copyright';
 
 const path = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
-/** Of what was installed only files that are the same at every time; the rest gets one date. */
+/** A reproducible installation: it deletes files that vary between builds, and gives the rest a fixed date. */
 const install = [
   'touch /begun',
   'apt-get update',
   `apt-get install -y --no-install-recommends ${packages.join(' ')}`,
   'rm -rf /var/lib/apt/lists/* /var/cache/apt/* /var/cache/ldconfig/* /var/log/*',
-  // Below the other folders is what the engine mounts.
+  // The other top-level folders have Docker's mounts.
   'find /etc /opt /root /run /tmp /usr /var -xdev -newer /begun -exec touch --no-dereference --date=@0 {} +',
   'rm /begun',
 ].join(' && ');
 
-/** Another list of packages is another base. */
+/** A hash of the recipe for the image's tag, so that a changed recipe gives a new base image. */
 const recipe = createHash('sha256')
   .update(JSON.stringify([packages, left, kept, path, install]))
   .digest('hex')
   .slice(0, 12);
 
-/** A pull of 30 MB, or the knowledge that no registry answers (ms). */
+/** Timeout for pulling about 30 MB, or for finding that no registry responds (ms). */
 const pullMs = 120_000;
 
 /**
- * The image that all others begin with, made once on a machine: Debian with Node.js. Removed, it is made again of today's packages. It begins
- * with Debian's public image, where that is on this machine or a registry has it; else `mmdebstrap` makes it of Debian's packages.
- * `MOULT_OFFLINE=1`: no registry is asked.
- * @throws {CannotBuild} when neither is to be had.
+ * Builds the base image (Debian with Node.js) unless this host has it. It starts from Debian's public image if that is local or can be
+ * pulled, and otherwise uses `mmdebstrap`. `MOULT_OFFLINE=1` prevents the pull.
+ * @throws {CannotBuild} if neither is available.
  */
 export async function baseImage(env: Readonly<Record<string, string | undefined>>): Promise<string> {
   const tag = `moult-base:${suite}-${recipe}`;
@@ -77,7 +76,7 @@ async function fromPackages(tag: string): Promise<void> {
   const options = ['--quiet', '--variant=minbase', `--include=${packages.join(',')}`, ...left, kept];
   const child = spawn('mmdebstrap', [...options, suite, '-'], {
     stdio: ['ignore', 'pipe', 'inherit'],
-    // It dates every file by this.
+    // mmdebstrap uses this as every file's date.
     env: { ...process.env, SOURCE_DATE_EPOCH: '0' },
   });
   const ended = once(child, 'exit') as Promise<[number | null]>;
@@ -92,7 +91,7 @@ async function fromPackages(tag: string): Promise<void> {
   );
 }
 
-/** Makes the base of an image that has apt. */
+/** Builds the base image from an image that has apt. */
 async function fromPublished(image: string, tag: string): Promise<void> {
   process.stderr.write(`${tag}: a base of ${image} …\n`);
   await execa('docker', ['build', '--tag', tag, '-'], {

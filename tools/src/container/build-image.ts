@@ -12,7 +12,7 @@ import { writeTerraform } from './terraform-part.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 
-/** Labels by which an image says what it is made of. */
+/** The labels that describe an image's contents. */
 const labels = {
   version: 'org.opencontainers.image.version',
   commit: 'org.opencontainers.image.revision',
@@ -22,7 +22,7 @@ const labels = {
   terraform: 'moult.digest.terraform',
 } as const;
 
-/** Makes the container image of a release, and answers with its id. `env` is that of `baseImage`. */
+/** Builds the container image of a release, and returns its id. `env` is passed to `baseImage`. */
 export async function buildImage(
   { tag, project, manifests, images, previous }: ReleaseImage,
   env: Readonly<Record<string, string | undefined>>,
@@ -37,14 +37,14 @@ export async function buildImage(
     manifests: images.length === 0 ? manifests : [...manifests, 'packages/moult'],
   });
   await copyFile(join(import.meta.dirname, 'start.sh'), join(files.path, 'opt/moult/start'));
-  // Who has an image and no clone takes the script from there.
+  // Users without a clone copy the `run` script out of the image.
   await copyFile(join(root, 'infra/run'), join(files.path, 'opt/moult/run'));
   const manifest = await readFile(join(root, project, 'package.json'), 'utf8');
   const { version } = JSON.parse(manifest) as { version: string };
   const said = {
     [labels.version]: version,
     [labels.commit]: await commit(),
-    // Terraform's is the Business Source License; its text is in the image.
+    // Terraform is under the Business Source License, whose text is in the image.
     [labels.licences]: 'Apache-2.0 AND BUSL-1.1 AND MPL-2.0',
     [labels.release]: await digestOf(folder),
     [labels.terraform]: tools.digest,
@@ -61,13 +61,13 @@ export async function buildImage(
   return (await inspected(tag, '{{.Id}}')) ?? '';
 }
 
-/** What definitions of a machine image refer to: files of its service, and those that all nodes have. Pure. */
+/** The patterns of the files that a machine image's definition uses: its service's, and those shared by all nodes. Pure. */
 function filesOf(image: string): readonly string[] {
   const [service = ''] = image.split('/');
   return [`images/{guest,${service}}/{shared,edition}-*/**/*`, '!**/*.ts'];
 }
 
-/** Modules to start, by where they are looked for: the release, and what builds its machine images. Pure. */
+/** The bundle's entry points by path: the release, and the builder and definitions of its machine images. Pure. */
 function programsOf(main: string, images: readonly string[]): Readonly<Record<string, string>> {
   const builder = ['packages/moult/src/main', 'packages/cli/src/embedded-main'];
   const definitions = images.map((image) => `images/${image}/image`);
@@ -78,7 +78,7 @@ function programsOf(main: string, images: readonly string[]): Readonly<Record<st
   };
 }
 
-/** What all releases have in common is one image, so that their layers are the same: it is most of their size. */
+/** Builds the image with Terraform and its provider. All releases share these layers, which are most of their size. */
 async function toolsImage(
   env: Readonly<Record<string, string | undefined>>,
 ): Promise<{ readonly tag: string; readonly digest: string }> {
@@ -90,15 +90,15 @@ async function toolsImage(
   const settings = {
     MOULT_TERRAFORM: '/opt/moult/terraform/terraform',
     MOULT_TF_CLI_CONFIG_FILE: '/opt/moult/terraform/terraform.rc',
-    // Where `infra/run` puts the release before.
+    // The folder into which `infra/run` puts the previous release.
     MOULT_RELEASES: '/opt/moult/previous',
-    // Commands that it prints begin with this, unless the script says how it was typed.
+    // The prefix of printed commands, unless the script passes the path by which it was called.
     MOULT_COMMAND: 'infra/run',
     NODE_NO_WARNINGS: '1',
   };
   const lines = [
     ...Object.entries(settings).map(([name, value]) => `ENV ${name}=${value}`),
-    // For a container without a mounted folder, whoever its user is.
+    // A working folder that any user can write, for a container without a mounted one.
     'RUN mkdir --mode=1777 /work && touch --date=@0 /work',
     'WORKDIR /work',
     'ENV HOME=/work',

@@ -5,26 +5,26 @@ import { writeLayer } from './layer.js';
 
 const scratch = resolve(import.meta.dirname, '../../../.moult/containers');
 
-/** What an image has beside that on which it stands. */
+/** The additions to a base image. */
 export interface OnTop {
   readonly tag: string;
-  /** Everything below this folder stands in the image as it stands there. */
+  /** A folder whose contents are copied to the image's root. */
   readonly files: string;
   /** Further lines of its Dockerfile. */
   readonly lines: readonly string[];
 }
 
-/** Makes an image on top of another one. The same files give the same layer, whoever built it and when, and a registry has it once. */
+/** Builds an image on top of another. The layer is reproducible, so a registry stores it only once. */
 export async function buildOn(base: string, { tag, files, lines }: OnTop): Promise<void> {
   await using context = await scratchFolder('context');
   await writeLayer(files, join(context.path, 'layer.tar'));
-  // An archive is unpacked with its dates; folders of what is copied would get those of today.
+  // ADD keeps an archive's dates, whereas COPY would give folders the current date.
   const file = [`FROM ${base}`, 'ADD layer.tar /', ...lines, ''];
   await writeFile(join(context.path, 'Dockerfile'), file.join('\n'));
   await docker(['build', '--quiet', '--tag', tag, context.path]);
 }
 
-/** A folder of the checkout that is gone afterwards: in /tmp there may be too little room for a provider. */
+/** A temporary folder inside the checkout, because /tmp may be too small for a provider. */
 export async function scratchFolder(what: string): Promise<AsyncDisposable & { readonly path: string }> {
   await mkdir(scratch, { recursive: true });
   const path = await mkdtemp(join(scratch, `${what}-`));

@@ -1,4 +1,4 @@
-/** Why no image can be made here, as a sentence for whoever asked for one, and what to type. */
+/** An error that prevents building a container image, with the next step for the user. */
 export class CannotBuild extends Error {
   override readonly name = 'CannotBuild';
   constructor(because: string, next: string, options?: ErrorOptions) {

@@ -22,10 +22,10 @@ import { startRegistry } from './testing/registry.js';
 
 const run = resolve(import.meta.dirname, '../../../infra/run');
 
-/** Who types here: nobody whom the system knows, and in no group but the one that may talk to the engine. */
+/** The uid that runs the commands. It has no passwd entry, and only Docker's group. */
 const uid = 1000;
 
-/** Stands in for a release: it says which of its streams are a terminal, and asks a question. */
+/** A fake release, which prints which of its streams are terminals and shows a confirmation prompt. */
 const release = `
 import { createInterface } from 'node:readline/promises';
 import { isatty } from 'node:tty';
@@ -50,7 +50,7 @@ const prefix = `moult-test-${String(process.pid)}/`;
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'moult-container-'));
   ({ gid } = await stat('/var/run/docker.sock'));
-  // Tests ask no registry but their own.
+  // Tests contact only their own registry.
   base = await baseImage({ MOULT_OFFLINE: '1' });
   await built(`${prefix}${tag}`, 0o077, 1_000_000);
   await mkdir(join(folder, 'home'));
@@ -62,7 +62,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-/** Builds the same image as somebody whose umask is another one, at another time. */
+/** Builds the same image with another umask and other file dates. */
 async function built(name: string, umask: number, seconds: number): Promise<void> {
   const files = await mkdtemp(join(folder, 'files-'));
   const moult = join(files, 'opt/moult');
@@ -77,7 +77,7 @@ async function built(name: string, umask: number, seconds: number): Promise<void
   await buildOn(base, { tag: name, files, lines: [`ENTRYPOINT ${JSON.stringify(entry)}`] });
 }
 
-/** Types a line into a shell at a terminal; `answer` is typed there too. */
+/** Runs a line in a shell on a pseudo-terminal, with `answer` as its input. */
 async function typed(line: string, answer: string, images = prefix) {
   const { exitCode, stdout } = await execa('script', ['-qec', line, '/dev/null'], {
     cwd: folder,
@@ -91,7 +91,7 @@ async function typed(line: string, answer: string, images = prefix) {
   return { code: exitCode, said: stdout };
 }
 
-// Else a registry would have the AWS provider once for every release.
+// Otherwise a registry would store the AWS provider once per release.
 test('the same files give the same layers, whoever builds them and when', async () => {
   const again = `${prefix}again:v0`;
   await built(again, 0o022, 2_000_000);
@@ -100,7 +100,7 @@ test('the same files give the same layers, whoever builds them and when', async 
   await docker(['image', 'rm', again]);
 });
 
-test('at a terminal a question is answered and Ctrl-C heard, also while data go to a file', async () => {
+test('on a terminal, prompts and Ctrl-C work even while standard output goes to a file', async () => {
   const whole = await typed(`${run} v0 create`, 'yes\n');
   expect(whole.said).toContain('{"terminals":[0,1,2]}');
   expect(whole.said).toContain('answer: yes');
@@ -125,7 +125,7 @@ test('at a terminal a question is answered and Ctrl-C heard, also while data go 
 
 test('an image that was pushed to a registry is fetched from there and started', async () => {
   await using registry = await startRegistry(folder);
-  // As the owner of a repository writes it; registries have small letters alone.
+  // A repository owner's name may have capitals, but registries accept only lower case.
   const team = `${registry.prefix}Team/`;
   await docker(['tag', `${prefix}${tag}`, tag]);
   const { name, digest } = await pushImage(tag, team);

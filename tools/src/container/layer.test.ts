@@ -11,7 +11,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true }));
 
-/** The same two files, as somebody writes them whose umask is another one, at another time. */
+/** Writes the same two files with another umask and other dates. */
 async function written(name: string, umask: number, seconds: number, program = 0o777): Promise<string> {
   const place = join(folder, name);
   await mkdir(join(place, 'opt'), { recursive: true });
@@ -24,7 +24,7 @@ async function written(name: string, umask: number, seconds: number, program = 0
   return place;
 }
 
-test('a layer depends neither on dates nor on the umask, and everybody may read what is in it', async () => {
+test('a layer depends neither on dates nor on the umask, and its files are world-readable', async () => {
   const strict = await written('strict', 0o077, 1_000_000);
   const usual = await written('usual', 0o022, 2_000_000);
   expect(await digestOf(strict)).toBe(await digestOf(usual));
@@ -39,7 +39,7 @@ test('a layer depends neither on dates nor on the umask, and everybody may read 
   ]);
 });
 
-test('what can no longer be started is another content', async () => {
+test('removing a file’s execute bit changes the digest', async () => {
   const program = await written('program', 0o022, 1_000_000);
   const text = await written('text', 0o022, 1_000_000, 0o666);
   expect(await digestOf(program)).not.toBe(await digestOf(text));

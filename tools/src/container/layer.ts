@@ -3,20 +3,20 @@ import { pipeline } from 'node:stream/promises';
 import { execa } from 'execa';
 
 /**
- * Options of GNU tar with which an archive depends on names and contents, and on nothing else: neither on dates and owners, nor on the
- * umask of who wrote the files. Everybody may read them, because a container's user is known there by a number alone.
+ * GNU tar options for an archive that does not depend on dates, owners or the umask. Files are world-readable, because a container may run
+ * with any uid.
  */
 const alike = [
   ...['--format=gnu', '--sort=name', '--hard-dereference', '--mtime=@0'],
   ...['--owner=0', '--group=0', '--numeric-owner', '--mode=u=rwX,go=rX'],
 ];
 
-/** Writes everything below a folder into an archive, as a layer of an image: the same content gives the same bytes. */
+/** Writes a folder's contents into a reproducible archive, for use as an image layer. */
 export async function writeLayer(folder: string, archive: string): Promise<void> {
   await execa('tar', [...alike, '--create', '--file', archive, '--directory', folder, '.']);
 }
 
-/** SHA-256 of that archive: the same content has the same digest, whenever and by whom it was written. */
+/** The SHA-256 of a folder's reproducible archive. */
 export async function digestOf(folder: string): Promise<string> {
   const archive = execa('tar', [...alike, '--create', '--directory', folder, '.'], { buffer: false });
   const hash = createHash('sha256');

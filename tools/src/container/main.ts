@@ -1,4 +1,4 @@
-// Makes the container image of a release. Usage: main.ts infra-v1
+// Builds the container image of a release. Usage: main.ts infra-v1
 import { buildImage } from './build-image.js';
 import { CannotBuild } from './cannot-build.js';
 import { inspected } from './docker.js';

@@ -1,11 +1,11 @@
 import { docker, inspected } from './docker.js';
 
-/** Pushes an image of this machine below a place in a registry: `infra:v1` to `ghcr.io/acme/infra:v1`. */
+/** Pushes a local image under a registry prefix: `infra:v1` becomes `ghcr.io/acme/infra:v1`. */
 export async function pushImage(
   tag: string,
   prefix: string,
 ): Promise<{ readonly name: string; readonly digest: string }> {
-  // Registries take small letters alone, and the owner of a repository may have others.
+  // Registries accept only lower case, but a repository owner's name may have capitals.
   const there = `${prefix.toLowerCase()}${tag}`;
   await docker(['tag', tag, there]);
   await docker(['push', there]);

@@ -2,15 +2,15 @@ import { type Catalogue, previousRelease, readCatalogue } from '../catalogue/cat
 
 /** A release as a container image. */
 export interface ReleaseImage {
-  /** `infra:v1` */
+  /** The image's tag, such as `infra:v1`. */
   readonly tag: string;
   /** Folder of the release in the repository. */
   readonly project: string;
-  /** Releases whose name and version its programs read: its own, and the one that it upgrades. */
+  /** The releases whose manifests its programs read: its own and its predecessors'. */
   readonly manifests: readonly string[];
-  /** Definitions of machine images that can be built with it: of its own, and of the one that it upgrades. */
+  /** The machine images that it can build: its own and the previous release's. */
   readonly images: readonly string[];
-  /** The image of the release before it, which `test-upgrade` begins with. */
+  /** The container image of the previous release, which `test-upgrade` starts from. */
   readonly previous: string | null;
 }
 

@@ -11,8 +11,8 @@ let folder: string;
 let work: string;
 
 /**
- * Stands in for the docker client: it notes its arguments, a line each, and has the images that a file names. A registry has `there/infra:v1`
- * and `there/infra:v2`, and of infra:v2 an image says that it comes after infra:v1.
+ * A fake docker client, which records its arguments and has the images listed in a file. Its registry has `there/infra:v1` and
+ * `there/infra:v2`, and the label of infra:v2 names infra:v1 as its predecessor.
  */
 const client = `#!/bin/sh
 for last; do :; done
@@ -30,7 +30,7 @@ case $1 in
 esac
 `;
 
-/** Every release that is typed here, as images of this machine. */
+/** The local images of all releases that these tests run. */
 const images = ['infra:v1', 'infra:v2', 'infra-etcd-v2', 'infra-setup'];
 
 beforeEach(async () => {
@@ -44,7 +44,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true }));
 
-/** Types a line in the working folder, and gives what docker was asked for. */
+/** Runs `infra/run` in the working folder, and returns the recorded docker arguments. */
 async function asked(args: readonly string[], env: Readonly<Record<string, string>> = {}) {
   const end = await execa(run, args, {
     cwd: work,
@@ -72,13 +72,13 @@ test.each([
   expect(code).toBe(3);
 });
 
-test('images of a registry are named by their place there, and fetched when they are first needed', async () => {
+test('images from a registry use its prefix, and are pulled on first use', async () => {
   expect((await asked(['v2', 'plan'], { MOULT_IMAGES: 'there/' })).lines).toContain('there/infra:v2');
   expect(await readFile(join(folder, 'images'), 'utf8')).toContain('there/infra:v2\n');
 });
 
-// Else Docker would look for it in its public registry, where anybody may have put one with that name.
-test('an image that was not built here is asked of no registry: it says how to build it', async () => {
+// Otherwise Docker would pull that name from Docker Hub, where anyone could have published it.
+test('a missing local image is not pulled, and the error says how to build it', async () => {
   await writeFile(join(folder, 'images'), '');
   for (const [release, project] of Object.entries({ v1: 'infra-v1', 'etcd-v1': 'infra-etcd-v1' })) {
     const { code, said, lines } = await asked([release, 'create']);
@@ -88,14 +88,14 @@ test('an image that was not built here is asked of no registry: it says how to b
   }
 });
 
-test('an engine that does not answer is not taken for one without the image', async () => {
+test('an unreachable Docker Engine is not mistaken for a missing image', async () => {
   await writeFile(join(folder, 'silent'), '');
   const { code, said } = await asked(['v1', 'create']);
   expect(said).toBe('Cannot connect to the Docker daemon');
   expect(code).toBe(1);
 });
 
-test('credentials go by name, and what is meant for this machine or for other work stays here', async () => {
+test('credentials are passed by name, and unrelated or host-specific variables are not passed', async () => {
   const env = {
     ENV: 'prod',
     AWS_SECRET_ACCESS_KEY: 'very secret',
@@ -109,7 +109,7 @@ test('credentials go by name, and what is meant for this machine or for other wo
   expect(lines).toEqual(expect.arrayContaining(['ENV', 'AWS_SECRET_ACCESS_KEY', 'https_proxy']));
 });
 
-test('the working folder, keys and logins are where they are here, a file that is named twice once', async () => {
+test('the working folder, keys and credentials are mounted at their host paths, each only once', async () => {
   const key = join(folder, 'key');
   await writeFile(key, '');
   const { lines } = await asked(['v1', 'create', '--identity-file', '../key'], { MOULT_IDENTITY_FILE: key });
@@ -119,11 +119,11 @@ test('the working folder, keys and logins are where they are here, a file that i
   expect(lines[lines.indexOf('--user') + 1]).toBe(
     `${String(process.getuid?.())}:${String(process.getgid?.())}`,
   );
-  // Nobody sits at a terminal here.
+  // The test has no terminal.
   expect(lines).not.toContain('--tty');
 });
 
-test('an upgrade is tested from the image of the release before, and not without it', async () => {
+test('test-upgrade starts from the previous release’s image, and requires it', async () => {
   await writeFile(join(folder, 'images'), 'infra:v2\n');
   const without = await asked(['v2', 'test-upgrade']);
   expect(without.said).toContain('next: npx nx run infra-v1:artifact');
@@ -135,39 +135,46 @@ test('an upgrade is tested from the image of the release before, and not without
   expect(await readFile(join(previous, 'from'), 'utf8')).toBe('container-1:/opt/moult/release\n');
 });
 
-test('an upgrade is tested from the release before where neither image has been fetched yet', async () => {
+test('test-upgrade also works if neither image has been pulled yet', async () => {
   const { lines } = await asked(['v2', 'test-upgrade'], { MOULT_IMAGES: 'there/' });
   expect(lines.join('\n')).toContain('target=/opt/moult/previous,readonly');
   expect(await readFile(join(folder, 'images'), 'utf8')).toContain('there/infra:v2\nthere/infra:v1\n');
 });
 
-test('the image builder keeps its downloads where it does without a container', async () => {
+test('the image builder uses the same download cache as without a container', async () => {
   const { lines } = await asked(['v2', 'image', 'build', 'consul/v2']);
   const cache = join(folder, 'home/.cache');
   expect(lines).toContain(`type=bind,source=${cache}/moult,target=${cache}/moult`);
   expect(lines).toContain(`XDG_CACHE_HOME=${cache}`);
 });
 
-// `script` gives what it starts a terminal; what is redirected there is none.
+// `script` provides a terminal, but a redirected stream is not one.
 test.each([
   ['', { own: ['--interactive', '--tty'] }],
   [' >out', { lent: '02' }],
   [' 2>out', { lent: '01' }],
   [' </dev/null', { lent: '12' }],
   [' </dev/null 2>out', { lent: '1' }],
-])('at a terminal with%s, the others are one in the container too', async (redirected, wanted) => {
-  const line = `${run} v1 create${redirected}`;
-  const env = { PATH: `${folder}:${process.env['PATH'] ?? ''}`, FOLDER: folder, HOME: join(folder, 'home') };
-  const options = { cwd: work, env, extendEnv: false, stdin: 'ignore', reject: false } as const;
-  expect((await execa('script', ['-qec', line, '/dev/null'], options)).exitCode).toBe(3);
-  const lines = (await readFile(join(folder, 'asked'), 'utf8')).split('\n');
-  const lent = lines.find((one) => one.startsWith('MOULT_TERMINAL='))?.slice('MOULT_TERMINAL='.length);
-  const own = lines.filter((one) => ['--interactive', '--tty'].includes(one));
-  expect({ own, lent }).toEqual({ own: [], lent: undefined, ...wanted });
-  expect(lines.some((one) => /source=\/dev\/pts\/\d+,target=\/run\/moult-terminal$/.test(one))).toBe(
-    lent !== undefined,
-  );
-});
+])(
+  'on a terminal with%s, the other streams are terminals in the container too',
+  async (redirected, wanted) => {
+    const line = `${run} v1 create${redirected}`;
+    const env = {
+      PATH: `${folder}:${process.env['PATH'] ?? ''}`,
+      FOLDER: folder,
+      HOME: join(folder, 'home'),
+    };
+    const options = { cwd: work, env, extendEnv: false, stdin: 'ignore', reject: false } as const;
+    expect((await execa('script', ['-qec', line, '/dev/null'], options)).exitCode).toBe(3);
+    const lines = (await readFile(join(folder, 'asked'), 'utf8')).split('\n');
+    const lent = lines.find((one) => one.startsWith('MOULT_TERMINAL='))?.slice('MOULT_TERMINAL='.length);
+    const own = lines.filter((one) => ['--interactive', '--tty'].includes(one));
+    expect({ own, lent }).toEqual({ own: [], lent: undefined, ...wanted });
+    expect(lines.some((one) => /source=\/dev\/pts\/\d+,target=\/run\/moult-terminal$/.test(one))).toBe(
+      lent !== undefined,
+    );
+  },
+);
 
 test.each([
   ['', undefined],
@@ -190,7 +197,7 @@ test.each([
   expect(lines.slice(-2)).toEqual(['infra:v1', 'status']);
 });
 
-test('without a release it says what may be typed', async () => {
+test('without a release it prints its usage', async () => {
   const { code, said } = await asked([]);
   expect(said).toContain('ENV=prod infra/run v2 upgrade');
   expect(code).toBe(1);

@@ -6,15 +6,15 @@ import { execa } from 'execa';
 import { onPath } from '../bootstrap/on-path.js';
 import { CannotBuild } from './cannot-build.js';
 
-/** The version that stacks ask for; the same as in `bootstrap/provider.ts`. */
+/** The provider version that stacks require. It must match `bootstrap/provider.ts`. */
 const configuration = {
   terraform: { required_providers: { aws: { source: 'hashicorp/aws', version: '5.100.0' } } },
 };
 
-/** Where it all is in an image. */
+/** Terraform's folder in the image. */
 const home = '/opt/moult/terraform';
 
-/** The provider comes from the image alone: nothing is fetched when a command runs. */
+/** The provider comes only from the image, so commands download nothing. */
 const commandLineConfiguration = `disable_checkpoint = true
 provider_installation {
   filesystem_mirror {
@@ -25,8 +25,8 @@ provider_installation {
 `;
 
 /**
- * Puts Terraform of this machine and its AWS provider into a folder, with their licences. `terraform init` gets the provider as it does
- * for every stack here: from a mirror of this machine, or from the registry.
+ * Copies this host's Terraform, the AWS provider and their licences into a folder. `terraform init` gets the provider from a local mirror
+ * or from the registry.
  */
 export async function writeTerraform(folder: string): Promise<void> {
   const { binary, env } = findTerraform(process.env);

@@ -12,7 +12,7 @@ import { documentedLine } from './testing/documented-line.js';
 
 const run = resolve(import.meta.dirname, '../../../infra/run');
 
-/** Who types here: nobody whom the system knows, and in no group but the one that may talk to the engine. */
+/** The uid that runs the commands. It has no passwd entry, and only Docker's group. */
 const uid = 1000;
 
 let lab: Laboratory;
@@ -24,7 +24,7 @@ beforeAll(async () => {
   lab = await Laboratory.open(consulService, 1, [], { imageStore: join(folder, 'images') });
   ({ gid } = await stat('/var/run/docker.sock'));
   await copyFile(lab.identity, join(folder, 'key'));
-  // What this machine has downloaded and checked is not fetched again.
+  // Reuse this host's verified downloads.
   const downloads = join(homedir(), '.cache/moult');
   await cp(downloads, join(folder, '.cache/moult'), { recursive: true }).catch(() => undefined);
   await execa('chown', ['--recursive', `${String(uid)}:${String(gid)}`, folder]);
@@ -43,7 +43,7 @@ const environment = (): Record<string, string | undefined> => ({
   MOULT_HOME: '',
 });
 
-/** Types a line in an empty folder; at a line like `stopAt` there is a Ctrl-C. */
+/** Runs a line in an empty folder, and sends Ctrl-C at output that matches `stopAt`. */
 async function typed(line: string, stopAt?: RegExp) {
   const child = execa(run, line.split(' '), {
     cwd: folder,
@@ -65,13 +65,13 @@ async function typed(line: string, stopAt?: RegExp) {
   return { code: exitCode, said };
 }
 
-/** Builds the images of releases, and gives the layers of each. */
+/** Builds the images of releases, and returns the layers of each. */
 async function layersOf(...names: readonly string[]): Promise<readonly (readonly string[])[]> {
   const layers = [];
   for (const name of names) {
     const image = releaseImages[name];
     if (image === undefined) throw new Error(`${name} has no image`);
-    // No registry is asked here.
+    // Do not contact a registry.
     await buildImage(image, { MOULT_OFFLINE: '1' });
     const listed = (await inspected(image.tag, '{{join .RootFS.Layers " "}}')) ?? '';
     layers.push(listed.split(' '));
@@ -79,7 +79,7 @@ async function layersOf(...names: readonly string[]): Promise<readonly (readonly
   return layers;
 }
 
-/** Types lines that all have to succeed. */
+/** Runs lines, and expects each to succeed. */
 async function succeeded(...lines: readonly string[]): Promise<void> {
   for (const line of lines) {
     const { code, said } = await typed(line);
@@ -87,9 +87,9 @@ async function succeeded(...lines: readonly string[]): Promise<void> {
   }
 }
 
-test('with two images alone a cluster is tried out, created, upgraded and taken down', async () => {
+test('two container images suffice to test, create, upgrade and destroy a cluster', async () => {
   const [v1 = [], v2 = []] = await layersOf('infra-v1', 'infra-v2');
-  // They differ by the release alone, which comes last.
+  // The images differ only in the last layer, which has the release.
   expect(v2.slice(0, -1)).toEqual(v1.slice(0, -1));
   expect(v2.at(-1)).not.toBe(v1.at(-1));
   const subnet = await bakerySubnet(lab.clients.ec2);
@@ -97,7 +97,7 @@ test('with two images alone a cluster is tried out, created, upgraded and taken 
   await succeeded(`v1 image build consul/v1 --subnet ${subnet}`, 'v1 test-create', 'v1 create');
   const volumes = await lab.volumes('prod');
 
-  // As the guide starts an image without the script, to the local cloud.
+  // The guide's `docker run` line, pointed at the local cloud.
   const status = (await documentedLine('status')).replace(' infra:v1', ' -e AWS_ENDPOINT_URL infra:v1');
   const options = { cwd: folder, uid, gid, env: environment(), extendEnv: false, reject: false } as const;
   const shown = await execa('script', ['-qec', status, '/dev/null'], options);
@@ -111,13 +111,13 @@ test('with two images alone a cluster is tried out, created, upgraded and taken 
   expect(stopped.code, stopped.said).toBe(130);
   const upgraded = await typed('v2 upgrade');
   expect(upgraded.code, upgraded.said).toBe(0);
-  // Exit code 0 of a plan: nothing is left to change.
+  // `plan` exits with 0 if nothing is left to change.
   await succeeded('v2 plan');
   expect(await lab.volumes('prod')).toEqual(volumes);
 
   await succeeded('v2 destroy --yes --delete-data');
   await expect.poll(() => lab.census('prod'), { timeout: 20_000 }).toEqual({});
-  // Whose folder it is can remove all that was written there.
+  // The folder's owner can delete everything that the container wrote.
   await execa('rm', ['-r', join(folder, '.moult')], { uid, gid });
 }, 3_600_000);
 

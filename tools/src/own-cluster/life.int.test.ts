@@ -13,7 +13,7 @@ import { bakerySubnet, Laboratory } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { firstSteps, TeamFolder } from './team-folder.js';
 
-// The tests are the steps of one story, in order.
+// These tests depend on each other, and run in order.
 const stepMs = 900_000;
 const values = new Map([['orders/1', 'paid']]);
 

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { terraformVariables } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
 
-// The tests are the steps of one story, in order.
+// These tests depend on each other, and run in order.
 const stepMs = 900_000;
 const [before, after] = ['7.0.34', '8.0.23'];
 

@@ -71,7 +71,7 @@ async function deletedVolume(cluster: Cluster): Promise<void> {
   const node = cluster.node(2);
   const VolumeId = (await lab.volumes())[node];
   await cluster.terminate(node);
-  // The volume is in use until the instance has ended.
+  // Retry, because the volume is in use until the instance has terminated.
   await expect
     .poll(() => lab.clients.ec2.send(new DeleteVolumeCommand({ VolumeId })), { timeout: 60_000 })
     .toBeDefined();

@@ -82,7 +82,7 @@ async function fromCopyOfRun(place: Place): Promise<void> {
   await write(place, 'before-run');
   await team.moult(`replace dev ${service.name}-2 --yes`);
   await write(place, 'after-run');
-  // Two services take the way for a cluster beyond repair, and two are restored in place.
+  // Snapshot-based services follow the procedure for a cluster beyond repair. The others are restored in place.
   if (service.backup?.method === 'snapshot') await team.moult('destroy dev --yes');
   const listed = await team.moult(fromGuide('backup prod list'));
   const id = [...listed.matchAll(/\d{8}-\d{6}-\w+-2/g)].at(-1)?.[0] ?? 'none';
@@ -129,7 +129,7 @@ test.each(restorable.map((one) => [one.name, one] as const))(
     await afterTotalLoss(place);
     if (service.name === 'postgres') expect(await archiveModes(place)).toEqual(['off', 'off', 'off']);
     await fromCopyOfRun(place);
-    // Every member has restarted since.
+    // Every member has restarted since the restore.
     if (service.name === 'postgres') expect(await archiveModes(place)).toEqual(['off', 'off', 'off']);
     await intoOtherEnvironment(place);
 

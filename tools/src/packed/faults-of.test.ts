@@ -58,7 +58,7 @@ test('types that resolve to nothing are a fault', async () => {
   );
 });
 
-test('types that say CommonJS of an ES module are a fault', async () => {
+test('CommonJS types for an ES module are a fault', async () => {
   const exports = { '.': { types: './dist/index.d.cts', default: './dist/index.js' } };
   const files = { 'dist/index.js': sound['dist/index.js'], 'dist/index.d.cts': sound['dist/index.d.ts'] };
   expect(await faults({ ...files, 'package.json': JSON.stringify({ ...manifest, exports }) })).toContain(

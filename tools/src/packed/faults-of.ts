@@ -3,10 +3,10 @@ import { problemKindInfo } from '@arethetypeswrong/core/problems';
 import { publint } from 'publint';
 import { formatMessage } from 'publint/utils';
 
-/** Nobody is promised these ways to resolve a package: all of ours are ES modules with `exports`. */
+/** The unsupported module resolution modes. All of Moult's packages are ES modules with `exports`. */
 const unpromised: readonly string[] = ['node10', 'node16-cjs'];
 
-/** What is wrong with a package as it would be published, a sentence each: with its manifest and files, then with its types. */
+/** The problems of a packed package, one sentence each: first of its manifest and files, then of its types. */
 export async function faultsOf(tarball: Uint8Array<ArrayBuffer>): Promise<string[]> {
   const { messages, pkg } = await publint({
     pack: { tarball: tarball.slice().buffer },

@@ -8,7 +8,7 @@ import { faultsOf } from './faults-of.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 
-/** What `npm pack --json` says of each package, in the order they were named. */
+/** The output of `npm pack --json`, in the order of its arguments. */
 const packed = z.array(z.object({ id: z.string(), filename: z.string() }));
 
 const folders = process.argv.length > 2 ? process.argv.slice(2) : await publicFolders(root);

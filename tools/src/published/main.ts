@@ -1,17 +1,17 @@
-// Runs a command that installs packages of Moult. As long as npm's registry has none of them, they come from one on this
-// machine, made of this checkout. Usage: main.ts PROGRAM ARGUMENT...
+// Runs a command that installs Moult's packages. While they are not on npm, it serves this checkout's packages from a local registry.
+// Usage: main.ts PROGRAM ARGUMENT...
 import { execa } from 'execa';
 import { publishHere } from './publish-here.js';
 
 const [program = '', ...args] = process.argv.slice(2);
 
-/** Any of them will do: they are published together. A registry that does not answer has not said that there is none. */
+/** Checks one package, because all are published together. Only a 404 counts as unpublished, not an unreachable registry. */
 async function isUnpublished(): Promise<boolean> {
   const { failed, stderr } = await execa('npm', ['view', '@moult/cli', 'version'], { reject: false });
   return failed && stderr.includes('npm error code E404');
 }
 
-// Ctrl-C reaches every program in this terminal. They end, and then so does this one, with nothing left behind.
+// Ctrl-C also reaches the child processes. This one waits for them, and then cleans up.
 const interrupted = new AbortController();
 process.on('SIGINT', () => {
   interrupted.abort();
@@ -29,7 +29,7 @@ async function runWithPackages(): Promise<void> {
 }
 
 try {
-  // Who only asks for help waits for no packages.
+  // `--help` needs no packages.
   if (args.includes('--help') || !(await isUnpublished())) await run({});
   else await runWithPackages();
 } catch (error) {

@@ -4,8 +4,8 @@ import { type LocalRegistry, startRegistry } from '../workspace/registry.js';
 import { scratchWorkspace } from '../workspace/scratch.js';
 
 /**
- * An npm registry on loopback that has every public package of this checkout, packed as a release packs it. Throws an Error
- * with all that was printed when one cannot be published.
+ * Starts an npm registry on loopback, and publishes every public package of this checkout to it. Throws an Error with the output if that
+ * fails.
  */
 export async function publishHere(): Promise<LocalRegistry> {
   await using scratch = await scratchWorkspace({ built: true });

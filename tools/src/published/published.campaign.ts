@@ -28,7 +28,7 @@ afterAll(async () => {
   await rm(consumer, { recursive: true, force: true });
 });
 
-test('with the published packages alone, the release before makes a cluster and this one upgrades it', async () => {
+test('with only the published packages, the previous release creates a cluster and this one upgrades it', async () => {
   await writeFile(join(consumer, '.npmrc'), registry.npmrc);
   await writeFile(join(consumer, 'package.json'), '{ "private": true, "type": "module" }\n');
   const install = ['install', '--no-audit', '--no-fund', '--loglevel=error', '@moult/infra-v2'];

@@ -1,5 +1,4 @@
-// Pushes the container image of a release, and prints `name=` and `digest=` of what the registry has then.
-// Usage: main.ts infra-v1 ghcr.io/acme/
+// Pushes the container image of a release, and prints its `name=` and `digest=` in the registry. Usage: main.ts infra-v1 ghcr.io/acme/
 import { pushImage } from '../container/push-image.js';
 import { releaseImages } from '../container/releases.js';
 

@@ -16,7 +16,7 @@ afterEach(async () => {
   await rm(root, { recursive: true, force: true });
 });
 
-test('a public manifest gains its repository and stays what it was otherwise, down to the order of its fields', async () => {
+test('a public manifest gains its repository and is otherwise unchanged, including the order of its fields', async () => {
   const nx = { name: 'a', tags: ['layer:core', 'public'], targets: { int: { command: 'x' } } };
   const before = { name: '@moult/a', version: '1.0.0', nx, dependencies: { b: '^1.0.0' } };
   await manifest('packages/a', before);

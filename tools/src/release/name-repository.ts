@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { publicFolders } from './public-folders.js';
 
 /**
- * Writes into every public package where it was built from, as npm's provenance wants it. Only a release knows the
- * repository's address, so it stands in no committed manifest. Answers with the folders it changed.
+ * Adds the `repository` field, which npm provenance requires, to every public package, and returns their folders. The URL is known only at
+ * publication, so it is not committed.
  */
 export async function nameRepository(root: string, url: string): Promise<string[]> {
   const folders = await publicFolders(root);

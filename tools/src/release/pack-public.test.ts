@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { packPublic } from './pack-public.js';
 
-test('a packed package goes with a checksum, which notices any change of it', async () => {
+test('a packed package has a checksum that detects any change', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'moult-pack-'));
   try {
     await writeFile(join(folder, 'package.json'), '{ "name": "@moult/planted", "version": "1.2.3" }');

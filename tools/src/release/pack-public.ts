@@ -6,10 +6,7 @@ import { z } from 'zod';
 
 const packed = z.array(z.object({ filename: z.string() })).length(1);
 
-/**
- * Packs packages as they are published, into a folder with the checksum of each in `SHA256SUMS`, as `sha256sum --check` reads it. Answers
- * with the names of the files.
- */
+/** Packs packages into a folder, with a `SHA256SUMS` file for `sha256sum --check`. Returns the file names. */
 export async function packPublic(packages: readonly string[], into: string): Promise<readonly string[]> {
   await mkdir(into, { recursive: true });
   const names: string[] = [];

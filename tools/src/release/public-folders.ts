@@ -7,7 +7,7 @@ const publicManifest = z.object({
   nx: z.object({ tags: z.array(z.string()).refine((tags) => tags.includes('public')) }),
 });
 
-/** Folders of all packages that are published, from the workspace's own, sorted. */
+/** The sorted folders of all published packages, relative to the workspace. */
 export async function publicFolders(root: string): Promise<string[]> {
   const manifests = await glob('{packages,infra,images}/*/package.json', { cwd: root });
   const folders = manifests.sort().map(async (path) => {

@@ -4,10 +4,10 @@ import { dirname, join, posix } from 'node:path';
 import { execa } from 'execa';
 import { z } from 'zod';
 
-/** A released commit with its packages, as somebody has it who has not moved on; its programs run from their sources. */
+/** A checkout of a released commit with its dependencies. Its programs run from their sources. */
 export interface Checkout {
   readonly folder: string;
-  /** Arguments of Node.js for one of its programs, by folder: `infra/v1`. */
+  /** The Node.js arguments that start one of its programs, given a folder such as `infra/v1`. */
   readonly program: (of: string) => readonly string[];
 }
 
@@ -27,23 +27,23 @@ const lockSchema = z.object({
 });
 type Locked = z.infer<typeof lockSchema>['packages'];
 
-/** The most that npm may take where it has to install (ms): everything may have to come over a slow network. */
+/** Timeout of `npm ci` (ms), which may download everything over a slow network. */
 const installMs = 600_000;
 
 /**
- * Gives a released commit of the repository at `root`, below its `.moult`, where it stays for the next time. Packages come from this
- * checkout as long as it has them in the same versions, else by the commit's own lock file.
- * @throws an Error that says what to type when the clone does not reach back to the commit.
+ * Extracts a released commit of the repository at `root` into `.moult`, where it is cached. Dependencies are linked from this checkout if
+ * their versions match, and otherwise installed from the commit's lock file.
+ * @throws an Error with the next step if the clone does not contain the commit.
  */
 export async function checkOut(root: string, commit: string): Promise<Checkout> {
   const folder = join(root, '.moult/released', commit);
   if (!existsSync(folder)) await extract(root, commit, folder);
-  // Written by npm where it has installed; links to this checkout's packages come without.
+  // This file exists only if npm installed the dependencies, not if they are linked.
   if (!existsSync(join(folder, 'node_modules/.package-lock.json'))) {
     const [released, today] = await Promise.all([lockOf(folder), lockOf(root)]);
     if (isCovered(released, today)) await linkPackages(released, root, folder);
     else {
-      // Without the links of a time when this checkout still had the same packages.
+      // Start again, to drop any links from when this checkout still had the same versions.
       await rm(folder, { recursive: true });
       await extract(root, commit, folder);
       await install(folder);
@@ -62,7 +62,7 @@ async function extract(root: string, commit: string, folder: string): Promise<vo
       `This clone does not have the released commit ${commit}. Type: git fetch --unshallow origin, and run the test again.`,
     );
   }
-  // Under a name of its own until it is whole: a run that is killed leaves no half of it.
+  // Extract under a temporary name, so that a killed run leaves no partial checkout.
   const partial = `${folder}.${String(process.pid)}`;
   await mkdir(partial, { recursive: true });
   const archive = join(partial, 'sources.tar');
@@ -109,12 +109,12 @@ function resolvePackage(locked: Locked, from: string, name: string): string | un
   return from === '.' ? undefined : resolvePackage(locked, posix.dirname(from), name);
 }
 
-/** Its own packages are those of the released commit, all others those of this checkout. */
+/** Links workspace packages to the released commit's sources, and all other packages to this checkout's. */
 async function linkPackages(released: Locked, root: string, folder: string): Promise<void> {
   for (const [path, { link, resolved = '' }] of Object.entries(released)) {
     const isInAnother = path.indexOf('node_modules/') !== path.lastIndexOf('node_modules/');
     const target = link === true ? join(folder, resolved) : join(root, path);
-    // Packages for other systems stand in the lock file, and nowhere else.
+    // Packages for other platforms are in the lock file, but are not installed.
     if (!path.includes('node_modules/') || isInAnother || !existsSync(target)) continue;
     const place = join(folder, path);
     // Another test may be running programs from this checkout, so a correct link stays in place.

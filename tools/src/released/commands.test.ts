@@ -10,7 +10,7 @@ describe('released commands accept the same flags and variables, with the same d
   let today: Commands;
   beforeAll(async () => {
     today = await readCommands(root);
-    // It loads every program, on a machine that may have other work.
+    // This test loads every program, possibly on a busy host.
   }, 300_000);
 
   test.each(releasedCommits)('%s', (commit) => {
@@ -18,14 +18,14 @@ describe('released commands accept the same flags and variables, with the same d
   });
 });
 
-/** The released commands, but for one option of one of them. */
+/** The released commands with one option changed. */
 const changed = (command: string, option: string, now: Commands[string][string] | undefined): Commands => {
   const { [option]: before, ...others } = released[command] ?? {};
   if (before === undefined) throw new Error(`${command} ${option} was never released`);
   return { ...released, [command]: now === undefined ? others : { ...others, [option]: now } };
 };
 
-test('what a released command no longer takes is named', () => {
+test('an option or value that a released command no longer accepts is reported', () => {
   const { 'infra-v2 upgrade': gone, ...others } = released;
   expect(gone).toBeDefined();
   const latency = ['local-cloud up', '--latency'] as const;
@@ -45,7 +45,7 @@ test('what a released command no longer takes is named', () => {
   ]);
 });
 
-test('more is allowed, unless every script would have to give it', () => {
+test('new options are allowed, unless they are mandatory', () => {
   const more = { ...released['infra-v2 plan'], '--wide': { takes: 'nothing' } } as const;
   expect(brokenCommands(released, { ...released, 'infra-v2 plan': more, 'infra-v3 plan': {} })).toEqual([]);
   const demanded = { ...more, '--wide': { takes: 'one', mandatory: true } } as const;

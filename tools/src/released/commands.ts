@@ -2,26 +2,26 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { z } from 'zod';
 
-/** What follows a flag, or what an argument stands for. */
+/** The number of values that a flag or argument takes. */
 const takes = z.enum(['nothing', 'one', 'at most one', 'several']);
 
 const optionSchema = z.strictObject({
   takes,
-  /** Nothing runs without it. */
+  /** The command requires it. */
   mandatory: z.literal(true).optional(),
   default: z.json().optional(),
   choices: z.array(z.string()).optional(),
-  /** Environment variables that are read in its place. */
+  /** Environment variables that can replace the option. */
   variables: z.array(z.string()).optional(),
 });
 
-/** An option by its long flag, or an argument by its place (`argument 1`). */
+/** An option, identified by its long flag, or an argument, identified by its position (`argument 1`). */
 export type CommandOption = z.infer<typeof optionSchema>;
 
-/** Options of every command, by the words that are typed: `infra-v2 upgrade`. */
+/** The options of every command, by its full name, such as `infra-v2 upgrade`. */
 export type Commands = Readonly<Record<string, Readonly<Record<string, CommandOption>>>>;
 
-/** Reads what `read-commands.ts` prints, and what was kept of a released commit. */
+/** Parses the output of `read-commands.ts`, and the `commands.json` of a released commit. */
 export const commandsSchema: z.ZodType<Commands> = z.record(z.string(), z.record(z.string(), optionSchema));
 
 /** Reads the commands of the checkout in `folder`. The reader patches Commander, so it runs in a child process. */
@@ -32,7 +32,7 @@ export async function readCommands(folder: string): Promise<Commands> {
   return commandsSchema.parse(JSON.parse(stdout));
 }
 
-/** What a script that was written for the released commands would stumble over today, a sentence each. Pure. */
+/** The changes that would break a script written for the released commands, one sentence each. Pure. */
 export function brokenCommands(released: Commands, today: Commands): readonly string[] {
   return Object.entries(released).flatMap(([command, options]) => {
     const now = today[command];
@@ -57,7 +57,7 @@ function brokenOption(released: CommandOption, today: CommandOption | undefined)
     ...(released.default === undefined || before === now
       ? []
       : [`is ${String(now)} by default, not ${String(before)}`]),
-    // Without a list every value is taken.
+    // Without a list of choices, every value is accepted.
     ...(today.choices === undefined ? [] : gone('takes', released.choices, today.choices)),
     ...gone('reads', released.variables, today.variables),
   ];

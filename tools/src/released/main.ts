@@ -1,9 +1,9 @@
 /**
  * Records a commit that counts as released, from that commit's own sources. Existing fixtures are never overwritten.
  *
- *   record COMMIT          its exports and commands
- *   checkout COMMIT        prints the folder of its sources; for tests in other projects
- *   record-adopted COMMIT  what it stored in the local cloud at AWS_ENDPOINT_URL; for the test of an adopted cluster
+ * - `record COMMIT` records its exports and commands.
+ * - `checkout COMMIT` prints the folder of its sources, for tests in other projects.
+ * - `record-adopted COMMIT` records what it stored in the local cloud at AWS_ENDPOINT_URL, for the test of an adopted cluster.
  *
  * The two upgrade tests record the stored formats when they run with `MOULT_RECORD=COMMIT`.
  */

@@ -2,15 +2,15 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 
-/** What every part came to with the released packages themselves. */
+/** The result of each part of the program with the released packages. */
 const results = JSON.parse(
   readFileSync(join(import.meta.dirname, '../../testdata/released/b7c8857/results.json'), 'utf8'),
 ) as Readonly<Record<string, object>>;
 const folder = join(import.meta.dirname, 'b7c8857/program');
 
-/** That the program still compiles is shown by the compiler, which reads it with all other files. */
+/** `tsc` checks that the program still compiles. */
 test.each(readdirSync(folder))(
-  'a program that was written for b7c8857 comes to the same: %s',
+  'a program written for b7c8857 gives the same results: %s',
   async (file) => {
     const part = (await import(join(folder, file))) as { results: () => unknown };
     const now: unknown = JSON.parse(JSON.stringify(await part.results()));

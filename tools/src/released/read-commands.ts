@@ -1,6 +1,6 @@
 /**
- * Prints the commands of a checkout as JSON, which `commands.ts` reads. Each program is started from its source and stopped
- * where it reads its command line: by then it has said what it would accept.
+ * Prints the commands of a checkout as JSON, for `commands.ts`. Each program is started from its source and stopped when it parses its
+ * command line, by which time it has declared its options.
  */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -10,7 +10,7 @@ import { globSync } from 'tinyglobby';
 import { z } from 'zod';
 import type { CommandOption } from './commands.js';
 
-/** An option or an argument, as far as Commander tells of it. */
+/** Commander's description of an option or an argument. */
 interface Described {
   readonly description: string;
   readonly required: boolean;
@@ -35,7 +35,7 @@ interface Program {
   readonly registeredArguments: readonly Described[];
 }
 
-/** Packages may have Commander in versions of their own. */
+/** Each package may have its own version of Commander. */
 interface Commander {
   readonly Command: { readonly prototype: Record<'parse' | 'parseAsync', (this: Program) => never> };
   readonly CommanderError: new (exitCode: number, code: string, message: string) => Error;
@@ -43,7 +43,7 @@ interface Commander {
 
 const manifestSchema = z.object({ bin: z.record(z.string(), z.string()).default({}) });
 
-/** What a program is stopped with, as the code of Commander's error. */
+/** The code of the Commander error that stops a program. */
 const stopped = 'moult.stopped';
 
 const root = resolve(process.argv[2] ?? '.');
@@ -59,12 +59,12 @@ const mains = manifests.flatMap((manifest) => {
   );
 });
 for (const main of [...mains.sort(), join(root, 'e2e/src/rehearse/main.ts')]) await start(main);
-// It loads these commands only where one of them is typed.
+// The `image` commands are loaded only when one of them is given.
 await start(join(root, 'packages/cli/src/main.ts'), 'image');
 process.exitCode = 0;
 process.stdout.write(JSON.stringify(read));
 
-/** Most answer with an exit code; one that does not is stopped all the same. What is typed for all is a command of none. */
+/** Starts a program, and ignores the error that stops it. The default argument matches no command. */
 async function start(main: string, typed?: string): Promise<void> {
   process.argv.splice(2, Infinity, typed ?? root);
   const { href } = pathToFileURL(main);
@@ -90,7 +90,7 @@ function stopAtCommandLine({ Command, CommanderError }: Commander): void {
   Command.prototype.parseAsync = stop;
 }
 
-/** Notes what a program accepts, and each of its commands, by the words that are typed. */
+/** Records the options and arguments of a program and of its subcommands, by full command name. */
 function note(program: Program, typed: string): void {
   const options = program.options.map((one): [string, CommandOption] => {
     const takes = one.variadic ? 'several' : one.required ? 'one' : one.optional ? 'at most one' : 'nothing';
@@ -116,7 +116,7 @@ function valuesOf({ defaultValue, argChoices }: Described): Pick<CommandOption, 
   return { default: defaultValue as CommandOption['default'], choices: argChoices && [...argChoices] };
 }
 
-/** Commander's own, and those that the help text names because the program reads them itself. */
+/** An option's environment variables: Commander's own, and those in its help text, which the program reads itself. */
 function variablesOf({ envVar, description }: DescribedOption): string[] | undefined {
   const named = description.match(/\b(?:ENV|[A-Z]+(?:_[A-Z]+)+)\b/g) ?? [];
   const all = [...(envVar === undefined ? [] : [envVar]), ...named];

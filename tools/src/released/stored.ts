@@ -9,11 +9,11 @@ export function storedObjects(commit: string, prefix: FixturePrefix = ''): Reado
   return JSON.parse(fixture(commit, `${prefix}state-bucket.json`)) as Record<string, string>;
 }
 
-/** The SDK gives times as such; a tag stays text. */
+/** The SDK returns timestamps as Dates, but tag values stay strings. */
 const reviveTimes = (key: string, value: unknown): unknown =>
   typeof value === 'string' && /Time$/.test(key) ? new Date(value) : value;
 
-/** Clients that know what was stored and nothing else: objects by their names, and what EC2 and SSM answered. */
+/** Fake clients that serve only the recorded S3 objects and the recorded EC2 and SSM responses. */
 export function storedClients(commit: string, prefix: FixturePrefix = ''): Clients {
   const answers = JSON.parse(fixture(commit, `${prefix}answers.json`), reviveTimes) as Readonly<
     Record<string, object>

@@ -10,7 +10,7 @@ import { recordFixture, releasedCommits, root } from './baseline.js';
 import { type Checkout, checkOut } from './checkout.js';
 import { recordCloud } from './record-cloud.js';
 
-/** The seed of the cloud: its delays are the same each time. */
+/** A fixed seed, so that the cloud's delays are repeatable. */
 const seed = 0;
 
 const prefix = 'moult/dev/consul/';

@@ -2,16 +2,16 @@ import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** A reader. Packages are loaded where they are needed, because each case is measured alone. */
+/** A benchmark of one parser. Packages are imported lazily, because each case is measured in isolation. */
 interface Case {
   readonly name: string;
-  /** What is read, so many times as long as it usually is. */
+  /** Generates an input that is `times` the usual size. */
   readonly write: (times: number) => Promise<string>;
-  /** Everything that reading needs; what it gives reads. */
+  /** Does the setup, and returns the function to measure. */
   readonly prepare: (text: string) => Promise<() => unknown>;
 }
 
-/** Every reader whose input grows with what people have. */
+/** Every parser whose input grows with the user's data. */
 export const cases: readonly Case[] = [
   {
     name: 'history of 20,000 operations: read and judged',
@@ -142,7 +142,7 @@ export const cases: readonly Case[] = [
   },
 ];
 
-/** As a socket gives them. */
+/** Splits bytes into chunks, as a socket would. */
 async function* inPieces(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   const length = 65_536;
   for (let at = 0; at < bytes.length; at += length)

@@ -6,7 +6,7 @@ import { type Entry, parseEntry } from '@moult/rolling-upgrade';
 const stored = join(import.meta.dirname, '../../testdata/released/b7c8857');
 const textOf = (name: string): string => readFileSync(join(stored, name), 'utf8');
 
-/** The report of a real upgrade, with all that grows with its length. */
+/** The report of a real upgrade, with its time-dependent data repeated `times` times. */
 export function longReport(times: number): RunReport {
   const parsed = parseReport(textOf('report.json'));
   if (parsed.kind !== 'report') throw new Error(parsed.because);
@@ -51,7 +51,7 @@ export function longReport(times: number): RunReport {
   };
 }
 
-/** The journal of a real upgrade, whose runner is lost again and again until it has so many entries. */
+/** The journal of a real upgrade, padded to `length` entries with runner takeovers. */
 export function longJournal(length: number): readonly Entry[] {
   const objects = JSON.parse(textOf('state-bucket.json')) as Readonly<Record<string, string>>;
   const names = Object.keys(objects).filter((name) => name.includes('/journal/'));

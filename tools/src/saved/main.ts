@@ -6,19 +6,19 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { cases } from './cases.js';
 
-/** The middle one of so many runs counts. */
+/** The median of this many runs is reported. */
 const runs = 5;
 
 /**
- * A young generation of one MiB, and freed memory given back at once: what is kept in reserve would serve the reading uncounted. With
- * the collector beside the program, the peak would depend on how busy the machine is.
+ * Settings for measuring memory: a 1 MiB young generation and immediate release of freed memory, because reserves would hide allocations.
+ * Single-threaded GC keeps the peak independent of the host's load.
  */
 const frugal = {
   flags: ['--expose-gc', '--max-semi-space-size=1', '--single-threaded-gc'],
   env: { MALLOC_MMAP_THRESHOLD_: '65536', MALLOC_TRIM_THRESHOLD_: '65536' },
 };
 
-/** Of `--expose-gc`; the types of Node.js know an older one. */
+/** Provided by `--expose-gc`. The Node.js types have an older signature. */
 const collect = globalThis.gc as unknown as (how: object) => void;
 
 const run = promisify(execFile);
@@ -33,7 +33,7 @@ else {
 
 async function measureAll(): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'moult-bench-'));
-  // Definitions are folders of their own.
+  // Image definitions create their own temporary folders.
   process.env['TMPDIR'] = folder;
   console.log(
     `processor time: median of ${runs} runs; memory: the most that one takes; node ${process.version}\n`,
@@ -53,14 +53,14 @@ async function measureAll(): Promise<void> {
   await rm(folder, { recursive: true });
 }
 
-/** In a process of its own: what one case leaves in memory would serve the next. */
+/** Measures a case in its own process, so that it cannot reuse memory from the previous one. */
 async function measured(kind: 'time' | 'memory', at: number, path: string): Promise<number> {
   const { flags, env } = kind === 'memory' ? frugal : { flags: [], env: {} };
   const args = [...process.execArgv, ...flags, file, kind, String(at), path];
   return Number((await run(process.execPath, args, { env: { ...process.env, ...env } })).stdout);
 }
 
-/** Milliseconds of processors, which say the same on a busy machine. The first run, in which the code is compiled, does not count. */
+/** The median CPU time (ms), which does not depend on the host's load. The first run compiles the code, and is excluded. */
 async function timeOf(act: () => unknown): Promise<number> {
   const took: number[] = [];
   for (let at = 0; at <= runs; at += 1) {
@@ -72,21 +72,18 @@ async function timeOf(act: () => unknown): Promise<number> {
   return took.sort((a, b) => a - b)[Math.floor(runs / 2)] ?? Number.NaN;
 }
 
-/**
- * MiB that the process holds at most above what it held before. Linux keeps the highest resident memory of a process, and forgets it
- * when it is told to (proc(5), clear_refs).
- */
+/** The increase of peak resident memory (MiB). Linux tracks the peak, and resets it through clear_refs (proc(5)). */
 async function peakOf(act: () => unknown): Promise<number> {
   collect({ type: 'major', flavor: 'last-resort' });
   const filled = fillReserve();
   const before = fresh();
   await act();
   const peak = highest() - before;
-  // Held until here, or its place would have served the reading.
+  // Keep `filled` alive until here, or the measured code would reuse its memory.
   return filled.length === 0 ? Number.NaN : peak;
 }
 
-/** Takes up what the heap holds free after the imports, until it has to grow. */
+/** Fills the heap's free space after the imports, until the heap has to grow. */
 function fillReserve(): readonly unknown[] {
   const before = fresh();
   const filled: unknown[] = [];

@@ -18,7 +18,7 @@ import { loadDefinition } from '@moult/image-builder';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { ways } from './ways.js';
 
-/** What people save, as it should be, and what becomes of it: its value, or the sentence with which it is refused. */
+/** A file that users save, its clean contents, and a function that returns its parsed value or its error. */
 interface Reader {
   readonly file: string;
   readonly clean: string;
@@ -26,7 +26,7 @@ interface Reader {
 }
 
 const key = newLoginKey('operator');
-/** A certificate for 127.0.0.1 that has signed itself, so that it is an authority, a member's and a client's. */
+/** A self-signed certificate for 127.0.0.1, which serves as the CA, the member's certificate and the client's. */
 const pem = selfSigned();
 const report = join(import.meta.dirname, '../../testdata/released/b7c8857/report.json');
 const image = (script: string): string =>
@@ -104,7 +104,7 @@ async function saved(name: string, bytes: Uint8Array): Promise<string> {
 }
 
 describe.each(Object.entries(readers))('%s', (_, { file, clean, read }) => {
-  test.each(ways)('saved %s is what it is when it is clean', async (_how, save) => {
+  test.each(ways)('saved %s is read like the clean file', async (_how, save) => {
     const expected = await read(await saved(file, Buffer.from(clean)));
     expect(expected).toBeDefined();
     expect(await read(await saved(file, save(clean)))).toEqual(expected);
@@ -116,7 +116,7 @@ test.each(ways)('a report saved %s does not differ from itself', async (_how, sa
   expect(await saidOfReport(path)).toMatchObject({ code: 0 });
 });
 
-/** TypeScript is read by Node.js and its loaders, which know UTF-8 alone. */
+/** Node.js and its TypeScript loaders read only UTF-8. */
 const inUtf16 = ({ length }: Uint8Array, clean: string): boolean => length > 1.5 * clean.length;
 
 test.each(ways)('a configuration saved %s is read, or refused for its encoding', async (_how, save) => {
@@ -139,7 +139,7 @@ test.each([
   ['a file of variables with line ends of Windows', (value: string) => `${value}\r`],
   ['a copy with spaces around it', (value: string) => ` ${value}  `],
   ['a file with a byte-order mark', (value: string) => `\ufeff${value}`],
-])('a value from %s is the value, as variable and as flag', (_how, as) => {
+])('a value from %s is read correctly as a variable and as a flag', (_how, as) => {
   const typed = {
     environment: ['ENV', 'prod'],
     region: ['AWS_REGION', 'eu-west-1'],
@@ -173,16 +173,13 @@ test.each([
   ['a token', 16, (path: string) => asked(consulProbe, ['--token-file', path])],
   ['a password', 16, (path: string) => asked(etcdProbe, ['--user', 'root', '--password-file', path])],
   ['a report', 256, saidOfReport],
-] as const)(
-  '%s may be %i MiB long, and of a byte more it is refused for its length',
-  async (_, mib, read) => {
-    const path = await saved('a long file', Buffer.alloc(0));
-    // Sparse, so it takes no room.
-    await truncate(path, mib * 1024 * 1024 + 1);
-    const said = await read(path).catch((error: unknown) => String(error));
-    expect(JSON.stringify(said)).toMatch(new RegExp(`a long file:? is longer than ${mib} MiB`));
-  },
-);
+] as const)('%s may be %i MiB long, and one more byte is refused', async (_, mib, read) => {
+  const path = await saved('a long file', Buffer.alloc(0));
+  // The file is sparse, so it uses no disk space.
+  await truncate(path, mib * 1024 * 1024 + 1);
+  const said = await read(path).catch((error: unknown) => String(error));
+  expect(JSON.stringify(said)).toMatch(new RegExp(`a long file:? is longer than ${mib} MiB`));
+});
 
 function selfSigned(): { readonly key: string; readonly cert: string } {
   const subject = ['-subj', '/CN=member', '-addext', 'subjectAltName=IP:127.0.0.1'];
@@ -205,7 +202,7 @@ function selfSigned(): { readonly key: string; readonly cert: string } {
   return { key, cert };
 }
 
-/** The certificate that a member of etcd sees when it is asked with these files, the others saved clean; undefined when nobody gets in. */
+/** The client certificate that an etcd member receives with these files (the others are clean); undefined if the connection fails. */
 async function clientSeen(files: Partial<Record<'ca' | 'cert' | 'key', string>>): Promise<unknown> {
   const clean = { ca: pem.cert, cert: pem.cert, key: pem.key };
   const path = async (part: keyof typeof clean): Promise<string> =>
@@ -235,7 +232,7 @@ async function keyIn(path: string): Promise<unknown> {
   return { kind, publicHalf };
 }
 
-/** How a report is compared with itself, and what is said then. */
+/** Compares a report with itself, and returns the exit code and output. */
 async function saidOfReport(path: string): Promise<{ readonly code: number; readonly said: string }> {
   const out = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   const err = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
@@ -246,13 +243,13 @@ async function saidOfReport(path: string): Promise<{ readonly code: number; read
   return { code, said };
 }
 
-/** The token that a member is asked with. */
+/** The token that the probe sends to a member. */
 async function tokenSent(path: string): Promise<unknown> {
   const { requests } = await asked(consulProbe, ['--token-file', path]);
   return requests[0]?.headers['x-consul-token'];
 }
 
-/** The password that a member is asked to check. */
+/** The password that the probe sends to a member. */
 async function passwordSent(path: string): Promise<unknown> {
   const { requests } = await asked(etcdProbe, ['--user', 'root', '--password-file', path]);
   return requests.find(({ body }) => body.includes('password'))?.body;
@@ -263,7 +260,7 @@ interface Asked {
   readonly requests: readonly { readonly headers: IncomingHttpHeaders; readonly body: string }[];
 }
 
-/** What a probe says, and what it asks a member that refuses everything. */
+/** Runs a probe against a member that refuses everything, and returns its output and requests. */
 async function asked(probe: typeof consulProbe, options: readonly string[]): Promise<Asked> {
   const requests: Asked['requests'][number][] = [];
   const server = createServer((request, response) => {
@@ -275,7 +272,7 @@ async function asked(probe: typeof consulProbe, options: readonly string[]): Pro
   return { said: await probing(server, probe, { scheme: 'http', options }), requests };
 }
 
-/** What a probe says that asks this server. */
+/** Runs a probe against this server, and returns its output. */
 async function probing(
   server: Server,
   probe: typeof consulProbe,

@@ -1,4 +1,4 @@
-/** A clean file, ending in one line feed, as an editor or a shell may save it. */
+/** The encodings and line endings in which an editor or shell may save a file. The clean text ends in one line feed. */
 export const ways: readonly (readonly [how: string, save: (clean: string) => Uint8Array])[] = [
   ['clean', (text) => Buffer.from(text)],
   ['with a byte-order mark', (text) => Buffer.from(`\ufeff${text}`)],

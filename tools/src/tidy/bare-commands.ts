@@ -8,10 +8,10 @@ const own = [
   '[a-z0-9-]+-probe',
 ];
 
-/** At the beginning of a line, where only what is in a block of code can be typed; variables may stand in front. */
+/** Matches one of Moult's commands at the start of a line, after any variable assignments. */
 const bare = new RegExp(`^(?:[A-Z_]+=\\S+ )*(?:${[...own, 'history-checker'].join('|')}) (?=[a-z-])`, 'g');
 
-/** Commands of ours in documents that are typed without `npx`: without it they exist only where somebody has installed them for all. */
+/** Finds Moult's commands without `npx` in code blocks, which would work only with a global installation. */
 export const bareCommands: Rule = (files) =>
   files
     .filter(({ path }) => path.endsWith('.md'))
@@ -19,7 +19,7 @@ export const bareCommands: Rule = (files) =>
       matches({ path, text: codeOf(text) }, bare, (found) => `"${found.trim()}" is typed without npx`),
     );
 
-/** A document whose lines are empty outside its blocks of code. */
+/** Blanks all lines of a document outside its code blocks. */
 function codeOf(text: string): string {
   let isCode = false;
   const lines = text.split('\n').map((line) => {

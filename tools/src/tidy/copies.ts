@@ -1,6 +1,6 @@
 import type { Rule, SourceFile, Violation } from './rule.js';
 
-/** Files whose first function is the same, because none of these packages may import the others (`layers.json`). */
+/** Groups of files whose first function is duplicated, because their packages may not import each other (`layers.json`). */
 const copies: readonly (readonly string[])[] = [
   [
     'packages/rolling-upgrade/src/simulator/prng.ts',
@@ -15,7 +15,7 @@ const copies: readonly (readonly string[])[] = [
   ],
 ];
 
-/** Copies of a function that are not the same any more, or not where they are looked for. */
+/** Finds duplicated functions that have diverged or moved. */
 export const equalCopies: Rule = (files) =>
   copies.flatMap((paths) => {
     const found = paths.map((path) => files.find((file) => file.path === path));
@@ -30,7 +30,7 @@ function differing(path: string, file: SourceFile | undefined, first: SourceFile
   return [{ path, line: 1, message: `its first function is no copy of that in ${first.path} any more` }];
 }
 
-/** What lies between the braces of the first function. */
+/** The body of a file's first exported function. */
 function bodyOf(text: string): string | undefined {
   return /^export function [^{]*\{\n(.*?)^\}$/ms.exec(text)?.[1];
 }

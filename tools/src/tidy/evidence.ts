@@ -1,15 +1,15 @@
 import { matches, type Rule } from './rule.js';
 
 /**
- * The conformance suite of the local cloud runs against AWS and bare moto too; a row that cannot hold there is marked by
- * the harness, with its reason, and never on the local cloud itself.
+ * The local cloud's conformance suite also runs against AWS and plain moto. Its harness skips rows that cannot pass there, with a reason,
+ * but never on the local cloud.
  */
 const exempt = 'packages/local-cloud/src/conformance/row.ts';
 
 const weakened =
   /\b(?:describe|it|test|bench)(?:\.\w+)*\.(?:only|skip|todo|fails|skipIf|runIf)\b(?=[(.`])|\bx(?:describe|it|test)\(/g;
 
-/** Tests that are focused, skipped or only announced: a green run with one of them shows less than it says. */
+/** Finds focused, skipped and todo tests, which make a green run misleading. */
 export const evidence: Rule = (files) =>
   files
     .filter(({ path }) => /\/src\/.*\.m?ts$/.test(path) && path !== exempt)

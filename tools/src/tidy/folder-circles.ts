@@ -7,15 +7,15 @@ interface Import extends Pick<Violation, 'path' | 'line'> {
   readonly target: string;
 }
 
-/** What leads to what, by their paths. */
+/** The import targets of each file or folder, by path. */
 type Graph = ReadonlyMap<string, ReadonlySet<string>>;
 
-/** Tests may reach into every folder: nobody has to read them to understand one. Nothing imports a program's main file. */
+/** Excluded files: tests may import from any folder, and nothing imports a program's main file. */
 const apart = /\.(test|campaign|bench)\.ts$|\/(test-support|testing|conformance)\/|\/main\.ts$/;
 
 const imported = /(?:\bfrom|\bimport|\bimport\()\s*'(\.[^']+)'/g;
 
-/** Folders that cannot be understood without each other, because their imports lead in a circle. */
+/** Finds import cycles between folders. */
 export const folderCircles: Rule = (files) => {
   const imports = files
     .filter(({ path }) => /^(packages|infra|images|e2e|tools)\/.*\.ts$/.test(path) && !apart.test(path))
@@ -33,7 +33,7 @@ function importsOf({ path, text }: SourceFile): Import[] {
   );
 }
 
-/** Folders side by side, with all that lies below them. Of each circle the direction with the fewest imports is named. */
+/** Finds cycles between sibling folders, including their subfolders. For each cycle, it reports the edge with the fewest imports. */
 function circlesOfNeighbours(imports: readonly Import[]): Violation[] {
   const crossings = new Map<string, Import[]>();
   for (const one of imports) {
@@ -56,7 +56,7 @@ function circlesOfNeighbours(imports: readonly Import[]): Violation[] {
   });
 }
 
-/** The folders in which the two files of an import lie where their paths part; none where one file lies above the other or beside it. */
+/** The two sibling folders at which an import's paths diverge. Empty if either file is directly in the common parent. */
 function neighbours({ path, target }: Import): readonly string[] {
   const [from, to] = [path.split('/'), target.split('/')];
   const parting = from.findIndex((part, at) => part !== to[at]);
@@ -65,8 +65,8 @@ function neighbours({ path, target }: Import): readonly string[] {
 }
 
 /**
- * Imports of a file above that leads back into the folder below. The files at the top of a package put it together, and know all its
- * folders.
+ * Finds imports of a parent folder's file that imports the subfolder in turn. A package's top-level files are exempt, because they assemble
+ * it.
  */
 function circlesFromBelow(imports: readonly Import[]): Violation[] {
   const graph = graphOf(imports.map(({ path, target }) => [path, target]));
@@ -85,11 +85,11 @@ function graphOf(ways: readonly (readonly [from: string, to: string])[]): Graph 
   return graph;
 }
 
-/** The shortest way from a start, which is its first part, to an end; empty when there is none. */
+/** The shortest path from `start` (included) to an end; empty if there is none. */
 function wayTo(graph: Graph, start: string, isEnd: (one: string) => boolean): readonly string[] {
   const ways = [[start]];
   const seen = new Set([start]);
-  // It grows while it is gone through.
+  // Breadth-first search: the array grows during the iteration.
   for (const way of ways) {
     const last = way.at(-1) ?? start;
     if (isEnd(last)) return way;

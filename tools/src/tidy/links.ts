@@ -5,7 +5,7 @@ import { toString } from 'mdast-util-to-string';
 import { visit } from 'unist-util-visit';
 import type { Rule, SourceFile, Violation } from './rule.js';
 
-/** Links between the repository's own documents that lead nowhere: no such file, or no such heading in it. */
+/** Finds links between the repository's documents whose file or heading does not exist. */
 export const links: Rule = (files) => {
   const documents = files.filter(({ path }) => path.endsWith('.md'));
   const paths = new Set(files.flatMap(({ path }) => withFolders(path)));

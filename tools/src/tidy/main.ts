@@ -17,7 +17,7 @@ import { vocabulary } from './vocabulary.js';
 
 const root = resolve(process.argv[2] ?? join(import.meta.dirname, '../../..'));
 
-/** No rule reads these; they are named all the same, because documents link to them. */
+/** No rule reads binary files, but they are listed because documents link to them. */
 const binary = /\.(png|ico|gz)$/;
 
 const files = await readRepository(root);
@@ -41,7 +41,7 @@ for (const { path, line, message } of violations) {
 process.stderr.write(`tidy: ${String(files.length)} files, ${String(violations.length)} to mend\n`);
 process.exitCode = violations.length > 0 ? 1 : 0;
 
-/** What git tracks or would track; where there is no git, all that its list of ignored files does not name. */
+/** Reads the files that git tracks or would track. Without git, it reads all files that .gitignore does not name. */
 async function readRepository(folder: string): Promise<SourceFile[]> {
   const listed = await execa('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], {
     cwd: folder,

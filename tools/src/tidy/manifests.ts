@@ -2,7 +2,7 @@ import { dirname, join } from 'node:path/posix';
 import { z } from 'zod';
 import type { Rule, Violation } from './rule.js';
 
-/** What a stranger who installs a package needs to find in its manifest. */
+/** The fields that a published package's manifest must have. */
 const published = z.object({
   description: z.string().min(1),
   license: z.literal('Apache-2.0'),
@@ -20,10 +20,10 @@ const published = z.object({
 
 const tagged = z.object({ nx: z.object({ tags: z.array(z.string()) }) });
 
-/** Without this target nobody looks at what is packed. */
+/** This target checks the packed package. */
 const checked = z.object({ nx: z.object({ targets: z.object({ 'pack-check': z.object({}) }) }) });
 
-/** Public packages (Nx tag `public`) whose manifest, README or licence is not fit to be published. */
+/** Finds public packages (Nx tag `public`) whose manifest, README or licence is not ready for publication. */
 export const manifests: Rule = (files) => {
   const texts = new Map(files.map(({ path, text }) => [path, text]));
   return files

@@ -38,8 +38,8 @@ const toolTest = /^tools\/src\/(bootstrap|generators|workspace)\//;
 const exemption = '// not-a-message: ';
 
 /**
- * Machine tests and campaigns that quote a message of the product: they run too rarely to follow a change of wording.
- * Also sentences that several unit test files quote, so that rewording a sentence changes one test.
+ * Finds machine tests and campaigns that quote a product message, because they run too rarely to notice a rewording. Also finds sentences
+ * that several unit test files quote, so that a rewording changes only one test.
  */
 export const quotedMessages: Rule = (files) => {
   const messages = productLiterals(files);

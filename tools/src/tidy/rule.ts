@@ -5,15 +5,15 @@ export interface SourceFile {
   readonly text: string;
 }
 
-/** One thing to mend: where it is and what is wrong with it. */
+/** A rule violation and its location. */
 export interface Violation {
   readonly path: string;
-  /** Counted from 1. */
+  /** One-based. */
   readonly line: number;
   readonly message: string;
 }
 
-/** A rule reads all files at once, because some (links) can only be judged together. Pure. */
+/** A rule receives all files at once, because some checks, such as links, span files. Pure. */
 export type Rule = (files: readonly SourceFile[]) => Violation[];
 
 /** Every match of a pattern as a violation of its line; the pattern must be global. */

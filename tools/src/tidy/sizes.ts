@@ -1,15 +1,15 @@
 import type { Rule } from './rule.js';
 
-/** A file that does not fit in the head is split along its responsibilities. */
+/** The line limit of a source file. A longer one should be split by responsibility. */
 const sourceLines = 300;
-/** A transcript is read as prose in review; a longer one is skimmed. */
+/** The line limit of a transcript, which reviewers should read in full. */
 const transcriptLines = 80;
 
-/** By its name, or by where it lies: text beside golden files and test data is there to be read. */
+/** Matches transcripts by name, and text files in golden and test data folders. */
 const transcript =
   /\.transcript\.(txt|md)$|\/transcripts\/[^/]+\.(txt|md)$|\/(__golden__|testdata)\/(.+\/)?[^/]+\.txt$/;
 
-/** Files that outgrew their limit. Synthesised Terraform is nobody's prose and has no limit. */
+/** Finds files above their line limit. Synthesized Terraform has no limit. */
 export const sizes: Rule = (files) =>
   files.flatMap(({ path, text }) => {
     const limit = limitOf(path);

@@ -35,7 +35,7 @@ describe('sizes', () => {
 });
 
 describe('vocabulary', () => {
-  test('an exported name with a metaphor is refused, with the word of the field', () => {
+  test('an exported name with a metaphor is refused, with the standard term', () => {
     expect(vocabulary([file('packages/a/src/a.ts', 'export function openGround(): void {}')])).toMatchObject([
       { line: 1, message: expect.stringContaining('session') as string },
     ]);
@@ -46,7 +46,7 @@ describe('vocabulary', () => {
     expect(vocabulary([file('packages/a/src/a.ts', text)]).map(({ line }) => line)).toEqual([1, 2]);
   });
 
-  test('words of the field pass', () => {
+  test('standard terms pass', () => {
     const text = 'export const plugin = 1;\nexport const workflow = 2;\nexport const deployment = 3;';
     expect(vocabulary([file('packages/a/src/a.ts', text)])).toEqual([]);
   });
@@ -61,11 +61,11 @@ describe('vocabulary', () => {
   });
 });
 
-describe('folders whose imports lead in a circle', () => {
+describe('import cycles between folders', () => {
   const plan = file('packages/a/src/plan/plan.ts', "import { run } from '../run/run.js';\n");
   const back = "import type { Plan } from '../plan/plan.js';\n";
 
-  test('are named where it costs least to mend', () => {
+  test('are reported at the edge with the fewest imports', () => {
     const run = file('packages/a/src/run/run.ts', `import { x } from '../plan/x.js';\n${back}`);
     expect(folderCircles([plan, run])).toEqual([
       {
@@ -76,12 +76,12 @@ describe('folders whose imports lead in a circle', () => {
     ]);
   });
 
-  test('are found by what lies deeper in them, by types and by late imports', () => {
+  test('are found through subfolders, type imports and dynamic imports', () => {
     const deep = file('packages/a/src/run/steps/one.ts', "const { x } = await import('../../plan/x.js');\n");
     expect(folderCircles([plan, deep])).toHaveLength(1);
   });
 
-  test('are found over a third one, and named once', () => {
+  test('are found through a third folder, and reported once', () => {
     const run = file('packages/a/src/run/run.ts', "import { ask } from '../ask/ask.js';\n".repeat(2));
     const ask = file('packages/a/src/ask/ask.ts', back.repeat(2));
     expect(folderCircles([plan, run, ask])).toEqual([
@@ -95,7 +95,7 @@ describe('folders whose imports lead in a circle', () => {
     expect(folderCircles([plan, run])).toEqual([]);
   });
 
-  test('are found where one lies in the other, if what is imported from above leads back', () => {
+  test('are found between a folder and its subfolder', () => {
     const below = file('packages/a/src/plan/steps/one.ts', "import { site } from '../site.js';\n");
     const site = file('packages/a/src/plan/site.ts', "import { two } from './steps/two.js';\n");
     expect(folderCircles([below, site])).toMatchObject([{ path: below.path, line: 1 }]);
@@ -103,7 +103,7 @@ describe('folders whose imports lead in a circle', () => {
     expect(folderCircles([below, other, file(site.path)])).toEqual([]);
   });
 
-  test('pass where only a test or a program imports back, and where the top of a package puts it together', () => {
+  test('are ignored for tests, main files and a package’s top-level files', () => {
     expect(folderCircles([plan, file('packages/a/src/run/run.test.ts', back)])).toEqual([]);
     expect(folderCircles([plan, file('packages/a/src/run/main.ts', back)])).toEqual([]);
     const above = file('packages/a/src/index.ts', "export { x } from './plan/plan.js';\n");
@@ -113,7 +113,7 @@ describe('folders whose imports lead in a circle', () => {
 });
 
 describe('commands in documents', () => {
-  test('one of ours is typed by npx, or it exists only where it was installed for all', () => {
+  test('Moult’s commands must be run with npx', () => {
     const typed = (line: string) => bareCommands([file('a/README.md', `# A\n\n\`\`\`sh\n${line}\n\`\`\`\n`)]);
     expect(typed('ENV=prod infra-v2 upgrade')).toMatchObject([{ path: 'a/README.md', line: 4 }]);
     expect(typed('local-cloud up')).toHaveLength(1);
@@ -190,7 +190,7 @@ describe('manifests', () => {
     file('packages/a/package.json', JSON.stringify(manifest)),
   ];
 
-  test('a public package with everything a stranger needs passes, a private one is not looked at', () => {
+  test('a complete public package passes, and a private one is not checked', () => {
     expect(manifests(repository(sound))).toEqual([]);
     expect(manifests(repository({ private: true }))).toEqual([]);
   });
@@ -203,7 +203,7 @@ describe('manifests', () => {
     },
   );
 
-  test('a public package that nobody checks as it is packed is named', () => {
+  test('a public package without pack-check is named', () => {
     const found = manifests(repository({ ...sound, nx: { tags: ['public'] } }));
     expect(found.map(({ message }) => message)).toEqual(['"nx.targets": no pack-check']);
   });
@@ -223,12 +223,12 @@ describe('copies', () => {
   const other = 'packages/rolling-upgrade/src/model/error-message.ts';
   const text = (body: string): string => `/** Says it. */\nexport function said(): string {\n  ${body}\n}\n`;
 
-  test('of a function pass while they are the same, whatever is said of them', () => {
+  test('of a function pass while they are equal, whatever their comments', () => {
     const same = [file(other, text("return 'a';")), file(own, `import 'x';\n${text("return 'a';")}`)];
     expect(equalCopies(same)).toEqual([]);
   });
 
-  test('are named when one was changed alone, or is gone', () => {
+  test('are named if one has diverged or is missing', () => {
     const changed = [file(other, text("return 'a';")), file(own, text("return 'b';"))];
     expect(equalCopies(changed)).toMatchObject([{ path: own }]);
     expect(equalCopies([file(other, text("return 'a';"))])).toMatchObject([{ path: own }]);

@@ -1,9 +1,6 @@
 import type { Rule, SourceFile, Violation } from './rule.js';
 
-/**
- * Metaphors, and the field's word for each; and names that say nothing. Only exported names and file names are held to it: prose may use
- * any word, and so may local names.
- */
+/** Metaphors and vague names, each with the term to use instead. Only exported names and file names are checked. */
 const better: ReadonlyMap<string, string> = new Map([
   ['ground', 'session'],
   ['eye', 'observer, or probe'],
@@ -25,7 +22,7 @@ const better: ReadonlyMap<string, string> = new Map([
 const exported =
   /export (?:declare )?(?:abstract )?(?:async )?(?:const|let|function\*?|class|interface|type) (\w+)/g;
 
-/** Exported names and source file names that use a word with a better one. */
+/** Finds exported names and source file names that use a discouraged word. */
 export const vocabulary: Rule = (files) =>
   files
     .filter(({ path }) => /^(packages|infra|images|e2e|tools)\/.*(?<!\.test)\.ts$/.test(path))

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 
 const root = resolve(import.meta.dirname, '../../..');
 
-/** Programs of users and campaigns may draw a seed; what was released stays as it was. */
+/** Files that may use a random seed: user-facing programs, campaigns, and the frozen programs of released commits. */
 const mayDraw = [
   '**/*.campaign.ts',
   '**/bench/**',
@@ -17,7 +17,7 @@ const mayDraw = [
 const startsCloud = /\bLocalCloud\.start(?=\()|\bstart(?=\('up')/g;
 const checksProperty = /\bassert(?=\(\s*(?:fc\.)?(?:property|asyncProperty)\()/g;
 
-/** What stands between the parentheses of each call of this kind. */
+/** The argument text of each matching call. */
 function callsIn(source: string, kind: RegExp): readonly string[] {
   return [...source.matchAll(kind)].map(({ index, 0: name }) => {
     const from = index + name.length;
@@ -49,21 +49,21 @@ const sources = await Promise.all(
 const callsOf = (kind: RegExp) =>
   sources.flatMap(({ file, text }) => callsIn(text, kind).map((call) => ({ file, call })));
 
-// Delays and stale answers of a cloud follow its seed: with a drawn one, a commit could be green today and red tomorrow.
+// The seed determines a cloud's delays and stale reads, so a random one would make tests flaky.
 test('every cloud that the tests of a commit start has a fixed seed', () => {
   const calls = callsOf(startsCloud);
   expect(calls.length).toBeGreaterThan(20);
   expect(calls.filter(({ call }) => !/\bseed\b/.test(call))).toEqual([]);
 });
 
-test('none of them draws the seed that it names', () => {
+test('none of these tests uses a random seed', () => {
   const starting = sources.filter(({ text }) => /\b(?:LocalCloud\.start|Laboratory\.open)\(/.test(text));
   expect(starting.length).toBeGreaterThan(20);
   const draws = /(?:\bseed\b|Laboratory\.open).*(?:Math\.random|randomInt)/;
   expect(starting.filter(({ text }) => draws.test(text)).map(({ file }) => file)).toEqual([]);
 });
 
-// Without one, fast-check draws a seed for every run.
+// Without a fixed seed, fast-check picks a random one for every run.
 test('every property is checked with a fixed seed', () => {
   const calls = callsOf(checksProperty);
   expect(calls.length).toBeGreaterThan(10);

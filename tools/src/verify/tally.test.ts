@@ -19,13 +19,13 @@ describe('the tally', () => {
   test('counts tests, and a file that could not be loaded as one failure', () => {
     expect(tallyOf(json(3, 1, [file('passed', 3), file('failed', 1)]))).toEqual({ passed: 3, failed: 1 });
     expect(tallyOf(json(3, 0, [file('passed', 3), file('failed', 0)]))).toEqual({ passed: 3, failed: 1 });
-    // What its tests share could not be made: all of them are skipped.
+    // A failed shared setup skips all of the file's tests.
     const skipped = { ...file('failed', 0), assertionResults: [{ status: 'skipped', fullName: 'holds' }] };
     expect(tallyOf(json(3, 0, [file('passed', 3), skipped]))).toEqual({ passed: 3, failed: 1 });
     expect(failuresOf(json(3, 0, [skipped]))).toMatchObject([{ name: 'the file itself' }]);
   });
 
-  test('never calls a failed command a success, whatever its tests said', () => {
+  test('never counts a failed command as a success, whatever its tests reported', () => {
     expect(jobTally(false, undefined)).toEqual({ passed: 0, failed: 1 });
     expect(jobTally(false, [{ passed: 9, failed: 0 }])).toEqual({ passed: 9, failed: 1 });
     expect(jobTally(false, [{ passed: 9, failed: 4 }])).toEqual({ passed: 9, failed: 4 });
@@ -40,7 +40,7 @@ describe('the tally', () => {
     expect(jobTally(true, [{ passed: 0, failed: 0 }])).toEqual({ passed: 0, failed: 1 });
   });
 
-  test('names what failed, with how why begins and ends, since the end of the output may be all that is kept', () => {
+  test('lists each failure with the start and end of its error, since only the end of the output may be kept', () => {
     const text = json(1, 1, [file('passed', 1), file('failed', 1), file('failed', 0)]);
 
     const [aTest, aFile, ...rest] = failuresOf(text);
@@ -54,7 +54,7 @@ describe('the tally', () => {
     expect(failuresOf('')).toEqual([]);
   });
 
-  test('gives the end of a line that is too long', () => {
+  test('keeps the end of a line that is too long', () => {
     const long = { ...file('failed', 0), message: `${'x'.repeat(9_000)}why` };
 
     expect(failuresOf(json(0, 1, [long]))[0]?.why).toMatch(/^…x{1497}why$/u);

@@ -1,13 +1,13 @@
 import { stripVTControlCharacters } from 'node:util';
 import { z } from 'zod';
 
-/** Checks that held and checks that did not. */
+/** The numbers of passed and failed checks. */
 export interface Tally {
   readonly passed: number;
   readonly failed: number;
 }
 
-/** What vitest's JSON reporter writes; a suite that failed to load has no tests and still failed. */
+/** The output of Vitest's JSON reporter. A file that fails to load has no tests, but still counts as failed. */
 const results = z.object({
   numPassedTests: z.number(),
   numFailedTests: z.number(),
@@ -29,26 +29,26 @@ const results = z.object({
   ),
 });
 
-/** One thing that failed, as somebody who has only the end of the output needs it. */
+/** One failure, for the summary at the end of the output. */
 export interface Failure {
-  /** The test, or the file when it could not be loaded. */
+  /** The test's name, or a placeholder if the file could not be loaded. */
   readonly name: string;
   /** The test's file, as vitest wrote it. */
   readonly file: string;
-  /** What was thrown: how it begins and how it ends. */
+  /** The start and end of the error. */
   readonly why: string;
 }
 
 /**
- * Most lines of an error that are said again at the end, half of them from its end: a command that failed says why last.
- * The whole of it stands where the test ran.
+ * The most lines of an error that the summary repeats. Half come from its end, where a failed command prints its reason. The job's log has
+ * all of it.
  */
 const linesOfAnError = 24;
 
-/** Longest line of it (characters); of a longer one the end stands for all. */
+/** The longest line of an error in the summary (characters). Of a longer one, only the end is kept. */
 const lineOfAnError = 1_500;
 
-/** Counts one vitest result file. A text that is none was cut off, so it counts as one failure. */
+/** Counts the tests in a Vitest result file. An invalid file was cut off, so it counts as one failure. */
 export function tallyOf(json: string): Tally {
   const parsed = results.safeParse(parse(json));
   if (!parsed.success) return { passed: 0, failed: 1 };
@@ -59,7 +59,7 @@ export function tallyOf(json: string): Tally {
   return { passed: numPassedTests, failed: numFailedTests + unloaded.length };
 }
 
-/** What failed in one vitest result file. A text that is none has nothing to say. */
+/** The failures in a Vitest result file; none if the file is invalid. */
 export function failuresOf(json: string): Failure[] {
   const parsed = results.safeParse(parse(json));
   if (!parsed.success) return [];
@@ -88,7 +88,7 @@ export function timesOf(json: string): { readonly file: string; readonly seconds
  */
 export function jobTally(commandSucceeded: boolean, tests: readonly Tally[] | undefined): Tally {
   const counted = sum(tests ?? []);
-  // A tier in which no test ran has shown nothing: the files moved, or every test was skipped.
+  // A job in which no test ran fails, because its files moved or every test was skipped.
   const shown = tests === undefined ? { passed: 1, failed: 0 } : counted;
   if (commandSucceeded && shown.passed + shown.failed > 0) return shown;
   return { passed: counted.passed, failed: Math.max(1, counted.failed) };

@@ -29,7 +29,7 @@ export async function bake(cloud: LocalCloud, block: string): Promise<void> {
   }
 }
 
-/** Runs a program of this workspace from its sources; rejects with all it said when it fails. */
+/** Runs a program of this workspace from its sources. Rejects with its output if it fails. */
 export async function fromSources(
   main: string,
   args: readonly string[],

@@ -67,7 +67,7 @@ const described = z.object({
   nodes: z.custom<ClusterSite['nodes']>(Array.isArray),
 });
 
-/** The cluster as Terraform has described it: what a user of the packages would write down by hand. */
+/** The cluster's description from Terraform, which a user of the packages would write by hand. */
 async function cluster(): Promise<z.infer<typeof described>> {
   const key = `terraform/${whose.environment}/${whose.cluster}`;
   const { Body } = await clients.s3.send(new GetObjectCommand({ Bucket: bucket, Key: key }));
@@ -109,7 +109,7 @@ async function onEveryMachine(command: (node: string) => string): Promise<readon
   );
 }
 
-/** The packages as they would be published, with the one that two of them stand on. */
+/** Packs the README's three packages and `member-probe`, which they depend on. */
 async function pack(): Promise<readonly string[]> {
   const names = ['rolling-upgrade', 'aws', 'member-probe', 'consul-probe'];
   await execa('npx', ['nx', 'run-many', '-t', 'build', '-p', names.join(',')], { cwd: root });
@@ -122,7 +122,7 @@ async function pack(): Promise<readonly string[]> {
   return Promise.all(packed);
 }
 
-/** The program in the README, to the letter. */
+/** The program in the README, verbatim. */
 async function program(): Promise<string> {
   const readme = await readFile(join(root, 'packages/rolling-upgrade/README.md'), 'utf8');
   const [, text] = /## A whole upgrade[\s\S]*?```ts\n([\s\S]*?)```/.exec(readme) ?? [];

@@ -56,7 +56,7 @@ describe('the project graph', () => {
     for (const { source, target } of Object.values(dependencies).flat()) {
       if (!(target in nodes)) continue;
       const { uses = [], tests = [] } = layers[layerOf(source)] ?? {};
-      // What only tests may reach is a development dependency, or consumers would install it.
+      // A package that only tests may use must be a development dependency, or consumers would install it.
       const allowed = (await onlyForTests(nodes[source]?.data.root ?? '', target))
         ? [...uses, ...tests]
         : uses;
@@ -71,12 +71,12 @@ describe('the project graph', () => {
   }
 });
 
-describe('what has effects is never answered from the cache', () => {
-  test('only targets that compute are cached, and no state is among what the cache puts back', async () => {
+describe('targets with side effects are never cached', () => {
+  test('only pure targets are cached, and no cached output contains state', async () => {
     expect(await cachedEffects()).toEqual([]);
   });
 
-  test('a cached verb, a cached bake and a cached state are named when there are any', async () => {
+  test('a cached command, a cached image build and cached state are each reported', async () => {
     const command = 'true';
     await scratch.edit('infra/v2/package.json', (json) => {
       const { targets } = json['nx'] as { targets: Record<string, unknown> };
@@ -115,13 +115,13 @@ describe('what has effects is never answered from the cache', () => {
     return found.sort();
   }
 
-  /** The same inputs give the same answer, and nothing outside the workspace is changed. */
+  /** Whether a target is deterministic and changes nothing outside the workspace. */
   function computes(target: string, tags: readonly string[]): boolean {
     const bakes = target === 'build' && tags.includes('bakes');
     return !bakes && ['build', 'typecheck', 'lint', 'test', 'pack-check'].includes(target);
   }
 
-  /** Synthesised stacks, what a run leaves in the checkout, and Terraform's own memory of what exists. */
+  /** Matches synthesized stacks, Moult's working folder and Terraform state. */
   const state = /cdktf\.out|\.moult|tfstate/;
 });
 
@@ -134,7 +134,7 @@ describe('affected', () => {
     await scratch.commit('feat: a chain of packages to watch');
   });
 
-  test('a change in a package selects it and its dependents, and nobody else', async () => {
+  test('a change in a package selects only it and its dependents', async () => {
     await scratch.write('packages/middle/src/changed.ts', 'export {};\n');
     await scratch.commit('feat: a change in the middle');
     expect(await affectedByLastCommit()).toEqual(['edge', 'middle']);
@@ -162,7 +162,7 @@ describe('affected', () => {
     expect(answer.all).not.toMatch(/greetings from (base|middle|bystander)/);
   });
 
-  test('a changed definition of an image runs the tests that know it, and bakes nothing', async () => {
+  test('a changed image definition runs the tests that use it, and builds no image', async () => {
     await scratch.write('images/consul/v2/changed.ts', 'export {};\n');
     await scratch.commit('feat: a change in an image');
     const options = ['--base=HEAD~1', '--head=HEAD', '--graph=tasks.json'];
@@ -204,7 +204,7 @@ describe('affected', () => {
   }
 });
 
-/** What Nx would run, as `--graph` writes it. */
+/** Nx's task graph, as `--graph` writes it. */
 const taskGraph = z.object({ tasks: z.object({ tasks: z.record(z.string(), z.unknown()) }) });
 
 async function projectGraph(): Promise<z.infer<typeof graphSchema>['graph']> {

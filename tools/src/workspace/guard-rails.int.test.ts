@@ -26,7 +26,7 @@ const oxlintReport = z.object({
 });
 
 describe('lint refuses', () => {
-  /** Rules by file, as the target of a project finds them and as the verdict does, which lints all projects at once. */
+  /** The violated rules by file, from linting each project separately and from linting all at once as `npm test` does. */
   const byTarget = new Map<string, string[]>();
   const atOnce = new Map<string, string[]>();
 
@@ -78,7 +78,7 @@ const soundness: readonly [string, ...string[]] = [
   'packages/rolling-upgrade',
 ];
 
-/** A sin that another tool has to name, with the command that must fail and what it must say. */
+/** Violations that other tools must catch, each with the command that must fail and its expected output. */
 const otherSins: readonly {
   sin: string;
   plant: (scratch: ScratchWorkspace) => Promise<void>;
@@ -148,7 +148,7 @@ const otherSins: readonly {
   },
   {
     sin: 'a test that runs alone',
-    // Put together here, or this very file would be the sinner.
+    // Assembled at run time, or this file would violate the rule itself.
     plant: (workspace) =>
       workspace.write('e2e/src/sin.test.ts', `${['test', 'only'].join('.')}('one', () => {});\n`),
     command: tidy,
@@ -231,7 +231,7 @@ const otherSins: readonly {
 ];
 
 describe('the build refuses', () => {
-  // One sin may hide another: an import of node:fs brings the types of `process` with it.
+  // Remove the lint violations first, because one may mask another: importing node:fs brings in the types of `process`.
   beforeAll(async () => {
     for (const { path } of lintSins) await scratch.remove(path);
   });

@@ -1,13 +1,13 @@
-/** A sin in a file of its own, and the lint rule that has to name it. */
+/** A file with a deliberate violation, and the lint rule that must report it. */
 export interface LintSin {
   readonly sin: string;
   readonly path: string;
   readonly text: string;
-  /** As ESLint names it, or as Oxlint does: `plugin(rule)`. */
+  /** The rule's name in ESLint's form, or in Oxlint's: `plugin(rule)`. */
   readonly rule: string;
 }
 
-/** One for every rule that a reader of this repository relies on. */
+/** One violation for each lint rule that the repository relies on. */
 export const lintSins: readonly LintSin[] = [
   {
     sin: 'a literal is spread where the compiler would find a misspelt property',

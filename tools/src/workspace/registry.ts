@@ -16,7 +16,7 @@ export interface LocalRegistry extends AsyncDisposable {
 const verdaccio = resolve(import.meta.dirname, '../../../node_modules/verdaccio/bin/verdaccio');
 const startDeadlineMs = 30_000;
 
-/** Starts it on a free port; it has no uplink, so nothing is ever fetched through it. */
+/** Starts the registry on a free port. It has no uplink, so it never fetches a package. */
 export async function startRegistry(): Promise<LocalRegistry> {
   const folder = await mkdtemp(join(tmpdir(), 'moult-registry-'));
   const port = await freePort();

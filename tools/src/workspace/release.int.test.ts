@@ -11,7 +11,7 @@ import { plainGit, type ScratchWorkspace, scratchWorkspace } from './scratch.js'
 const manifest = z.object({ name: z.string(), version: z.string() });
 type Manifest = z.infer<typeof manifest>;
 
-/** What `nx graph --file` writes, as far as it is read here. */
+/** The part of the output of `nx graph --file` that this test reads. */
 const graphFile = z.object({
   graph: z.object({
     nodes: z.record(
@@ -25,7 +25,7 @@ let scratch: ScratchWorkspace;
 let registry: LocalRegistry;
 let consumer: string;
 let roots: ReadonlyMap<string, string>;
-/** Public projects by Nx name, as they were before the release. */
+/** The public projects by Nx name, before `nx release`. */
 let before: Map<string, Manifest>;
 
 beforeAll(async () => {
@@ -41,9 +41,8 @@ afterAll(async () => {
   await rm(consumer, { recursive: true, force: true });
 });
 
-describe('a release', () => {
-  // A package on which no other depends: dependents of a changed package are released with it, at their own versions. In the
-  // bundle is every package, so it is released with each.
+describe('nx release', () => {
+  // Change a package without dependents, because dependents get new versions too. The bundle contains every package, so it always gets one.
   test('gives a new version, a changelog and a tag to the changed package and the bundle, and to no other', async () => {
     await scratch.write('packages/history-checker/src/released.ts', 'export {};\n');
     await scratch.commit('feat(history-checker): something new to release');
@@ -80,8 +79,8 @@ describe('a release', () => {
     expect(ran.split('\n')).toEqual(packages.map(({ name }) => `${name} ok`));
   });
 
-  test('starts a local cloud where it is installed, and ends it with Ctrl-C', async () => {
-    // A group of its own: a terminal sends Ctrl-C to all of it.
+  test('starts a local cloud from the installed packages, and stops it with Ctrl-C', async () => {
+    // Use a separate process group, because a terminal sends Ctrl-C to the whole group.
     const up = execa('npx', ['--no-install', 'local-cloud', 'up', '--seed', '1'], {
       cwd: consumer,
       detached: true,
@@ -95,11 +94,11 @@ describe('a release', () => {
         if (said.includes('export AWS_ENDPOINT_URL=')) resolve();
       });
     });
-    // Whatever goes wrong, it does not outlive this test.
+    // The cloud must not outlive this test, even after a failure.
     onTestFinished(() => ctrlC(up.pid));
     await Promise.race([ready, up]);
     ctrlC(up.pid);
-    // npx itself ends by the signal; the cloud takes itself down first.
+    // npx dies from the signal, but the cloud shuts down cleanly first.
     const { stderr } = await up;
     expect(said).toMatch(/^export AWS_ENDPOINT_URL='http:\/\/127\.0\.0\.1:\d+'$/m);
     const [, cloudId = 'none'] = /Cloud (\S+),/.exec(stderr) ?? [];
@@ -145,7 +144,7 @@ async function consumerProject(packages: readonly Manifest[]): Promise<void> {
   for (const [name, text] of Object.entries(files)) await writeFile(join(consumer, name), text);
 }
 
-/** Valid TypeScript and JavaScript alike: each package is imported and shown to export something. */
+/** A program, valid as TypeScript and JavaScript, that imports each package and checks that it has exports. */
 function useOf(packages: readonly Manifest[]): string {
   return packages
     .map(({ name }, index) => {
@@ -177,7 +176,7 @@ async function publicPackages(): Promise<Map<string, Manifest>> {
   return new Map(await Promise.all(entries));
 }
 
-/** Folders of the public projects, by Nx name: from one graph, since Nx takes a second to say anything at all. */
+/** The folders of the public projects by Nx name. They come from one graph, because each Nx call takes a second. */
 async function publicRoots(): Promise<ReadonlyMap<string, string>> {
   await succeeds('nx', ['graph', '--file=graph.json']);
   const { nodes } = graphFile.parse(JSON.parse(await scratch.read('graph.json'))).graph;
@@ -192,7 +191,7 @@ async function succeeds(program: string, args: readonly string[]): Promise<strin
   return answer.all;
 }
 
-/** As a terminal does it: to the whole group of a process, which may have ended. */
+/** Sends SIGINT to a process group, as a terminal does. The group may have exited already. */
 function ctrlC(pid: number | undefined): void {
   try {
     if (pid !== undefined) process.kill(-pid, 'SIGINT');

@@ -5,20 +5,20 @@ import { glob } from 'tinyglobby';
 
 const root = resolve(import.meta.dirname, '../../..');
 
-/** A copy of this repository in a temporary folder, with a history of its own, to plant sins and changes in. */
+/** A temporary copy of this repository with its own git history, for testing violations and changes. */
 export interface ScratchWorkspace extends AsyncDisposable {
   readonly root: string;
   write(path: string, text: string): Promise<void>;
   read(path: string): Promise<string>;
   remove(path: string): Promise<void>;
-  /** Changes a JSON file through a function; the file keeps whatever the function leaves alone. */
+  /** Edits a JSON file through a function that mutates its parsed contents. */
   edit(path: string, change: (json: Record<string, unknown>) => void): Promise<void>;
   commit(message: string): Promise<void>;
-  /** Runs a program of the workspace, in one of its folders or in its root; answers with all that it printed. */
+  /** Runs one of the workspace's programs in a folder (default: the root), and returns its output. */
   run(program: string, args: readonly string[], inside?: string): Promise<Answer>;
 }
 
-/** How a command ended. */
+/** The exit code and output of a command. */
 interface Answer {
   readonly exitCode: number;
   /** Standard output alone, for `--json`. */
@@ -28,11 +28,11 @@ interface Answer {
 }
 
 /**
- * Copies what git tracks or would track; node_modules are hard links, so it takes seconds, not a minute. `built`: with
- * what the compiler has written here, so that it writes anew only what is not of these sources.
+ * Copies the files that git tracks or would track. node_modules is hard-linked, which takes seconds instead of a minute. `built` also
+ * copies each `dist`, so that only changed sources are recompiled.
  */
 export async function scratchWorkspace({ built = false } = {}): Promise<ScratchWorkspace> {
-  // Beside the packages, on the file system of node_modules: hard links do not reach across.
+  // Stay on the file system of node_modules, because hard links cannot cross file systems.
   const parent = join(root, '.moult', 'scratch');
   await mkdir(parent, { recursive: true });
   const folder = await mkdtemp(join(parent, 'workspace-'));
@@ -47,7 +47,7 @@ export async function scratchWorkspace({ built = false } = {}): Promise<ScratchW
 async function fill(folder: string, built: boolean): Promise<ScratchWorkspace> {
   if (built) await copyFolders('{packages,infra,images}/*/dist/', ['-a'], folder);
   await copyRepository(folder);
-  // npm installs a package beside the one that wants it when another version stands at the root.
+  // npm installs a package inside a project if the root has another version of it.
   await copyFolders('{,e2e/,tools/,{packages,infra,images}/*/}node_modules/', ['-al'], folder);
   // npm rewrites this file in place, which would reach the original through a hard link.
   const installed = 'node_modules/.package-lock.json';
@@ -66,8 +66,7 @@ async function copyRepository(folder: string): Promise<void> {
   for (const path of listed.stdout.split('\0').filter(Boolean)) {
     const target = join(folder, path);
     await mkdir(dirname(target), { recursive: true });
-    // Deleted in the working tree and not yet in the index: there is nothing to copy.
-    // With its time: by that the compiler knows what it has compiled.
+    // A file may be deleted but not yet staged. Timestamps are preserved, because the compiler uses them to detect changes.
     await cp(join(root, path), target, { preserveTimestamps: true }).catch(ignoreAbsent);
   }
 }
@@ -86,7 +85,7 @@ async function copyFolders(pattern: string, options: readonly string[], folder: 
   }
 }
 
-/** Nothing of the user's own git settings (signing, hooks) may reach a scratch repository. */
+/** Isolates a scratch repository from the user's git settings, such as signing and hooks. */
 export const plainGit: Readonly<Record<string, string>> = {
   GIT_CONFIG_GLOBAL: '/dev/null',
   GIT_CONFIG_NOSYSTEM: '1',

@@ -11,7 +11,7 @@ export const say = (line: string): void => void process.stdout.write(`${line}\n`
 /** Runs `moult` with the arguments in a line, and expects an exit code. */
 export type Moult = (line: string, expected?: number) => Promise<Ended>;
 
-/** `moult` with the operator's secrets in its environment. No command may print one. */
+/** Runs `moult` with the operator's secrets in its environment, and expects that no command prints one. */
 export function moultWith(owner: OwnersCluster, secrets: Readonly<Record<string, string>>): Moult {
   return async (line, expected = 0) => {
     const ended = await owner.moult(line.split(' '), say, secrets);

@@ -1,4 +1,4 @@
-// Writes a key by the API of a server itself, with what `access issue` has written, and prints what is there then.
+// Writes a key directly to a server's API with the credentials from `access issue`, and prints the stored value.
 import { readFileSync } from 'node:fs';
 import Consul from 'consul';
 

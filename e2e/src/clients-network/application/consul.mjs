@@ -1,4 +1,4 @@
-// The application's store in Consul, by the agent on its own machine.
+// The application's store in Consul, accessed through the local agent.
 import Consul from 'consul';
 
 const consul = new Consul({ defaults: { timeout: 1_000 } });

@@ -1,4 +1,4 @@
-// The application's store in etcd, which it knows all members of.
+// The application's store in etcd, configured with the endpoints of all members.
 import { readFileSync } from 'node:fs';
 import { Etcd3 } from 'etcd3';
 
@@ -6,7 +6,7 @@ const read = (name) => readFileSync(name);
 const client = new Etcd3({
   hosts: JSON.parse(read('endpoints.json')),
   credentials: { rootCertificate: read('ca.pem'), certChain: read('cert.pem'), privateKey: read('key.pem') },
-  // A member that is replaced does not answer: the next one is asked soon.
+  // A short deadline, so that the client soon moves on from a member that is being replaced.
   defaultCallOptions: () => ({ deadline: Date.now() + 1_000 }),
 });
 

@@ -1,17 +1,17 @@
-// An application as its owners write it: it stores one order after the other, remembers which were acknowledged, and in the end looks for
-// all of them. It runs on a machine of its own until a file called `stop` is there. `store.mjs` is `etcd.mjs` or `consul.mjs`.
+// A sample application. It stores one order after another, records which were acknowledged, and finally verifies them all. It runs on its
+// own instance until a file named `stop` exists. `store.mjs` is `etcd.mjs` or `consul.mjs`.
 import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { close, keys, put } from './store.mjs';
 
-/** Written whole, because somebody may read it at any time. */
+/** Writes atomically, because the test may read the file at any time. */
 function tell(name, value) {
   writeFileSync(`${name}.part`, JSON.stringify(value));
   renameSync(`${name}.part`, name);
 }
 
 const acknowledged = [];
-/** When no order was acknowledged for longer than that (ms), from and to. */
+/** The intervals longer than `pauseMs` without an acknowledged order. */
 const pauses = [];
 const pauseMs = 200;
 let [last, longestPauseMs, refusal] = [Date.now(), 0, null];

@@ -5,7 +5,7 @@ interface Due {
   readonly run: () => void;
 }
 
-/** A clock that goes only when told to. */
+/** A clock that advances only on request. */
 export class FakeClock implements TrafficClock {
   #now: number;
   #due: Due[] = [];
@@ -26,12 +26,12 @@ export class FakeClock implements TrafficClock {
     };
   }
 
-  /** How many timers are set: none may be left when everything has ended. */
+  /** The number of pending timers, for detecting leaks. */
   get timers(): number {
     return this.#due.length;
   }
 
-  /** Lets time pass; whatever is due happens on the way, and what follows from it. */
+  /** Advances the clock, running due timers and their continuations in order. */
   async pass(ms: number): Promise<void> {
     const end = this.#now + ms;
     for (;;) {
@@ -46,14 +46,14 @@ export class FakeClock implements TrafficClock {
     await settled();
   }
 
-  /** The process sleeps: time passes and nothing happens until it wakes. */
+  /** Simulates a stall: the clock jumps, and timers run only afterwards. */
   async sleepThrough(ms: number): Promise<void> {
     this.#now += ms;
     await this.pass(0);
   }
 }
 
-/** Everything that follows from what has happened has happened, too. */
+/** Resolves after all pending promise continuations have run. */
 function settled(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

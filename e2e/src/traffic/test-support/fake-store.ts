@@ -1,7 +1,7 @@
 import type { Answer, Found, KvTarget } from '@moult/service';
 import type { TrafficClock } from '../clock.js';
 
-/** How a member of the store behaves just now. */
+/** The current behaviour of a fake member. */
 export type MemberBehaviour = 'well' | 'slow' | 'hanging' | 'refusing' | 'throwing' | 'forgetful';
 
 /** A linearizable store in memory with members that can be made to misbehave. */
@@ -10,7 +10,7 @@ export class FakeStore {
     string,
     { value: string; version: number }
   >();
-  /** What a member that lags still has of its own. */
+  /** The local data of lagging members. */
   readonly behind: Map<string, FakeStore['values']> = new Map<string, FakeStore['values']>();
   readonly moods: Map<string, MemberBehaviour> = new Map<string, MemberBehaviour>();
   /** Every operation that reached a member, in order. */
@@ -67,13 +67,13 @@ export class FakeStore {
       case 'throwing':
         throw new Error('no such socket');
       case 'forgetful':
-        // It was done, and the answer is lost; it listens to its signal.
+        // The operation is applied but its response is lost. The member honours the abort signal.
         return new Promise((_, reject) => {
           act();
           signal.addEventListener('abort', () => reject(signal.reason as Error));
         });
       case 'hanging':
-        // It never answers, and does not listen to its signal either.
+        // The member never responds, and ignores the abort signal.
         return new Promise(() => undefined);
     }
   }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { ClusterSpec } from '../cluster-spec.js';
 import { synthesiseCluster } from '../synthesise.js';
 
-/** A lasting cluster of three with nothing special about it. */
+/** A permanent three-node cluster with default settings. */
 export const spec: ClusterSpec = {
   environment: 'prod',
   cluster: 'consul',
@@ -26,7 +26,7 @@ export const spec: ClusterSpec = {
 /** Resources by type and name. */
 export type Resources = Record<string, Record<string, Record<string, unknown>>>;
 
-/** What Terraform is given of a cluster. */
+/** Synthesizes a cluster's Terraform configuration, and returns its text and resources. */
 export async function synthesise(of: ClusterSpec): Promise<{ text: string; resources: Resources }> {
   const outdir = await mkdtemp(join(tmpdir(), 'moult-synth-'));
   try {

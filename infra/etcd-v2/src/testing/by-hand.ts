@@ -1,6 +1,6 @@
 import type { Laboratory } from '@moult/laboratory';
 
-/** What an operator, or an accident, does to a cluster beside the commands. */
+/** Manual interventions and simulated accidents on an etcd cluster. */
 export class ByHand {
   readonly #lab: Laboratory;
 
@@ -8,7 +8,7 @@ export class ByHand {
     this.#lab = lab;
   }
 
-  /** etcd's own tool, on the machine of a node. */
+  /** Runs etcdctl on a node's instance. */
   ctl(node: string, args: string): Promise<string> {
     const own = `/run/etcd/secrets/server-${node}`;
     return this.#lab.root(
@@ -17,11 +17,11 @@ export class ByHand {
     );
   }
 
-  /** Whether a member lets a machine in at its peers' port that has this certificate, and not its own. */
+  /** Tests whether a member's peer port accepts a connection from another node that presents the certificate `own`. */
   async asPeer(way: { readonly from: string; readonly to: string }, own: string): Promise<string> {
     const { nodes } = await this.#lab.describe();
     const address = nodes.find(({ name }) => name === way.to)?.serviceAddress ?? '';
-    // With ALPN it would be HTTP/2, which peers keep for gRPC.
+    // With ALPN, curl would use HTTP/2, which the peer port reserves for gRPC.
     const ask = `curl --no-alpn --silent --show-error --cacert /run/etcd/secrets/peer-ca --cert "$own" --key "$own"`;
     const script = [
       'own=$(mktemp /run/own.XXXXXX)',
@@ -32,13 +32,13 @@ export class ByHand {
     return this.#lab.root(way.from, script.join('\n'));
   }
 
-  /** Adds a member without a vote that never starts; answers with its id. */
+  /** Adds a learner that never starts, and returns its id. */
   async addLearner(node: string): Promise<string> {
     const said = await this.ctl(node, 'member add late --learner --peer-urls=https://127.0.0.1:1');
     return /Member\s+([0-9a-f]+) added/.exec(said)?.[1] ?? '';
   }
 
-  /** The alarm that a member raises when its data has outgrown the quota, through the cluster's own consensus. */
+  /** Raises or clears the NOSPACE alarm, which a member raises through Raft when its data exceeds the quota. */
   async alarm(node: string, action: 'ACTIVATE' | 'DEACTIVATE'): Promise<void> {
     const memberID = await this.#memberId(node);
     const own = `/run/etcd/secrets/server-${node}`;
@@ -53,7 +53,7 @@ export class ByHand {
     return /"member_id":(\d+)/.exec(status)?.[1] ?? '';
   }
 
-  /** Changes a value in the data file of a member that runs, as a failing disk does: same length, no word to anybody. */
+  /** Silently overwrites a value in a running member's data file with one of the same length, like a failing disk. */
   async corrupt(node: string, from: string, to: string): Promise<void> {
     if (from.length !== to.length) throw new Error('a disk changes bytes, and does not move them');
     const script = [

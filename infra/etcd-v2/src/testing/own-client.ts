@@ -4,12 +4,12 @@ import type { Laboratory } from '@moult/laboratory';
 
 type Member = Awaited<ReturnType<typeof etcdMember>>;
 
-/** Between two writes (ms). */
+/** Interval between writes (ms). */
 const paceMs = 200;
 
-/** A client that writes all the while, over a connection of its own; when that breaks it reads its certificates anew. */
+/** A client that writes continuously over its own connection, and reloads its certificates when it reconnects. */
 export class OwnClient {
-  /** What a member has acknowledged. */
+  /** The acknowledged writes, by key. */
   readonly acknowledged: Map<string, string> = new Map<string, string>();
   /** The longest time between two acknowledged writes (ms). */
   longestPauseMs = 0;
@@ -22,7 +22,7 @@ export class OwnClient {
     this.#work = this.#write();
   }
 
-  /** Ends when the write in hand has. */
+  /** Stops after the current write. */
   async stop(): Promise<void> {
     this.#end.abort();
     await this.#work;
@@ -44,7 +44,7 @@ export class OwnClient {
   async #write(): Promise<void> {
     let last = Date.now();
     for (let at = 0; !this.#end.signal.aborted;) {
-      // The next node each time: the one before may be the one that is out.
+      // Reconnect to the next node, because the previous one may be down.
       await this.#connected(at, async (member) => {
         while (!this.#end.signal.aborted) {
           const [key, value] = [`own/${String(at)}`, `value ${String(at)}`];
@@ -56,7 +56,7 @@ export class OwnClient {
           await sleep(paceMs);
         }
       }).catch(() => undefined);
-      // A write that was not acknowledged may be there: its key is not used again.
+      // An unacknowledged write may have been applied, so its key is not reused.
       at += 1;
     }
   }

@@ -1,7 +1,7 @@
 import { httpTransport } from '@moult/etcd-probe';
 import { Application, type Laboratory } from '@moult/laboratory';
 
-/** What `access issue --json` prints. */
+/** The output of `access issue --json`. */
 export interface Issued {
   readonly may: string;
   readonly files: Readonly<Record<'ca.pem' | 'cert.pem' | 'key.pem', string>>;
@@ -9,7 +9,7 @@ export interface Issued {
 
 const port = 2379;
 
-/** An application that has its three files and nothing else, and speaks gRPC as etcd's own clients do. */
+/** An application that has only its three issued files, and uses gRPC like etcd's own clients. */
 export function applicationWith(lab: Laboratory, { files }: Issued): Application {
   const tls = { ca: files['ca.pem'], cert: files['cert.pem'], key: files['key.pem'] };
   return new Application(lab, async (reach, { node, key }) => {
@@ -25,7 +25,7 @@ export function applicationWith(lab: Laboratory, { files }: Issued): Application
   });
 }
 
-/** A short text in a message of protobuf. */
+/** Encodes a short string as a protobuf field. */
 function field(number: number, text: string): Buffer {
   const bytes = Buffer.from(text);
   return Buffer.concat([Buffer.from([(number << 3) | 2, bytes.length]), bytes]);

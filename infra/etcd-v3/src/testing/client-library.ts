@@ -5,18 +5,18 @@ import type { Issued } from './application.js';
 
 const program = join(import.meta.dirname, 'writing-client.mjs');
 
-/** What an application has seen. */
+/** The results of an application's reads and writes. */
 export interface Seen {
   readonly acknowledged: readonly string[];
   /** Keys that were acknowledged, and had another value when they were read back. */
   readonly unread: readonly string[];
-  /** How often it was told what. */
+  /** The number of failures, by error message. */
   readonly failures: Readonly<Record<string, number>>;
 }
 
 /**
- * Lets an application with etcd's client library from npm write and read below a prefix, through the tunnel of `connect`. Stop it to hear what
- * it has seen.
+ * Starts an application that reads and writes below a prefix with etcd's npm client, through the tunnel of `connect`. `stop` returns its
+ * results.
  */
 export async function writeByLibrary(
   lab: Laboratory,

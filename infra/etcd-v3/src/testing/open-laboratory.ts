@@ -1,12 +1,12 @@
 import { etcdService } from '@moult/cli';
 import { bakerySubnet, imageBuilder, imageStore, Laboratory } from '@moult/laboratory';
 
-/** A laboratory with the images of these versions alone. */
+/** Opens a test laboratory that has only the images of these versions. */
 export async function openLaboratory(versions: readonly ('v2' | 'v3')[]): Promise<Laboratory> {
   const lab = await Laboratory.open(etcdService, Math.floor(Math.random() * 1_000), [], { imageStore });
   const subnet = await bakerySubnet(lab.clients.ec2);
   for (const version of versions) {
-    // Debian's packages, because a test asks nobody outside for etcd's own release.
+    // Use Debian's packages, because tests do not download from etcd's upstream.
     const how = ['--source', 'debian', '--subnet', subnet];
     const baked = await lab.type([imageBuilder, 'build', `images/etcd/${version}`, ...how]);
     if (baked.code === 0) continue;

@@ -1,5 +1,5 @@
-// An application with etcd's client library from npm, as it is: it writes keys and reads them back until there is a file `stop`, and then
-// prints what it has seen. Its folder has the files that it was issued; etcdctl's variable names the members.
+// An application with the unmodified etcd client from npm. It writes keys and reads them back until a file `stop` exists, and then prints
+// its results. Its folder has its issued files, and ETCDCTL_ENDPOINTS lists the members.
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -10,7 +10,7 @@ const read = (name) => readFileSync(join(folder, name));
 const client = new Etcd3({
   hosts: (process.env.ETCDCTL_ENDPOINTS ?? '').split(','),
   credentials: { rootCertificate: read('ca.pem'), certChain: read('cert.pem'), privateKey: read('key.pem') },
-  // A member that is replaced does not answer: the next one is asked soon.
+  // A short deadline, so that the client soon moves on from a member that is being replaced.
   defaultCallOptions: () => ({ deadline: Date.now() + 1_000 }),
 });
 

@@ -5,13 +5,13 @@ import { imageStore } from '@moult/laboratory';
 const kept = dirname(imageStore);
 const images = join(kept, '../images');
 
-/** Keeps images with pgBackRest apart: a release takes the newest image of its name. */
+/** A separate store for images with pgBackRest, because a release takes the newest image of its name. */
 export const ownImageStore: string = join(kept, 'images-with-pgbackrest');
 
-/** By the version of the image, PostgreSQL's in `debianPostgres`. */
+/** The PostgreSQL version (a key of `debianPostgres`) of each image version. */
 const versions = { v2: '15.20', v3: '17.12' };
 
-/** pgBackRest speaks S3 with TLS alone, which the local cloud does not have. */
+/** Adds a TLS proxy, because pgBackRest requires TLS for S3 and the local cloud has none. */
 const localCloud = `apt-get -q install -y --no-install-recommends socat
 ln -sf /var/lib/moult/data/postgres/pgbackrest.conf /etc/pgbackrest.conf
 cat >/usr/local/bin/s3-tls <<'PROGRAM'
@@ -34,10 +34,7 @@ UNIT
 systemctl enable s3-tls.service
 `;
 
-/**
- * Definitions of `postgres v2` and `v3` that have pgBackRest too, as the guide to own images describes them, in a folder that the caller
- * removes.
- */
+/** Writes definitions of the PostgreSQL images v2 and v3 with pgBackRest added as the manual describes. The caller removes the folder. */
 export async function imagesWithPgBackRest(): Promise<{
   readonly folder: string;
   readonly definitions: readonly string[];

@@ -1,8 +1,8 @@
 import type { Laboratory } from '@moult/laboratory';
 
 /**
- * Puts a script in place of a program of PostgreSQL 17 on the machine of a node, which has the real one as `$real`. Gives what takes it away
- * again; that may be called twice.
+ * Replaces a PostgreSQL 17 program on a node with a script, in which `$real` is the original. Returns an idempotent function that restores
+ * it.
  */
 export async function plant(
   lab: Laboratory,

@@ -1,10 +1,10 @@
 import type { Asked } from '@moult/aws';
 import type { CallRecord } from '@moult/local-cloud';
 
-/** Tags by the id of what bears them. */
+/** Tags by resource id. */
 export type TagsById = ReadonlyMap<string, Readonly<Record<string, string>>>;
 
-/** Operations that IAM knows by another name. */
+/** API operations whose IAM action has another name. */
 const names: Readonly<Record<string, string>> = {
   HeadBucket: 'ListBucket',
   ListObjectsV2: 'ListBucket',
@@ -12,7 +12,7 @@ const names: Readonly<Record<string, string>> = {
   PostBucketDelete: 'DeleteObject',
 };
 
-/** What must be allowed besides, because the call tags what it makes or hands a role on. */
+/** Additional IAM actions that a call needs, because it tags a new resource or passes a role. */
 const implied: Readonly<Record<string, readonly string[]>> = {
   AddRoleToInstanceProfile: ['iam:PassRole'],
   CreateInstanceProfile: ['iam:TagInstanceProfile'],
@@ -30,10 +30,7 @@ function actionOf({ service, action }: CallRecord): string {
   return `${service}:${names[action] ?? action}`;
 }
 
-/**
- * What IAM is asked about the very things that a call names or makes, as far as a call tells: objects of S3, and what is
- * changed of EC2. Things whose tags nobody has seen are left out. Pure.
- */
+/** The IAM authorization requests of a call, for S3 objects and mutating EC2 calls. Resources with unknown tags are omitted. Pure. */
 export function askedBy(call: CallRecord, tags: TagsById): readonly Asked[] {
   const { service, action, parameters } = call;
   if (service === 's3' && parameters['Key'] !== undefined) {
@@ -61,7 +58,7 @@ const types: Readonly<Record<string, string>> = {
 
 function aboutNamed(call: CallRecord, tags: TagsById): readonly Asked[] {
   return Object.entries(call.parameters).flatMap(([name, id]) => {
-    // Values of tags, and what a template is told, are no things that the call touches.
+    // Ids in tag values, template data and rule sources are not resources that the call acts on.
     const isTold = /^(Tag|LaunchTemplateData|IpPermissions)/.test(name);
     const type = isTold ? undefined : types[id.split('-')[0] ?? ''];
     const own = tags.get(id);
@@ -73,7 +70,7 @@ function aboutNamed(call: CallRecord, tags: TagsById): readonly Asked[] {
 function aboutMade(call: CallRecord): readonly Asked[] {
   const { action, parameters } = call;
   const given = tagsGiven(parameters);
-  // EC2 makes all three, tagged or not.
+  // RunInstances creates all three resource types, whether or not they are tagged.
   const made = action === 'RunInstances' ? ['instance', 'network-interface', 'volume'] : [...given.keys()];
   return made.flatMap((type) => {
     const context = keyed('Request', given.get(type) ?? {});
@@ -87,7 +84,7 @@ function aboutMade(call: CallRecord): readonly Asked[] {
   });
 }
 
-/** `TagSpecification.1.Tag.2.Key`, by the type of resource. */
+/** The tags in parameters like `TagSpecification.1.Tag.2.Key`, by resource type. */
 function tagsGiven(parameters: CallRecord['parameters']): ReadonlyMap<string, Record<string, string>> {
   const given = new Map<string, Record<string, string>>();
   for (const [name, key] of Object.entries(parameters)) {

@@ -1,18 +1,18 @@
 /**
- * Loaded into a command before it begins (`node --import`): counts how often it opens and reads what it looks at, and writes that to the
- * file in `MOULT_TEST_LOOKS` when it ends.
+ * Preloaded into a command with `node --import`. It counts SSH sessions and S3 reads, and writes the counts to the file in
+ * `MOULT_TEST_LOOKS` at exit.
  */
 import { writeFileSync } from 'node:fs';
 import { GetObjectCommand, ListObjectsV2Command, S3Client } from '@aws-sdk/client-s3';
 import { SshPool } from '@moult/aws';
 
-/** How often one command looked at the same things. None of it depends on how fast a machine is. */
+/** How often a command repeated the same connection or read. The counts do not depend on the host's speed. */
 export interface Looks {
-  /** Most SSH sessions to one member, but for those that took the place of one that had failed. */
+  /** The most SSH sessions to one member, excluding reconnections after a failure. */
   sessions: number;
   /** Reads of the pointer to the cluster's run. */
   pointer: number;
-  /** Reads of a whole journal; to read what is new in it is none. */
+  /** Reads of a whole journal, excluding incremental reads. */
   journal: number;
   /** Reads of Terraform's state by the command itself. */
   state: number;
@@ -22,7 +22,7 @@ const looks: Looks = { sessions: 0, pointer: 0, journal: 0, state: 0 };
 
 type Method = (this: object, ...args: unknown[]) => Promise<unknown>;
 
-/** Whoever has one has at most one session to a machine that works. */
+/** The SSH pools that connected to each instance. A pool has at most one working session per instance. */
 const openers = new Map<unknown, Set<object>>();
 const sshPool = SshPool.prototype as unknown as { open: Method };
 const { open } = sshPool;

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** An SSH agent that holds no key; disposing it ends it. */
+/** Starts an SSH agent without keys. Disposal stops it. */
 export async function emptyAgent(): Promise<AsyncDisposable & { readonly socket: string }> {
   const folder = await mkdtemp(join(tmpdir(), 'moult-agent-'));
   const socket = join(folder, 'socket');

@@ -1,19 +1,19 @@
 import type { Laboratory } from '@moult/laboratory';
 
-/** Ids of the lock that lies beside the state, and of the one that somebody of ours was seen to hold; null where there is none. */
+/** The id of the Terraform state lock, and the lock id that Moult recorded as its own; null if absent. */
 interface LockSeen {
   readonly there: string | null;
   readonly noted: string | null;
 }
 
-/** Reads both. */
+/** Reads the state lock and Moult's record of it. */
 export async function lockSeen(lab: Laboratory): Promise<LockSeen> {
   const lock = (await read(lab, 'terraform/dev/consul.tflock')) as { ID?: string };
   const note = (await read(lab, 'moult/dev/consul/terraform.json')) as { lock?: { id: string } | null };
   return { there: lock.ID ?? null, noted: note.lock?.id ?? null };
 }
 
-/** Whether there is a lock, and whose it is has been noted: one that is not has to be taken by a person. */
+/** Whether a lock exists and Moult has recorded it as its own. An unrecorded lock must be removed manually. */
 export async function isLockNoted(lab: Laboratory): Promise<boolean> {
   const { there, noted } = await lockSeen(lab);
   return there !== null && there === noted;

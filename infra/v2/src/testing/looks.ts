@@ -2,10 +2,10 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Looks } from './count-looks.js';
 
-/** Counts how often the command that is typed with `env` opens and reads the same things. */
+/** Counts the SSH sessions and S3 reads of a command that runs with `env`. */
 export function countingLooks(folder: string): {
   readonly env: Readonly<Record<string, string>>;
-  /** Once the command has ended. */
+  /** Reads the counts after the command has exited. */
   readonly read: () => Promise<Looks>;
 } {
   const file = join(folder, 'looks.json');

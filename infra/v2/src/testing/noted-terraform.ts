@@ -1,21 +1,21 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** One start of terraform: what for, and how long it ran (ms). */
+/** One Terraform invocation: its subcommand and duration (ms). */
 interface TerraformRun {
   readonly work: string;
   readonly ms: number;
 }
 
-/** A program in the place of terraform that notes each start, and has terraform do the work. */
+/** A wrapper around Terraform that records each invocation. */
 export interface NotedTerraform {
-  /** For the commands that are to start it. */
+  /** The variables that make a command use the wrapper. */
   readonly env: Readonly<Record<string, string>>;
-  /** The starts since this was asked last, oldest first; once the command has ended. */
+  /** The invocations since the last call, oldest first. Call it after the command has exited. */
   readonly runs: () => Promise<readonly TerraformRun[]>;
 }
 
-/** Writes that program into a folder. */
+/** Writes the Terraform wrapper into a folder. */
 export async function noteTerraform(folder: string): Promise<NotedTerraform> {
   const [program, notes] = [join(folder, 'noted-terraform'), join(folder, 'terraform-runs')];
   const terraform = process.env['MOULT_TERRAFORM'] ?? 'terraform';

@@ -9,7 +9,7 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import type { Laboratory } from '@moult/laboratory';
 import { vi } from 'vitest';
 
-/** A machine in the first subnet of a cluster that belongs to none of its groups; disposing it ends it. */
+/** Launches an instance in a cluster's first subnet, outside its security groups. Disposal terminates it. */
 export async function launchOutsider(
   { clients: { ec2, ec2Reads }, cloud }: Pick<Laboratory, 'clients' | 'cloud'>,
   { vpcId, nodes: [first] }: ClusterDescription,
@@ -30,7 +30,7 @@ export async function launchOutsider(
     }),
   );
   const instance = launched?.InstanceId ?? '';
-  // EC2 does not show at once what it has just made, and nobody can be told where it is until then.
+  // EC2 reads are eventually consistent, and the instance's address is needed to connect.
   const InstanceIds = [instance];
   await vi.waitFor(() => ec2Reads.send(new DescribeInstancesCommand({ InstanceIds })), {
     timeout: 20_000,

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { takeBlock } from '@moult/laboratory';
 import { expect, test } from 'vitest';
 
-test('no two suites have one block, also in different processes, and who ended has none', async () => {
+test('no two test suites get the same block, even in different processes, and an exit releases it', async () => {
   expect([await takeBlock(900, 4), await takeBlock(900, 4)]).toEqual([900, 901]);
   const program = `import(${JSON.stringify(new URL('../../../laboratory/src/own-block.ts', import.meta.url).href)})
     .then(({ takeBlock }) => takeBlock(900, 4)).then((block) => process.stdout.write(String(block)))`;

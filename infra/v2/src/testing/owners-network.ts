@@ -10,13 +10,13 @@ import {
   GetSubnetCidrReservationsCommand,
 } from '@aws-sdk/client-ec2';
 
-/** A VPC that an owner made for everybody: three private subnets, and no way out of them yet. */
+/** A shared VPC with three private subnets and no egress yet. */
 export interface OwnersNetwork {
   readonly vpc: string;
   readonly subnets: readonly string[];
 }
 
-/** Makes it in `10.BLOCK.0.0/16`. */
+/** Creates the shared VPC in `BLOCK.0.0/16`. */
 export async function makeOwnersNetwork(
   ec2: EC2Client,
   { block, region }: { readonly block: string; readonly region: string },
@@ -32,7 +32,7 @@ export async function makeOwnersNetwork(
   return { vpc, subnets };
 }
 
-/** Makes an endpoint of a service of AWS, which machines reach without any route. */
+/** Creates an interface endpoint for an AWS service, which instances reach without a route. */
 export async function addEndpoint(
   ec2: EC2Client,
   { vpc: VpcId }: OwnersNetwork,
@@ -49,7 +49,7 @@ export async function addEndpoint(
   );
 }
 
-/** Everything of the owner's as EC2 describes it, but for how many addresses are free. */
+/** EC2's description of the owner's network, without the number of free addresses. */
 export async function asItStands(ec2: EC2Client, { vpc, subnets }: OwnersNetwork): Promise<unknown> {
   const Filters = [{ Name: 'vpc-id', Values: [vpc] }];
   const { Subnets = [] } = await ec2.send(new DescribeSubnetsCommand({ Filters }));

@@ -5,31 +5,31 @@ import type { CallRecord } from '@moult/local-cloud';
 import { actionsOf, askedBy } from './asked-of-iam.js';
 import type { Laboratory } from '@moult/laboratory';
 
-/** What a policy and the calls of an operator say of each other. */
+/** The differences between an IAM policy and an operator's recorded calls. */
 export interface Compared {
-  /** What was done to these very things, and would have been refused. */
+  /** Calls that the policy would have denied for their resources. */
   readonly denied: readonly string[];
   /** Actions that were needed and are not in the policy. */
   readonly missing: readonly string[];
-  /** Actions in the policy that nobody needed. */
+  /** Actions in the policy that no call needed. */
   readonly needless: readonly string[];
 }
 
-/** Needed by an operator, and not in the life that is recorded here: why. */
+/** Actions that an operator needs only in situations that the recorded life cycle does not cover. */
 const onlyElsewhere: ReadonlySet<string> = new Set([
-  // A data volume that somebody has marked to end with its machine is told to stay.
+  // Clears DeleteOnTermination if it was set on a data volume.
   'ec2:ModifyInstanceAttribute',
-  // SSH opens to another address of the operator's.
+  // Updates the SSH rule when the operator's address changes.
   'ec2:ModifySecurityGroupRules',
-  // Larger data volumes, which a local cloud cannot make of small ones.
+  // Enlarges data volumes.
   'ec2:ModifyVolume',
-  // By `replace`, and when it does not answer, a machine that holds a data volume is stopped by EC2.
+  // Stops an instance that holds a data volume, with the strategy `replace` or if it is unreachable.
   'ec2:StopInstances',
-  // Members of etcd are asked with a certificate that lies among the secrets.
+  // Reads the client certificate for querying etcd members.
   'ssm:GetParameters',
 ]);
 
-/** Keeps what the policy of an operator is measured by: the calls of one user, and the tags of what they were about. */
+/** Records one IAM user's calls and their resources' tags, to compare them with the operator's policy. */
 export class Permissions {
   readonly #lab: Laboratory;
   readonly #tags = new Map<string, Record<string, string>>();
@@ -38,7 +38,7 @@ export class Permissions {
     this.#lab = lab;
   }
 
-  /** From now on commands are typed with the keys of a user of their own, by whose name the log tells their calls. */
+  /** Makes later commands run as a separate IAM user, whose name identifies their calls in the log. */
   static async watch(lab: Laboratory): Promise<Permissions> {
     const { iam } = lab.clients;
     await iam.send(new CreateUserCommand({ UserName: 'operator' }));
@@ -48,7 +48,7 @@ export class Permissions {
     return new Permissions(lab);
   }
 
-  /** Remembers the tags of everything there is: what is gone when it is asked about had them too. */
+  /** Records the tags of all current resources, so that they are known after the resources are deleted. */
   async look(): Promise<void> {
     const { Tags = [] } = await this.#lab.clients.ec2Reads.send(new DescribeTagsCommand({}));
     for (const { ResourceId = '', Key = '', Value = '' } of Tags) {
@@ -56,7 +56,7 @@ export class Permissions {
     }
   }
 
-  /** Compares a policy, as the command prints it, with the calls for the cluster that is there to last. */
+  /** Compares the output of `policy` with the recorded calls. */
   compare(printed: string): Compared {
     const policy = JSON.parse(printed) as PolicyDocument;
     const calls = this.#lab.cloud.calls({ caller: 'user/operator' });

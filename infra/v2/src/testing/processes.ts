@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** Processes that a process has started and that live, from the kernel's own account (Linux). */
+/** The living children of a process, from /proc (Linux). */
 function childrenOf(pid: number): readonly number[] {
   const tasks = `/proc/${String(pid)}/task`;
   try {
@@ -12,7 +12,7 @@ function childrenOf(pid: number): readonly number[] {
   }
 }
 
-/** Kills terraform below a command, and the providers below terraform, without a word; false when none runs. */
+/** Kills a command's Terraform and its providers with SIGKILL; false if none is running. */
 export function killTerraform(command: number): boolean {
   const terraforms = childrenOf(command).filter(isTerraform);
   for (const pid of terraforms) {
@@ -22,7 +22,7 @@ export function killTerraform(command: number): boolean {
   return terraforms.length > 0;
 }
 
-/** Whether terraform runs below a command, and is there for this: `plan`. */
+/** Whether a command is running Terraform with this subcommand, such as `plan`. */
 export function terraformRuns(command: number, work: string): boolean {
   return childrenOf(command).some((pid) => isTerraform(pid) && argumentsOf(pid)[1] === work);
 }
@@ -31,7 +31,7 @@ function isTerraform(pid: number): boolean {
   return argumentsOf(pid)[0]?.endsWith('terraform') === true;
 }
 
-/** Nothing for a process that is gone meanwhile. */
+/** Empty if the process has exited. */
 function argumentsOf(pid: number): readonly string[] {
   try {
     return readFileSync(`/proc/${String(pid)}/cmdline`, 'utf8').split('\0');

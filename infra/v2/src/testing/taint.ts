@@ -1,4 +1,4 @@
-/** A state of Terraform in which the first resource of a type was interrupted while it was made. */
+/** Marks the first resource of a type in a Terraform state as tainted, as an interrupted creation does. */
 export function taint(state: string, type: string): string {
   const parsed = JSON.parse(state) as {
     readonly resources: readonly { readonly type: string; readonly instances: { status?: string }[] }[];

@@ -2,17 +2,17 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Child, Laboratory, TypedEnd } from '@moult/laboratory';
 import { killTerraform, terraformRuns } from './processes.js';
 
-/** When a command loses its Terraform, and who dies. */
+/** When to kill a command's Terraform, and whether to kill the command too. */
 interface TerraformDeath {
-  /** What Terraform must be at. */
+  /** The Terraform subcommand to kill. */
   readonly at: 'init' | 'plan' | 'apply';
-  /** Asked again and again from then on; at once unless given. */
+  /** Polled during that subcommand until it is true. By default the kill is immediate. */
   readonly isTime?: (lab: Laboratory) => Promise<boolean>;
-  /** `both`: the command dies with its Terraform and never hears of its end. */
+  /** `both` also kills the command, so that it never sees Terraform exit. */
   readonly who: 'terraform' | 'both';
 }
 
-/** Types a command whose Terraform is killed. One that is never at what it is to die at lives, and the command with it. */
+/** Runs a command and kills its Terraform. If the kill point is never reached, both run to completion. */
 export async function typedWithTerraformKilled(
   lab: Laboratory,
   command: Parameters<Laboratory['type']>[0],
@@ -35,7 +35,7 @@ async function kill(lab: Laboratory, { pid, kill: send }: Child, death: Terrafor
     if (!terraformRuns(pid, at) || !(await isTime(lab))) continue;
     if (who === 'both') send('SIGSTOP');
     const isKilled = killTerraform(pid);
-    // One that has ended by itself meanwhile was not killed: then the command goes on, and its end says so.
+    // If Terraform has already exited by itself, let the command continue; its result shows that.
     if (who === 'both') send(isKilled ? 'SIGKILL' : 'SIGCONT');
     return;
   }

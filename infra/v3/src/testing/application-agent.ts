@@ -1,19 +1,19 @@
 import type { ClientMachine } from '@moult/laboratory';
 import type { Issued } from './application.js';
 
-/** Writes the files that it was issued to where an agent reads them. */
+/** A script that writes the issued files to the agent's configuration folder. */
 const writing = (files: Issued['files']): string =>
   [
     ...Object.entries(files).map(([name, text]) => `cat >/etc/consul.d/${name} <<'END'\n${text}\nEND`),
     'chown consul /etc/consul.d/*',
   ].join('\n');
 
-/** Gives new files to an agent that runs. */
+/** Installs new files for a running agent, and reloads it. */
 export async function reloadAgent(machine: ClientMachine, files: Issued['files']): Promise<void> {
   await machine.root(`${writing(files)}\nconsul reload`);
 }
 
-/** Starts Consul's agent on an application's machine with the files that it was issued, as the guide says. */
+/** Starts a Consul agent on an application's instance with its issued files, as the guide describes. */
 export async function startAgent(machine: ClientMachine, files: Issued['files']): Promise<void> {
   await machine.root(`systemctl stop agent.service 2>/dev/null || :
 systemctl reset-failed agent.service 2>/dev/null || :
@@ -23,7 +23,7 @@ ${writing(files)}
 systemd-run --quiet --unit agent --uid consul /usr/local/bin/consul agent -config-dir=/etc/consul.d -data-dir=/opt/consul`);
 }
 
-/** Writes a key through the agent, and waits until what Consul says of it has these words. */
+/** Writes a key through the agent, and retries until Consul's output contains these words. */
 export function agentSays(machine: ClientMachine, key: string, words: string): Promise<void> {
   return machine.says(`consul kv put ${key} value 2>&1 || :`, words);
 }

@@ -1,7 +1,7 @@
 import { consulClient, ConsulRefused, httpTransport } from '@moult/consul-probe';
 import { Application, type Laboratory } from '@moult/laboratory';
 
-/** What `access issue --json` prints. */
+/** The output of `access issue --json`. */
 export interface Issued {
   readonly may: string;
   readonly files: Readonly<Record<string, string>>;
@@ -9,7 +9,7 @@ export interface Issued {
 
 const port = 8501;
 
-/** An application that has its files and nothing else, and uses the API by TLS. */
+/** An application that has only its issued files, and uses the API over TLS. */
 export function applicationWith(lab: Laboratory, { files }: Issued): Application {
   const { token, 'ca.pem': ca = '', 'cert.pem': cert, 'key.pem': own } = files;
   const tls = { ca, ...(cert === undefined || own === undefined ? {} : { cert, key: own }) };
@@ -20,7 +20,7 @@ export function applicationWith(lab: Laboratory, { files }: Issued): Application
     try {
       return await client.writeKey({ key, value: 'value' });
     } catch (error) {
-      // Without a leader every server says 500: that is no refusal of this application.
+      // Without a leader every server returns 500, which is not a refusal of this application.
       if (error instanceof ConsulRefused && error.status === 403) return error.message;
       throw error;
     }

@@ -13,8 +13,8 @@ const guide = join(import.meta.dirname, '../../../../docs/services/consul.md');
 const named = "host: '10.0.0.16', port: 8501";
 
 /**
- * Writes a key with Consul's client library from npm, which is configured by the guide's own lines and the files that were issued. Gives
- * what the key holds then. Rejects with what the server says. The way there is a port on this machine's loopback.
+ * Writes a key with Consul's npm client, configured by the guide's code and the issued files, through a loopback tunnel. Returns the stored
+ * value. Rejects with the server's error.
  */
 export async function putByGuide(lab: Laboratory, { files }: Issued, key: string): Promise<string | null> {
   const blocks = [...(await readFile(guide, 'utf8')).matchAll(/^```js\n(.*?)^```$/gms)];

@@ -8,7 +8,7 @@ export interface DerivedFrom {
   readonly plan: Plan;
   readonly rows: readonly NodeRow[];
   readonly quorum: QuorumSeen | null;
-  /** Only a run that is done must have replaced everything; one that halted says so itself. */
+  /** Only a finished run must have replaced every node. A halted run already fails for its halt. */
   readonly run: 'done' | 'not-done';
 }
 

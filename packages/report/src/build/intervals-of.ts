@@ -1,14 +1,14 @@
 import type { Entry } from '@moult/rolling-upgrade';
 import { stepsTaken } from './steps-taken.js';
 
-/** A step by its name, to lay a gap at its door; the shape that the history checker takes. */
+/** A named time span to which a write pause can be attributed, in the history checker's format. */
 export interface NamedInterval {
   readonly name: string;
   readonly from: number;
   readonly to: number;
 }
 
-/** Every step of a run as a named time, `consul-2 detach-volume`; steps of the cluster start with `cluster`. */
+/** Every step of a run as a named time span, such as `consul-2 detach-volume`. Cluster-wide steps start with `cluster`. */
 export function intervalsOf(entries: readonly Entry[]): readonly NamedInterval[] {
   return stepsTaken(entries).map(({ node, step, from, to }) => ({
     name: `${node ?? 'cluster'} ${step}`,
@@ -17,7 +17,7 @@ export function intervalsOf(entries: readonly Entry[]): readonly NamedInterval[]
   }));
 }
 
-/** When each node was being replaced: from when it was about to go down until it was proved to be back. */
+/** The time span of each node's replacement, from just before it was taken down until it was verified. */
 export function replacementsOf(
   entries: readonly Entry[],
 ): readonly (NamedInterval & { readonly node: string })[] {

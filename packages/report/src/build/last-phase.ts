@@ -1,6 +1,6 @@
 import type { Entry, Fact } from '@moult/rolling-upgrade';
 
-/** A fact that says whether the run goes on. */
+/** A journal fact that halts, pauses, resumes, aborts or finishes a run. */
 export type PhaseFact = Extract<
   Fact,
   { readonly kind: 'halted' | 'paused' | 'resumed' | 'aborted' | 'finished' }
@@ -10,7 +10,7 @@ const kinds: ReadonlySet<string> = new Set<PhaseFact['kind']>([
   ...(['halted', 'paused', 'resumed', 'aborted', 'finished'] as const),
 ]);
 
-/** The last word on whether the run goes on; undefined: it simply does, or was killed. */
+/** The latest such fact; undefined if the run is still in progress or was killed. */
 export function lastPhase(entries: readonly Entry[]): PhaseFact | undefined {
   return entries.map(({ fact }) => fact).findLast((fact): fact is PhaseFact => kinds.has(fact.kind));
 }

@@ -2,7 +2,7 @@ import type { Entry } from '@moult/rolling-upgrade';
 import type { Mark } from '../model/timeline.js';
 import { nodeOf } from './steps-taken.js';
 
-/** A fault that somebody injected, to be laid beside what happened. */
+/** An injected fault, to be shown on the timeline. */
 export interface Fault {
   /** Milliseconds since the epoch. */
   readonly at: number;
@@ -10,11 +10,11 @@ export interface Fault {
   readonly says: string;
 }
 
-/** What interrupted the run, by time: stops and runners from its journal, and the faults that were injected. */
+/** The timeline's marks in time order: interruptions and takeovers from the journal, and injected faults. */
 export function marksOf(entries: readonly Entry[], faults: readonly Fault[]): readonly Mark[] {
   let runners = 0;
   const marks = entries.flatMap((entry): Mark[] => {
-    // The first runner is how a run begins; every later one means that one was lost.
+    // The first runner starts the run. Only a later one is a takeover.
     if (entry.fact.kind === 'runner-attached') runners += 1;
     const mark = markOf(entry);
     return mark === null || (mark.kind === 'runner' && runners === 1) ? [] : [mark];

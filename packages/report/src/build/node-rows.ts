@@ -3,7 +3,7 @@ import type { NodeRow } from '../model/node-row.js';
 import type { QuorumSeen } from '../model/quorum.js';
 import type { StepTaken } from './steps-taken.js';
 
-/** A node as it was found, from the cloud and from its member itself; null where nobody could tell. */
+/** An observation of a node, from the cloud and from its member. Unknown values are null. */
 export interface NodeSeen {
   readonly instance: string | null;
   readonly volume: string | null;
@@ -12,14 +12,14 @@ export interface NodeSeen {
   readonly version: string | null;
 }
 
-/** A node as it was found before the run and after it. */
+/** The observations of a node before and after the run. */
 export interface NodeFacts {
   readonly node: string;
   readonly before: NodeSeen | null;
   readonly after: NodeSeen | null;
 }
 
-/** What a row is made of. */
+/** The inputs of the node table. */
 export interface NodeParts {
   readonly plan: Plan;
   readonly entries: readonly Entry[];
@@ -30,7 +30,7 @@ export interface NodeParts {
 
 const unsampled = { outMs: null, termIncrements: null, leaderChanges: null };
 
-/** One row per node of the plan, in the order of the plan's nodes. What nobody looked at is taken from the journal. */
+/** One row per node, in the plan's order. Instances that were not observed are taken from the plan and the journal. */
 export function nodeRowsOf(parts: NodeParts): readonly NodeRow[] {
   const launched = launchedInstances(parts.entries);
   return parts.plan.nodes.map(({ name: node, zone }) => {
@@ -61,7 +61,7 @@ export function nodeRowsOf(parts: NodeParts): readonly NodeRow[] {
   });
 }
 
-/** The last instance launched for each node: earlier ones may have died on the way. */
+/** The last instance launched for each node. Earlier ones may have failed. */
 function launchedInstances(entries: readonly Entry[]): ReadonlyMap<string, string> {
   const launched = new Map<string, string>();
   for (const { fact } of entries) {

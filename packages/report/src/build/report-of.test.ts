@@ -13,7 +13,7 @@ function traffic(changes: Partial<NonNullable<ReportParts['traffic']>>): ReportP
   return { ...good, traffic: { ...good.traffic, ...changes } };
 }
 
-/** The example with one node's facts changed afterwards. */
+/** The example report with one node's final observation changed. */
 function afterwards(
   node: string,
   changes: Partial<NonNullable<ReportParts['nodes'][number]['after']>>,
@@ -30,11 +30,11 @@ const verdict = (parts: ReportParts): string[] => {
 };
 
 describe('the verdict', () => {
-  test('of a rehearsal in which everything held is passed, without a cause', () => {
+  test('of a rehearsal whose checks all passed is passed, without a cause', () => {
     expect(verdict(good)).toEqual(['passed']);
   });
 
-  test('names the check that did not hold, with its evidence', () => {
+  test('names the check that failed, with its evidence', () => {
     const checks = [
       { name: 'no acknowledged write was lost', held: 'no', evidence: 'kv-2 lacks key 7' } as const,
     ];
@@ -44,7 +44,7 @@ describe('the verdict', () => {
     ]);
   });
 
-  test('of speed that could not be judged is passed with a remark, and never covers what decides', () => {
+  test('with undecided speed is passed with a remark, which never hides a failure', () => {
     const gap = { from: 0, to: 6200, ms: 6200, during: [] };
     const slow = traffic({ verdict: { kind: 'exceeded' }, gaps: [gap] });
     const name = 'at most 5.00 s without an acknowledged write';
@@ -71,7 +71,7 @@ describe('the verdict', () => {
     ]);
   });
 
-  test('blames the longest gap on the step that covers most of it', () => {
+  test('attributes the longest write pause to the step that overlaps it most', () => {
     const gap = { from: 0, to: 6200, ms: 6200, during: [{ name: 'kv-3 take-down', ms: 4000 }] };
     expect(verdict(traffic({ verdict: { kind: 'exceeded' }, gaps: [gap] }))).toEqual([
       'failed',
@@ -87,7 +87,7 @@ describe('the verdict', () => {
     ]);
   });
 
-  test('is none where traffic fell below its minimum: nobody can tell an outage from nobody trying', () => {
+  test('is none if traffic fell below its minimum, because an outage cannot be detected without requests', () => {
     const thin = { kind: 'too-little-traffic', from: 0, to: 1000, sent: 3 } as const;
     expect(verdict(traffic({ verdict: thin }))).toEqual([
       'no-verdict',
@@ -95,7 +95,7 @@ describe('the verdict', () => {
     ]);
   });
 
-  test('of a rehearsal without traffic or checks is none; of a production run without traffic it is one', () => {
+  test('needs traffic and checks in a rehearsal, but not in a production run', () => {
     const bare = { ...good, traffic: null, checks: [] };
     expect(verdict(bare)).toEqual([
       'no-verdict',
@@ -115,18 +115,18 @@ describe('the verdict', () => {
     ['nodeId', 'new', 'Did not hold: every node kept its node id (kv-2: kv-2-4f1c before, new after).'],
     ['instance', 'i-002', 'Did not hold: every planned node has a new instance (kv-2 still runs on i-002).'],
     ['version', '1', 'Did not hold: every member reports kv 2 (kv-2 reports 1).'],
-  ] as const)('fails on a node whose %s is not what it must be', (fact, value, cause) => {
+  ] as const)('fails on a node with an unexpected %s', (fact, value, cause) => {
     expect(verdict(afterwards('kv-2', { [fact]: value }))).toEqual(['failed', cause]);
   });
 
-  test('is none where a node was not looked at afterwards', () => {
+  test('is none if a node was not observed afterwards', () => {
     expect(verdict(afterwards('kv-2', { volume: null }))).toEqual([
       'no-verdict',
       'Could not be decided: every node kept its volume (kv-2: vol-2 before, unknown after).',
     ]);
   });
 
-  test('is none where neither a look nor the journal tells which instance a planned node has', () => {
+  test('is none if neither an observation nor the journal has a planned node’s instance', () => {
     const unseen = afterwards('kv-2', { instance: null });
     const entries = unseen.entries.filter(
       ({ fact }) =>
@@ -190,7 +190,7 @@ describe('a run that was meant to halt', () => {
     ]);
   });
 
-  test('is not asked whether it replaced what it had not come to', async () => {
+  test('is not checked for nodes that it never reached', async () => {
     const [kind, ...causes] = verdict(await exampleParts({ image: 'bad' }));
     expect(kind).toBe('failed');
     expect(causes).toHaveLength(1);
@@ -217,20 +217,20 @@ describe('the timeline', () => {
     ]);
   });
 
-  test('splits the proof where the bake began: no later than its bake time before the end', () => {
+  test('splits prove into catch-up and the final bake time', () => {
     const { lanes } = reportOf(good).timeline;
     const bakes = lanes.flatMap(({ spans }) => spans.filter(({ phase }) => phase === 'bake'));
     const { bakeMs, canaryBakeMs } = good.plan.settings;
     expect(bakes.map(({ from, to }) => to - from)).toEqual([canaryBakeMs, bakeMs, bakeMs]);
   });
 
-  test('lays faults among the marks by time', () => {
+  test('sorts faults among the marks by time', () => {
     const at = good.entries[5]?.at ?? 0;
     const report = reportOf({ ...good, faults: [{ at, node: 'kv-1', says: 'stuck detach' }] });
     expect(report.timeline.marks).toEqual([{ at, kind: 'fault', node: 'kv-1', says: 'stuck detach' }]);
   });
 
-  test('keeps the window as wide as everything that is known', () => {
+  test('has a window that covers all events', () => {
     const { window } = reportOf(traffic({ from: 5, to: 9e12 }));
     expect(window).toEqual({ from: 5, to: 9e12 });
   });
@@ -245,7 +245,7 @@ describe('gates', () => {
   });
 });
 
-describe('a node that nobody looked at', () => {
+describe('a node that was not observed', () => {
   test('has its instances from the plan and the journal', () => {
     const [row] = reportOf({ ...good, nodes: [] }).nodes;
     expect(row?.instance).toEqual({ before: 'i-001', after: 'i-004' });
@@ -253,7 +253,7 @@ describe('a node that nobody looked at', () => {
   });
 });
 
-describe('a run that another one followed', () => {
+describe('a run that was followed by another', () => {
   const later = (): NonNullable<ReportParts['followed']> => {
     const end = good.entries.at(-1)?.at ?? 0;
     const first = good.entries[0]?.at ?? 0;
@@ -261,7 +261,7 @@ describe('a run that another one followed', () => {
     return { plan: good.plan, entries };
   };
 
-  test('is drawn with what followed on the same lanes, and its window reaches to the end of that', () => {
+  test('is drawn with the later run on the same lanes, and its window covers both', () => {
     const [alone, both] = [reportOf(good), reportOf({ ...good, followed: later() })];
     for (const [index, { node, spans }] of both.timeline.lanes.entries()) {
       const before = alone.timeline.lanes[index];
@@ -270,11 +270,11 @@ describe('a run that another one followed', () => {
       expect(spans).toHaveLength(2 * (before?.spans.length ?? 0));
     }
     expect(both.window.to).toBe(later().entries.at(-1)?.at);
-    // The runner of the later run did not take the first one over.
+    // The later run's runner is not a takeover of the first run.
     expect(both.timeline.marks).toHaveLength(alone.timeline.marks.length);
   });
 
-  test('is judged by itself', () => {
+  test('is evaluated without the later run', () => {
     const { plan, entries } = later();
     const cut = { plan, entries: entries.slice(0, 5) };
     const [alone, both] = [reportOf(good), reportOf({ ...good, followed: cut })];

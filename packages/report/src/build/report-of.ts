@@ -19,15 +19,15 @@ import type { Gate } from '../model/gate.js';
 import type { PlanShape } from '../model/plan-shape.js';
 import type { Stop } from '../model/stop.js';
 
-/** Everything a report is made of, as those who gathered it have it. */
+/** The inputs of a report. */
 export interface ReportParts {
-  /** Names the run within its cluster. */
+  /** The run's id within its cluster. */
   readonly run: string;
   readonly plan: Plan;
   readonly entries: readonly Entry[];
-  /** A later run on the same nodes, such as the rollback of one that halted: drawn on the same time axis, and not judged. */
+  /** A later run on the same nodes, such as a rollback. It is drawn on the same time axis, but does not affect the verdict. */
   readonly followed?: { readonly plan: Plan; readonly entries: readonly Entry[] };
-  /** The release that stood before, null when there was none. */
+  /** The previous release; null if there was none. */
   readonly releaseBefore: string | null;
   readonly images: { readonly from: ImageFacts | null; readonly to: ImageFacts };
   readonly terraform: readonly TerraformChange[] | null;
@@ -35,19 +35,19 @@ export interface ReportParts {
   readonly faults: readonly Fault[];
   readonly traffic: TrafficSeen | null;
   readonly quorum: QuorumSeen | null;
-  /** What was checked beside what follows from the other parts. */
+  /** The caller's checks, in addition to those that the report derives. */
   readonly checks: readonly Check[];
   /**
-   * How fast it was, judged by somebody who has also measured the host. Where it is given, the report judges neither the longest gap
-   * nor the quorum itself. One of these that did not hold fails the run; one that is undecided is a remark on the verdict.
+   * Speed checks that account for the host's load. If given, they replace the report's own checks of the write pause and the quorum. A
+   * failed one fails the run; an undecided one is only a remark.
    */
   readonly speed?: readonly Check[];
   readonly environment: Environment;
-  /** How the run was meant to end; a scenario with a bad image must halt. `done` unless said otherwise. */
+  /** The expected end of the run, `done` by default. A scenario with a bad image must halt. */
   readonly expected?: ExpectedEnd;
 }
 
-/** Makes the report of a run. Pure: the same parts give the same report, verdict included. */
+/** Builds the report of a run, including its verdict. Pure. */
 export function reportOf(parts: ReportParts): RunReport {
   const { plan, entries, traffic, quorum, environment, speed = null } = parts;
   const steps = stepsTaken(entries);
@@ -85,7 +85,7 @@ export function reportOf(parts: ReportParts): RunReport {
   };
 }
 
-/** What followed is laid behind what was judged, lane by lane; its runner is no second one of the run before it. */
+/** Appends the later run to each lane. Its runner does not count as a takeover. */
 function timelineOf({ plan, entries, faults, followed }: ReportParts, steps: readonly StepTaken[]): Timeline {
   const lanes = lanesOf(plan, steps);
   const marks = marksOf(entries, faults);
@@ -123,12 +123,12 @@ function windowOf({ entries, followed, traffic, quorum, faults }: ReportParts): 
   return { from: reduce(instants, Math.min), to: reduce(instants, Math.max) };
 }
 
-/** Not spread into `Math.min`: a long journal has more entries than a call may have arguments. */
+/** Avoids spreading into `Math.min`, because a long journal exceeds the argument limit. */
 function reduce(instants: readonly number[], pick: (a: number, b: number) => number): number {
   return instants.reduce((a, b) => pick(a, b));
 }
 
-/** Every step that passed, in the order in which they did, with its numbers. */
+/** Every step that passed, in order, with its measurements. */
 function gatesOf(plan: Plan, steps: readonly StepTaken[]): readonly Gate[] {
   const deadlines: Readonly<Partial<Record<string, number>>> = deadlinesOf(plan.settings);
   return steps
@@ -168,7 +168,7 @@ function planShapeOf(plan: Plan): PlanShape {
   };
 }
 
-/** Where the run stands halted, or null when it does not: one that was resumed since is not halted any more. */
+/** Where the run is halted; null if it is not, or was resumed since. */
 function stopOf(entries: readonly Entry[]): Stop | null {
   const last = lastPhase(entries);
   if (last?.kind !== 'halted') return null;

@@ -1,9 +1,9 @@
 import type { Entry, Fact } from '@moult/rolling-upgrade';
 import type { Span } from '../model/timeline.js';
 
-/** One step of one subject as the journal tells it, each attempt by itself. */
+/** One attempt of a step on a node or on the cluster, according to the journal. */
 export interface StepTaken extends Omit<Span, 'phase'> {
-  /** null: the cluster as a whole. */
+  /** Null for a cluster-wide step. */
   readonly node: string | null;
 }
 
@@ -15,14 +15,14 @@ interface Open {
   readonly from: number;
 }
 
-/** The steps in the order in which they ended; those still under way end with the journal and are `open`. */
+/** The steps in the order in which they ended. Unfinished ones end with the journal, and are `open`. */
 export function stepsTaken(entries: readonly Entry[]): readonly StepTaken[] {
   const fold = new Fold();
   for (const entry of entries) fold.take(entry);
   return fold.end(entries.at(-1)?.at ?? 0);
 }
 
-/** A subject's node, or null for the two ends of a run: no node's name has a dot. */
+/** The node of a journal subject; null for the cluster-wide subjects, which contain a dot. */
 export function nodeOf(subject: string): string | null {
   return subject.includes('.') ? null : subject;
 }
@@ -40,7 +40,7 @@ class Fold {
       this.#halted = { subject, step, from: at };
       this.#close(this.#halted, { to: at, state: 'halted', says: because });
     } else if (fact.kind === 'resumed' && this.#halted !== null) {
-      // The step goes on where it stopped; what lay between was nobody's work.
+      // The step restarts at the resume, so that the halted time is not counted.
       this.#begin({ ...this.#halted, from: at });
       this.#halted = null;
     } else if ('step' in fact) {
@@ -66,7 +66,7 @@ class Fold {
         break;
       }
       case 'step-reopened': {
-        // Whatever this subject had under way rested on what has come undone.
+        // The subject's open steps depended on the reopened one, so they end too.
         const undone = [...this.#open.values()].filter((open) => open.subject === subject);
         for (const open of undone) this.#close(open, { to: at, state: 'reopened', says: fact.because });
         this.#attempts.set(keyOf(fact), fact.attempt);

@@ -5,17 +5,17 @@ import type { Cause, Check, ReportVerdict } from '../model/verdict.js';
 import { lastPhase } from './last-phase.js';
 import { nodeOf, type StepTaken } from './steps-taken.js';
 
-/** How a run may be meant to end. */
+/** The expected end of a run. */
 export type ExpectedEnd = 'done' | 'halted';
 
-/** Everything a verdict rests on. */
+/** The inputs of a verdict. */
 export interface VerdictParts {
   readonly entries: readonly Entry[];
   readonly steps: readonly StepTaken[];
   readonly checks: readonly Check[];
-  /** Null: nobody has judged how fast it was, so the longest gap is judged here. */
+  /** The caller's speed checks. If null, the longest write pause is checked here. */
   readonly speed: readonly Check[] | null;
-  /** How many of the checks somebody made beyond those that follow from the facts by themselves. */
+  /** The number of checks that the caller supplied, excluding derived ones. */
   readonly made: number;
   readonly traffic: TrafficSeen | null;
   readonly environment: Environment;
@@ -23,8 +23,8 @@ export interface VerdictParts {
 }
 
 /**
- * The verdict with every cause, failures first. What nobody could decide is never a pass, but for the speed: whether a run was
- * safe does not depend on how busy its host was, so an open question about speed is a remark.
+ * The verdict with all causes, failures first. An undecided check prevents a pass, except a speed check, which becomes a remark: a run's
+ * safety does not depend on its host's load.
  */
 export function verdictOf(parts: VerdictParts): ReportVerdict {
   const speed = parts.speed ?? [];
@@ -87,7 +87,7 @@ function checkCause({ name, held, evidence }: Check): readonly Cause[] {
   return [held === 'no' ? fails(cause) : open(cause)];
 }
 
-/** What was seen says by itself why it was not judged. */
+/** An undecided speed check's evidence already explains why it is undecided. */
 function remark({ name, evidence }: Check): Cause {
   const says = evidence === '' ? `not judged: ${name}` : evidence;
   return open(`${says.charAt(0).toUpperCase()}${says.slice(1)}.`);

@@ -1,7 +1,7 @@
 import { html, type Markup } from '../markup.js';
 import { at, type Frame } from './frame.js';
 
-/** Steps that read well, in seconds. */
+/** Round tick intervals, in seconds. */
 const steps = [
   0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10_800, 21_600, 43_200,
   86_400,

@@ -17,8 +17,8 @@ interface Placed extends Track {
 }
 
 /**
- * Everything that happened, as one static picture on one time axis: a lane per node, leader and term, voters, what clients
- * saw, gaps and faults. It needs no script; what it shows is also told by its description and by tables.
+ * The run as a static SVG on one time axis: a lane per node, leader and term, voters, client traffic, write pauses and faults. It needs no
+ * script, and its description and the page's tables have the same data.
  */
 export function timelineChart(report: RunReport): Markup {
   const frame = frameOf(report.window);

@@ -2,7 +2,7 @@ import type { RunReport } from '../model/report.js';
 import type { Lane } from '../model/timeline.js';
 import { duration, memberWords, plural, sinceStart } from '../words.js';
 
-/** What the picture shows, in sentences: the text alternative for those who do not see it. */
+/** The chart's text alternative, for screen readers. */
 export function describeTimeline(report: RunReport): string {
   const { timeline, quorum, traffic, window } = report;
   return [

@@ -2,7 +2,7 @@ import { scaleLinear } from 'd3-scale';
 import type { Stretch } from '../model/instants.js';
 import type { Content } from '../markup.js';
 
-/** The chart's own units; the page scales it to whatever width there is. */
+/** The chart's width in SVG units. The page scales it to the available width. */
 export const chartWidth = 1200;
 const gutter = 132;
 const margin = 14;
@@ -12,11 +12,11 @@ export interface Frame {
   readonly left: number;
   readonly right: number;
   readonly window: Stretch;
-  /** Where an instant lies, in chart units; instants outside the window at its edges. */
+  /** The x coordinate of a time, clamped to the window. */
   readonly x: (at: number) => number;
 }
 
-/** One row of the chart, drawn from its own top at 0. */
+/** One row of the chart, with its own origin at the top. */
 export interface Track {
   readonly label: Content;
   readonly note: string;
@@ -24,12 +24,12 @@ export interface Track {
   readonly drawn: Content;
 }
 
-/** Coordinates with a tenth of a unit: more is not to be seen and doubles the file. */
+/** Rounds a coordinate to a tenth of a unit. More digits are invisible and double the file size. */
 export function at(number: number): string {
   return String(Math.round(number * 10) / 10);
 }
 
-/** The frame of a window; a window without length gets a second, so that there is an axis. */
+/** The time axis for a window. An empty window is extended to one second. */
 export function frameOf(window: Stretch): Frame {
   const to = window.to > window.from ? window.to : window.from + 1000;
   const left = gutter;
@@ -38,22 +38,22 @@ export function frameOf(window: Stretch): Frame {
   return { left, right, window: { from: window.from, to }, x: (instant) => scale(instant) };
 }
 
-/** Where a stretch lies; short ones stay visible. */
+/** The position and width of a time span, with a minimum width so that short ones stay visible. */
 export function extent(frame: Frame, { from, to }: Stretch, least = 1.5): { x: number; width: number } {
   const x = frame.x(from);
   return { x, width: Math.max(least, frame.x(to) - x) };
 }
 
-/** How wide a text is at 11 units, about; browsers differ, and a label that nearly fits is left out. */
+/** The approximate width of a text at font size 11. Browsers differ, so a label that barely fits is omitted. */
 export function textWidth(text: string): number {
   return text.length * 6.3;
 }
 
-/** A text cut to what fits in the gutter. */
+/** Truncates a text to a width. */
 export function fitted(text: string, width: number): string {
   const most = Math.floor(width / 6.6);
   return text.length <= most ? text : `${text.slice(0, most - 1)}…`;
 }
 
-/** What fits beside the tracks. */
+/** The width available for a track's label. */
 export const labelWidth: number = gutter - 10;

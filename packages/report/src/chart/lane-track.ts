@@ -13,7 +13,7 @@ const fontSize = 11;
 const outTop = barTop + barHeight + 2;
 const outHeight = 4;
 
-/** One node's lane: what was done to it and, under it, when it was out of the voters. */
+/** One node's lane: its steps and, below them, when it was not a voter. */
 export function laneTrack(report: RunReport, frame: Frame, lane: Lane): Track {
   const sampled = report.quorum?.nodes.find(({ node }) => node === lane.node);
   const row = report.nodes.find(({ node }) => node === lane.node);

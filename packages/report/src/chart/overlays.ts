@@ -4,7 +4,7 @@ import { html, type Markup } from '../markup.js';
 import { duration, sinceStart } from '../words.js';
 import { at, extent, type Frame, textWidth } from './frame.js';
 
-/** The times without an acknowledged write that stand out, as bands over the tracks of cluster and traffic. */
+/** Draws the notable write pauses as bands over the cluster and traffic tracks. */
 export function gapBands(
   report: RunReport,
   frame: Frame,
@@ -12,7 +12,7 @@ export function gapBands(
 ): readonly Markup[] {
   const { traffic } = report;
   if (traffic === null) return [];
-  // The time between two writes of the schedule is no gap to speak of, and many short ones hide the long one.
+  // Ignore pauses near the write interval, and short ones that would distract from the longest.
   const least = Math.max(4 * traffic.everyMs, (traffic.gaps[0]?.ms ?? 0) / 3);
   return traffic.gaps
     .filter(({ ms }) => ms >= least)
@@ -21,7 +21,7 @@ export function gapBands(
       const [during] = gap.during;
       const says = `No acknowledged write for ${duration(gap.ms)} from ${sinceStart(report, gap.from)}${during === undefined ? '' : `, during ${during.name}`}`;
       const text = `gap ${duration(gap.ms)}`;
-      // Beside the band, on the side where there is room.
+      // Put the label on the side of the band that has room.
       const left = x + width + textWidth(text) + 6 > frame.right;
       const label =
         index === 0
@@ -39,10 +39,10 @@ export function gapBands(
     });
 }
 
-/** The row that the signs of marks stand in. */
+/** The height of the row of numbered marks. */
 export const markRow = 22;
 
-/** Every mark as a numbered sign on top and a line down through all tracks; the numbers are those of the table. */
+/** Draws each mark as a numbered circle with a line through all tracks. The numbers match the table's. */
 export function markLines(
   report: RunReport,
   frame: Frame,
@@ -62,7 +62,7 @@ export function markLines(
   });
 }
 
-/** A mark in words. */
+/** Describes a mark in text. */
 export function markSays(report: RunReport, { at: instant, node, says }: Mark): string {
   return `${sinceStart(report, instant)} ${node === null ? '' : `${node}: `}${says}`;
 }

@@ -5,7 +5,7 @@ export function phaseWord(phase: Phase): string {
   return phase.replace('-', ' ');
 }
 
-/** Moving is the longest part of an absence, so its steps are told apart where there is room. */
+/** The move phase is the longest part of a node's downtime, so its steps are labelled separately. */
 const moves: Readonly<Record<string, string>> = {
   'detach-volume': 'detach',
   'move-address': 'address',
@@ -14,7 +14,7 @@ const moves: Readonly<Record<string, string>> = {
   'mount-volume': 'mount',
 };
 
-/** What is written on a segment. */
+/** The label of a lane segment. */
 export function segmentWord({ phase, step }: Pick<Span, 'phase' | 'step'>): string {
   return (phase === 'move' ? moves[step] : undefined) ?? phaseWord(phase);
 }

@@ -7,7 +7,7 @@ import { at, extent, type Frame, textWidth, type Track } from './frame.js';
 const termHeight = 22;
 const votersHeight = 30;
 
-/** Who led in which term, and how many voters there were; nothing where nobody sampled. */
+/** The tracks for leader and term, and for the number of voters. Empty without samples. */
 export function quorumTracks(report: RunReport, frame: Frame): readonly Track[] {
   const { quorum } = report;
   if (quorum === null) return [];

@@ -1,17 +1,17 @@
 import type { Stretch } from '../model/instants.js';
 
-/** A stretch with its place among those that go on at the same time. */
+/** A time span with its row among overlapping spans. */
 export interface Placed<T extends Stretch> {
   readonly span: T;
-  /** From 0, the uppermost. */
+  /** The row index, from 0 at the top. */
   readonly row: number;
-  /** How many rows it and its neighbours share. */
+  /** The number of rows in its group of overlapping spans. */
   readonly rows: number;
 }
 
 /**
- * Gives stretches that overlap rows of their own, so that none hides another; one that is alone has the whole height.
- * They come in the order of their beginnings; one that begins when another ends does not overlap it.
+ * Assigns overlapping spans to separate rows, so that none hides another. The spans must be sorted by start. One that starts when another
+ * ends does not overlap it.
  */
 export function inRows<T extends Stretch>(spans: readonly T[]): readonly Placed<T>[] {
   return groups(spans).flatMap((group) => {
@@ -26,7 +26,7 @@ export function inRows<T extends Stretch>(spans: readonly T[]): readonly Placed<
   });
 }
 
-/** Cut where nothing goes on. */
+/** Splits the spans into groups that do not overlap each other. */
 function groups<T extends Stretch>(spans: readonly T[]): readonly (readonly T[])[] {
   const found: T[][] = [];
   let until = -Infinity;

@@ -9,7 +9,7 @@ import { at, extent, type Frame, type Track } from './frame.js';
 const rateHeight = 54;
 const latencyHeight = 84;
 
-/** Writes per second by outcome, and how long the acknowledged ones took; nothing where there was no traffic. */
+/** The tracks for writes per second by outcome, and for write latency. Empty without traffic. */
 export function trafficTracks(report: RunReport, frame: Frame): readonly Track[] {
   const { traffic } = report;
   if (traffic === null) return [];
@@ -64,7 +64,7 @@ function rect(x: number, width: number, [top, bottom]: readonly [number, number]
 
 function drawLatency(frame: Frame, { series }: TrafficSeen): readonly Markup[] {
   const values = series.flatMap(({ p50, p99 }) => [p50 ?? [], p99 ?? []].flat());
-  // A tenth of a millisecond is below what any network answers in; a logarithm has no zero.
+  // A log scale has no zero, and no network responds faster than 0.1 ms.
   const least = Math.max(
     0.1,
     values.reduce((a, b) => Math.min(a, b), 1000),

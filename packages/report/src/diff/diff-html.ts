@@ -11,7 +11,7 @@ const words: Readonly<Record<DiffRow['kind'], string>> = {
   measured: 'measured',
 };
 
-/** A comparison as a page of the same kind as a report's: one file, no script, no request. */
+/** Renders a comparison as a self-contained HTML page, without scripts or network requests. */
 export function diffHtml(diff: ReportDiff): string {
   const sections = diff.sections.map(sectionOf);
   return document({

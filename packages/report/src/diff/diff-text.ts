@@ -2,7 +2,7 @@ import { differences, type DiffRow, type ReportDiff } from './diff.js';
 
 const signs: Readonly<Record<DiffRow['kind'], string>> = { same: '=', differs: '≠', measured: ' ' };
 
-/** A comparison as a terminal shows it: a sentence, then the two side by side; what is the same is said once. */
+/** Renders a comparison for a terminal: a summary, then both values side by side. Equal values are printed once. */
 export function diffText(diff: ReportDiff): string {
   const rows = diff.sections.flatMap((section) => section.rows);
   const width = Math.max(...rows.map(({ what }) => what.length));
@@ -15,7 +15,7 @@ export function diffText(diff: ReportDiff): string {
   ].join('\n');
 }
 
-/** Whether the two can stand for each other, in one sentence. */
+/** Summarizes the differences in one sentence. */
 export function diffSentence(diff: ReportDiff): string {
   const found = differences(diff);
   if (found.length === 0) return 'Nothing differs but what was measured.';

@@ -39,7 +39,7 @@ describe('two reports compared', () => {
     expect(differences(diffReports(rehearsal, other))).toEqual([]);
   });
 
-  test('a rehearsal and production differ in where they ran, and that is said', () => {
+  test('a rehearsal and a production run differ in their environment', () => {
     const found = differences(diffReports(rehearsal, production)).map(({ what }) => what);
     expect(found).toEqual(['cloud', 'latency profile']);
   });
@@ -85,12 +85,12 @@ describe('two reports compared', () => {
     expect(found.map((row) => row.what)).toContain(what);
   });
 
-  test('read as text side by side', async () => {
+  test('render as text side by side', async () => {
     const text = diffText(diffReports(rehearsal, production));
     await expect(text).toMatchFileSnapshot('__golden__/rehearsal-and-production.transcript.txt');
   });
 
-  test('make a page of their own that asks for nothing', () => {
+  test('render as a page without network requests', () => {
     const page = diffHtml(diffReports(rehearsal, production));
     expect(page).toContain('≠ differs');
     expect(page).toContain("default-src 'none'");

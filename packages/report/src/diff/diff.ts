@@ -3,29 +3,29 @@ import type { Gate } from '../model/gate.js';
 import type { RunReport } from '../model/report.js';
 import { duration, short, unknown } from '../words.js';
 
-/** One thing in both reports. Times never agree exactly, so they are compared by their ratio and not by being equal. */
+/** One value in both reports. Durations never match exactly, so they are shown with their ratio. */
 export interface DiffRow {
   readonly what: string;
   readonly a: string;
   readonly b: string;
-  /** `measured`: a figure that is never the same twice. */
+  /** `measured` marks a figure that varies between runs, and never counts as a difference. */
   readonly kind: 'same' | 'differs' | 'measured';
 }
 
-/** Rows about one matter. */
+/** A titled group of rows. */
 export interface DiffSection {
   readonly title: string;
   readonly rows: readonly DiffRow[];
 }
 
-/** What two reports have in common and what not, typically a rehearsal and the run in production. */
+/** The comparison of two reports, typically of a rehearsal and a production run. */
 export interface ReportDiff {
   readonly a: string;
   readonly b: string;
   readonly sections: readonly DiffSection[];
 }
 
-/** Compares two reports, node by node in the order of their plans: names and ids differ between environments. Pure. */
+/** Compares two reports. Nodes are matched by their position in the plan, because names and ids differ between environments. Pure. */
 export function diffReports(a: RunReport, b: RunReport): ReportDiff {
   const compare = (what: string, say: (report: RunReport) => string): DiffRow => row(what, say(a), say(b));
   return {
@@ -43,7 +43,7 @@ export function diffReports(a: RunReport, b: RunReport): ReportDiff {
   };
 }
 
-/** Everything that differs and is not a mere measurement. */
+/** The rows that differ, excluding measurements. */
 export function differences({ sections }: ReportDiff): readonly DiffRow[] {
   return sections.flatMap(({ rows }) => rows.filter(({ kind }) => kind === 'differs'));
 }
@@ -90,8 +90,8 @@ function imageRows(compare: Compare): readonly DiffRow[] {
 }
 
 /**
- * The steps each node passed, by its place in the order. As they began: volume and address move side by side, and which of
- * them arrives first is chance.
+ * The steps that each node passed, by position in the plan. They are sorted by start time, because the volume and address move concurrently
+ * and may finish in either order.
  */
 function gateRows(a: RunReport, b: RunReport): readonly DiffRow[] {
   const count = Math.max(a.plan.moves.length, b.plan.moves.length);

@@ -9,30 +9,30 @@ export interface SourceFacts {
   readonly from: string;
 }
 
-/** An image as its tags describe it; null where nobody knows. */
+/** An image as its tags describe it. Unknown values are null. */
 export interface ImageFacts {
   readonly id: string;
   readonly name: string;
   readonly version: string;
-  /** Digest of what it was baked from. */
+  /** The digest of the image's build inputs. */
   readonly digest: string | null;
   readonly base: string | null;
   readonly sources: readonly SourceFacts[];
 }
 
-/** One change that Terraform made to what survives. */
+/** One change that Terraform applied to the cluster's stack. */
 export interface TerraformChange {
   readonly address: string;
   readonly action: 'create' | 'update' | 'replace' | 'delete' | 'import' | 'forget';
 }
 
-/** What the run was to change; `from` is null where there was nothing before. */
+/** The release, image and stack changes of a run. `from` is null for a new cluster. */
 export interface Changed {
   readonly cluster: string;
   readonly release: { readonly from: string | null; readonly to: string };
   readonly image: { readonly from: ImageFacts | null; readonly to: ImageFacts };
   readonly template: { readonly id: string; readonly version: number };
-  /** null: nobody looked. An empty list: looked, and nothing changed. */
+  /** Null if Terraform's changes are unknown; empty if there were none. */
   readonly terraform: readonly TerraformChange[] | null;
 }
 
@@ -47,7 +47,7 @@ const imageFactsSchema: z.ZodType<ImageFacts> = z.strictObject({
   ),
 });
 
-/** Reads what changed. */
+/** Validates a {@link Changed}. */
 export const changedSchema: z.ZodType<Changed> = z.strictObject({
   cluster: z.string(),
   release: z.strictObject({ from: z.string().nullable(), to: z.string() }),

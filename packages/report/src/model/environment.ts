@@ -9,19 +9,19 @@ interface DataCopy {
   readonly phases: readonly { readonly name: string; readonly ms: number }[];
 }
 
-/** Where and with what a run was made, so that it can be made again. */
+/** The cloud, settings and tools of a run, for reproducing it. */
 export interface Environment {
   readonly kind: 'rehearsal' | 'upgrade';
   readonly name: string;
   readonly cloud: 'local' | 'aws';
   readonly region: string;
-  /** The local cloud's latency profile; null on AWS, which has its own. */
+  /** The local cloud's latency profile; null on AWS. */
   readonly profile: string | null;
   readonly seed: number | null;
   readonly scenario: string | null;
-  /** What to type to have it again. */
+  /** The command that repeats the run. */
   readonly command: string;
-  /** What the machine that ran it is. */
+  /** A description of the host that ran it. */
   readonly machine: string;
   readonly tools: readonly { readonly name: string; readonly version: string }[];
   /** Only in a rehearsal of a defined cluster: the parts of its definition that were replaced, a sentence each. */
@@ -30,7 +30,7 @@ export interface Environment {
   readonly copy?: DataCopy | undefined;
 }
 
-/** Reads an environment. */
+/** Validates an {@link Environment}. */
 export const environmentSchema: z.ZodType<Environment> = z.strictObject({
   kind: z.enum(['rehearsal', 'upgrade']),
   name: z.string(),

@@ -1,22 +1,22 @@
 import { z } from 'zod';
 import { instant, length } from './instants.js';
 
-/** A step that passed, with what it was let pass on. */
+/** A step that passed, with its evidence. */
 export interface Gate {
-  /** null: a step of the cluster as a whole. */
+  /** Null for a cluster-wide step. */
   readonly node: string | null;
   readonly step: string;
-  /** When it passed. */
+  /** When it passed (epoch ms). */
   readonly at: number;
   readonly tookMs: number;
-  /** How long it might have taken before the run would have halted; null where the plan names none. */
+  /** The step's deadline, after which the run would have halted; null if the plan sets none. */
   readonly deadlineMs: number | null;
   readonly attempt: number;
-  /** The numbers, one statement each. */
+  /** The measurements with which it passed, one statement each. */
   readonly says: readonly string[];
 }
 
-/** Reads a gate. */
+/** Validates a {@link Gate}. */
 export const gateSchema: z.ZodType<Gate> = z.strictObject({
   node: z.string().nullable(),
   step: z.string(),

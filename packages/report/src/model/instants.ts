@@ -1,21 +1,21 @@
 import { z } from 'zod';
 
-/** Milliseconds since the epoch; a fraction is allowed, so that samples of a finer clock share the axis. */
+/** Milliseconds since the epoch. Fractions are allowed, for samples from a finer clock. */
 export const instant: z.ZodType<number> = z.number();
 
-/** A count. */
+/** A non-negative integer. */
 export const count: z.ZodType<number> = z.int().nonnegative();
 
-/** A length of time in milliseconds. */
+/** A duration in milliseconds. */
 export const length: z.ZodType<number> = z.number().nonnegative();
 
-/** A time from one instant to another. */
+/** A time span, in epoch milliseconds. */
 export interface Stretch {
   readonly from: number;
   readonly to: number;
 }
 
-/** The two ends of a stretch, for the schemas that have them. */
+/** The schema fields of a {@link Stretch}. */
 export const stretch: { readonly from: typeof instant; readonly to: typeof instant } = {
   from: instant,
   to: instant,

@@ -1,13 +1,13 @@
 import { z } from 'zod';
 import { count, length } from './instants.js';
 
-/** The same fact before and after; null where it was not looked at, or there was nothing. */
+/** A value before and after the run; null if it was not observed or did not exist. */
 export interface BeforeAfter {
   readonly before: string | null;
   readonly after: string | null;
 }
 
-/** One node: what it was, what it is, and what its replacement cost. */
+/** One node's state before and after the run, and the cost of its replacement. */
 export interface NodeRow {
   readonly node: string;
   readonly zone: string;
@@ -18,13 +18,13 @@ export interface NodeRow {
   readonly nodeId: BeforeAfter;
   /** The version that the member itself reports. */
   readonly version: BeforeAfter;
-  /** From the first step of its replacement to the last one's end; null: it was not replaced. */
+  /** The time from the start of its first step to the end of its last; null if it was not replaced. */
   readonly replacedMs: number | null;
-  /** Out of the voters, as sampled; null: nobody sampled. */
+  /** How long it was not a voter; null without samples. */
   readonly outMs: number | null;
-  /** Terms begun while it was replaced; null: nobody sampled, or it was not replaced. */
+  /** The number of terms started during its replacement; null without samples, or if it was not replaced. */
   readonly termIncrements: number | null;
-  /** Changes of leader meanwhile; null like the terms. */
+  /** The number of leader changes during its replacement; null in the same cases as `termIncrements`. */
   readonly leaderChanges: number | null;
 }
 
@@ -33,7 +33,7 @@ const beforeAfter: z.ZodType<BeforeAfter> = z.strictObject({
   after: z.string().nullable(),
 });
 
-/** Reads a node's row. */
+/** Validates a {@link NodeRow}. */
 export const nodeRowSchema: z.ZodType<NodeRow> = z.strictObject({
   node: z.string(),
   zone: z.string(),

@@ -45,7 +45,7 @@ describe('a report file', () => {
   });
 });
 
-test('the published JSON Schema is the one this package reads by', async () => {
+test('the published JSON Schema matches the parser’s schema', async () => {
   const published = await readFile(join(import.meta.dirname, '../../schema/report-2.schema.json'), 'utf8');
   expect(JSON.parse(published)).toEqual(JSON.parse(JSON.stringify(reportJsonSchema())));
 });

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { reportVersion, type RunReport, runReportSchema } from './report.js';
 
-/** A report, or one sentence on why the text is none. */
+/** A parsed report, or the reason why the text is not one. */
 export type ParsedReport =
   | { readonly kind: 'report'; readonly report: RunReport }
   | { readonly kind: 'unreadable'; readonly because: string };
@@ -12,7 +12,7 @@ const versioned = z.object({ schema: z.number() });
 export function parseReport(text: string): ParsedReport {
   let json: unknown;
   try {
-    // Trimmed for the byte-order mark that an editor puts first.
+    // Trimming removes a byte-order mark that an editor may have added.
     json = JSON.parse(text.trim());
   } catch {
     return { kind: 'unreadable', because: 'the file is not JSON' };
@@ -30,7 +30,7 @@ export function parseReport(text: string): ParsedReport {
   return { kind: 'unreadable', because: `${where}: ${issue?.message ?? 'is wrong'}` };
 }
 
-/** A report as JSON text, to be kept beside its page. */
+/** Serializes a report as JSON, for `report.json`. */
 export function printReport(report: RunReport): string {
   return `${JSON.stringify(report, null, 2)}\n`;
 }

@@ -4,14 +4,14 @@ import { z } from 'zod';
 export interface PlannedMove {
   readonly node: string;
   readonly place: 'absent' | 'unhealthy' | 'follower' | 'leader' | 'replica';
-  /** Why it stands here. */
+  /** The reason for its position in the order. */
   readonly because: string;
   readonly canary: boolean;
   /** Present if the plan has waves. */
   readonly wave?: number;
 }
 
-/** The approved plan as far as it can be compared with another environment's. */
+/** The part of the approved plan that is comparable between environments. */
 export interface PlanShape {
   /** The plan's identity, SHA-256 in hex. */
   readonly hash: string;
@@ -27,7 +27,7 @@ export interface PlanShape {
   readonly settings: Readonly<Record<string, string | number>>;
 }
 
-/** Reads a plan's shape. */
+/** Validates a {@link PlanShape}. */
 export const planShapeSchema: z.ZodType<PlanShape> = z.strictObject({
   hash: z.string(),
   intent: z.enum(['create', 'upgrade', 'heal', 'scale', 'rollback']),

@@ -1,37 +1,37 @@
 import { z } from 'zod';
 import { count, length, stretch, type Stretch } from './instants.js';
 
-/** Who led, in which term; null: no member named one. */
+/** The leader of a term. `leader` is null if no member named one. */
 export interface LeaderTerm extends Stretch {
   readonly leader: string | null;
   readonly term: number;
 }
 
-/** How often the role passed to another node in a stretch. The same node in a later term is no change, but it is a term. */
+/** The number of leader changes in a time span. Re-electing the same node starts a term, but is not a change. */
 export function leaderChanges(reigns: readonly LeaderTerm[], { from, to }: Stretch): number {
   const led = reigns.filter(({ leader }) => leader !== null);
   const begun = led.filter(({ leader }, index) => index > 0 && leader !== led[index - 1]?.leader);
   return begun.filter((reign) => reign.from > from && reign.from <= to).length;
 }
 
-/** How many members counted as voters by their own word. */
+/** The number of members that reported being voters during a time span. */
 export interface VoterCount extends Stretch {
   readonly voters: number;
 }
 
-/** One node as sampled. */
+/** The sampling results of one node. */
 export interface NodeSampled {
   readonly node: string;
-  /** Out of the voters altogether, milliseconds: from the last answer as a voter to the next one. */
+  /** The total time that it was not a voter (ms), each absence measured between its adjacent responses as a voter. */
   readonly outMs: number;
   readonly out: readonly Stretch[];
-  /** Terms begun while this node was replaced; null: it was not. */
+  /** The number of terms started during this node's replacement; null if it was not replaced. */
   readonly termIncrements: number | null;
-  /** Changes of leader meanwhile; null: it was not replaced. */
+  /** The number of leader changes during this node's replacement; null if it was not replaced. */
   readonly leaderChanges: number | null;
 }
 
-/** What the members said of themselves, asked many times a second, each asked itself. */
+/** The quorum over time, from querying each member directly several times a second. */
 export interface QuorumSeen extends Stretch {
   /** Set if the service has no leader. Voters are then the nodes that were up, and `reigns` is empty. */
   readonly leaderless?: true;
@@ -48,7 +48,7 @@ export interface QuorumSeen extends Stretch {
 
 const voterCount: z.ZodType<VoterCount> = z.strictObject({ ...stretch, voters: count });
 
-/** Reads what was sampled. */
+/** Validates a {@link QuorumSeen}. */
 export const quorumSchema: z.ZodType<QuorumSeen> = z.strictObject({
   ...stretch,
   leaderless: z.literal(true).exactOptional(),

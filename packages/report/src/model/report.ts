@@ -15,15 +15,15 @@ import { type Check, checkSchema, type ReportVerdict, verdictSchema } from './ve
 /** The version of the document this package writes and reads. */
 export const reportVersion = 2;
 
-/** Everything there is to say of one run. Instants are milliseconds since the epoch, lengths milliseconds. */
+/** The complete report of one run. Timestamps are epoch milliseconds, and durations are milliseconds. */
 export interface RunReport {
   readonly schema: typeof reportVersion;
-  /** Names the run within its cluster. */
+  /** The run's id within its cluster. */
   readonly run: string;
-  /** From the first thing known to the last. */
+  /** The time span from the first recorded event to the last. */
   readonly window: Stretch;
   readonly verdict: ReportVerdict;
-  /** null: the run does not stand halted. */
+  /** Null unless the run is halted. */
   readonly stop: Stop | null;
   readonly changed: Changed;
   readonly plan: PlanShape;
@@ -33,14 +33,14 @@ export interface RunReport {
   readonly checks: readonly Check[];
   /** The checks between nodes. Omitted if the run had none. */
   readonly runChecks?: readonly RunCheck[];
-  /** null: no traffic was kept up, as in most upgrades outside a rehearsal. */
+  /** Null if there was no client traffic, as in most upgrades outside a rehearsal. */
   readonly traffic: TrafficSeen | null;
-  /** null: the members were not sampled. */
+  /** Null if the members were not sampled. */
   readonly quorum: QuorumSeen | null;
   readonly environment: Environment;
 }
 
-/** Reads a report; unknown fields are refused, for a misspelt one would be silently left out of the verdict. */
+/** Validates a {@link RunReport}. Unknown fields are rejected, because a misspelt one would be silently ignored. */
 export const runReportSchema: z.ZodType<RunReport> = z.strictObject({
   schema: z.literal(reportVersion),
   run: z.string().min(1),

@@ -1,11 +1,11 @@
 import { z } from 'zod';
 
-/** Where a run stands that needs an operator: on what evidence it stopped, what is safe meanwhile, what to do next. */
+/** A halt that needs an operator: where and why the run stopped, what is still safe, and the possible next commands. */
 export interface Stop {
   readonly node: string | null;
   readonly step: string;
   readonly because: string;
-  /** What was seen, each with the numbers behind it as text. */
+  /** The observations that caused the halt, each with its measurements as text. */
   readonly seen: readonly {
     readonly on: string;
     readonly says: string;
@@ -15,7 +15,7 @@ export interface Stop {
   readonly next: readonly { readonly command: 'resume' | 'abort' | 'rollback'; readonly when: string }[];
 }
 
-/** Reads a stop. */
+/** Validates a {@link Stop}. */
 export const stopSchema: z.ZodType<Stop> = z.strictObject({
   node: z.string().nullable(),
   step: z.string(),

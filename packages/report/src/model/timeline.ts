@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { instant, stretch, type Stretch } from './instants.js';
 
-/** What a node goes through, in the order of a swap; `cluster` is what belongs to no node. */
+/** The phases of a node's replacement, in the order of the strategy `swap`. `cluster` is for cluster-wide steps. */
 const phases = [
   'boot',
   'test',
@@ -18,23 +18,23 @@ const phases = [
 /** A kind of work on a node. */
 export type Phase = (typeof phases)[number];
 
-/** One step's time on a lane. `open`: the journal ends while it is under way. */
+/** One step's time span on a lane. Its state is `open` if the journal ends during the step. */
 export interface Span extends Stretch {
   readonly phase: Phase;
   readonly step: string;
   readonly attempt: number;
   readonly state: 'passed' | 'reopened' | 'halted' | 'open';
-  /** What it rested on when it passed, or why it did not. */
+  /** The evidence with which it passed, or the reason why it did not. */
   readonly says: string;
 }
 
-/** Everything that was done to one node, or (`node: null`) to the cluster as a whole. */
+/** The steps of one node or, if `node` is null, of the whole cluster. */
 export interface Lane {
   readonly node: string | null;
   readonly spans: readonly Span[];
 }
 
-/** An instant worth a mark: a fault that was injected, a stop, another runner. */
+/** A point on the timeline: an injected fault, an interruption or resume, or a takeover by another runner. */
 export interface Mark {
   readonly at: number;
   readonly kind: 'fault' | 'halt' | 'pause' | 'resume' | 'abort' | 'runner';
@@ -42,13 +42,13 @@ export interface Mark {
   readonly says: string;
 }
 
-/** What happened when. */
+/** The steps and marks of a run over time. */
 export interface Timeline {
   readonly lanes: readonly Lane[];
   readonly marks: readonly Mark[];
 }
 
-/** Reads a timeline. */
+/** Validates a {@link Timeline}. */
 export const timelineSchema: z.ZodType<Timeline> = z.strictObject({
   lanes: z.array(
     z.strictObject({

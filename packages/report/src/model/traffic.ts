@@ -1,13 +1,13 @@
 import { z } from 'zod';
 import { count, length, stretch, type Stretch } from './instants.js';
 
-/** A time without any acknowledged write, and what went on meanwhile, the longest overlap first. */
+/** A write pause (a time without an acknowledged write), and the steps that overlap it, longest overlap first. */
 export interface TrafficGap extends Stretch {
   readonly ms: number;
   readonly during: readonly { readonly name: string; readonly ms: number }[];
 }
 
-/** What became of the writes sent in one short stretch; latencies in milliseconds, null where none was acknowledged. */
+/** The write outcomes in one short time span. Latencies are in milliseconds, and null if no write was acknowledged. */
 export interface TrafficBucket extends Stretch {
   readonly sent: number;
   readonly acknowledged: number;
@@ -21,9 +21,9 @@ export interface TrafficBucket extends Stretch {
 export interface TrafficCounts {
   readonly sent: number;
   readonly acknowledged: number;
-  /** Certainly without effect. */
+  /** Operations that certainly had no effect. */
   readonly failed: number;
-  /** May have taken effect, or may yet. */
+  /** Operations that may have taken effect, or still may. */
   readonly unknown: number;
 }
 
@@ -32,13 +32,13 @@ export function answered({ sent, failed, unknown }: TrafficCounts): number {
   return sent - failed - unknown;
 }
 
-/** Writers that share a choice of members: all of them, or those in place. */
+/** The writes of one client group: those that use every member, or those that avoid members being replaced. */
 export interface TrafficGroup extends TrafficCounts {
   readonly name: string;
   readonly longestGapMs: number;
 }
 
-/** How long acknowledged writes took, milliseconds, from when they were due. */
+/** Latency percentiles of acknowledged writes (ms), measured from their scheduled time. */
 export interface Latencies {
   readonly p50: number;
   readonly p90: number;
@@ -47,7 +47,7 @@ export interface Latencies {
   readonly max: number;
 }
 
-/** Whether the longest gap is within the limit, or why nobody can say. */
+/** Whether the longest write pause is within the limit, or why it could not be measured. */
 export type TrafficVerdict =
   | { readonly kind: 'within' | 'exceeded' | 'no-window' }
   | {
@@ -57,17 +57,17 @@ export type TrafficVerdict =
       readonly sent: number;
     };
 
-/** What clients saw of the cluster while it was upgraded. Times share the journal's clock. */
+/** The clients' view of the cluster during the upgrade. Timestamps use the journal's clock. */
 export interface TrafficSeen extends Stretch {
   readonly verdict: TrafficVerdict;
-  /** The schedule: a write every so many milliseconds, whatever became of those before. */
+  /** The interval between scheduled writes (ms), regardless of the outcome of earlier ones. */
   readonly everyMs: number;
   readonly minimumPerSecond: number;
   readonly maxGapMs: number;
-  /** Writes that the schedule asked for. */
+  /** The number of scheduled writes. */
   readonly due: number;
   readonly writes: TrafficCounts;
-  /** Compare-and-sets answered with "no": served, nothing written. */
+  /** Compare-and-sets that were served but refused, and wrote nothing. */
   readonly refused: number;
   readonly reads: TrafficCounts;
   /** Acknowledged writes per second over the window. */
@@ -75,7 +75,7 @@ export interface TrafficSeen extends Stretch {
   /** Acknowledged writes as a share of those due, without refused compare-and-sets; 0 to 1. */
   readonly successRatio: number;
   readonly latency: Latencies | null;
-  /** The longest gaps, the longest first; never empty, for some gap is always the longest. */
+  /** The longest write pauses, longest first. Never empty. */
   readonly gaps: readonly TrafficGap[];
   readonly groups: readonly TrafficGroup[];
   readonly series: readonly TrafficBucket[];
@@ -85,7 +85,7 @@ const counts = { sent: count, acknowledged: count, failed: count, unknown: count
 const countsSchema: z.ZodType<TrafficCounts> = z.strictObject(counts);
 const latency = length.nullable();
 
-/** Reads what clients saw. */
+/** Validates a {@link TrafficSeen}. */
 export const trafficSchema: z.ZodType<TrafficSeen> = z.strictObject({
   ...stretch,
   verdict: z.discriminatedUnion('kind', [

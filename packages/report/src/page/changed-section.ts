@@ -5,7 +5,7 @@ import type { Section } from './section.js';
 import { table } from './table.js';
 import { originInWords, short, unknown } from '../words.js';
 
-/** From what to what: release, image, sources, versions as the members report them, and Terraform. */
+/** The section that compares the release, image, sources and reported versions before and after, and lists Terraform's changes. */
 export function changedSection(report: RunReport): Section {
   const { changed } = report;
   return {
@@ -44,7 +44,7 @@ function digestOf(digest: string | null): Content {
   return digest === null ? unknown : html`<code title="${digest}">${short(digest)}</code>`;
 }
 
-/** What every member says of itself; more than one version means that they differ. */
+/** The distinct versions that the members reported. */
 function versions({ nodes }: RunReport, when: 'before' | 'after'): string {
   const told = [...new Set(nodes.flatMap(({ version }) => version[when] ?? []))].sort();
   const silent = nodes.filter(({ version }) => version[when] === null).length;

@@ -1,4 +1,4 @@
-/** Colours of phases keep dark text readable in light and dark; none carries its meaning alone, each has its word. */
+/** The chart's CSS. Phase colours keep dark text readable in both themes, and every colour also has a text label. */
 export const chartStyle = `
 svg.chart { display: block; width: 100%; min-width: 44rem; height: auto; font: 11px system-ui, -apple-system, "Segoe UI", "DejaVu Sans", sans-serif; fill: var(--ink); }
 .chart .label { font-weight: 600; font-size: 12px; } .chart .note, .chart text.level, .grid text { fill: var(--soft); }

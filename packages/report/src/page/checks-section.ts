@@ -10,7 +10,7 @@ const words: Readonly<Record<Check['held'], string>> = {
   undecided: '? undecided',
 };
 
-/** What had to hold; whatever did not comes first. */
+/** The section that lists the checks, failed ones first. */
 export function checksSection({ checks }: RunReport): Section {
   const order: readonly Check['held'][] = ['no', 'undecided', 'yes'];
   const sorted = [...checks].sort((a, b) => order.indexOf(a.held) - order.indexOf(b.held));

@@ -1,7 +1,7 @@
 import { html, type Markup, verbatim } from '../markup.js';
 import { styleSheet } from './style.js';
 
-/** The frame of every page: it forbids itself any request, whatever is in it. */
+/** The HTML document around every page. Its Content Security Policy blocks all network requests. */
 export function document({ title, body }: { readonly title: string; readonly body: Markup }): string {
   const page = html`<!doctype html>
     <html lang="en">

@@ -3,7 +3,7 @@ import { html } from '../markup.js';
 import type { Section } from './section.js';
 import { table } from './table.js';
 
-/** Where and with what, and how to have it again. */
+/** The section with the environment, the tool versions and the command that repeats the run. */
 export function environmentSection({ environment, run }: RunReport): Section {
   const { name, cloud, region, profile, seed, scenario, machine, command, tools } = environment;
   const rows = [

@@ -5,7 +5,7 @@ import type { Section } from './section.js';
 import { table } from './table.js';
 import { duration, plural, sinceStart } from '../words.js';
 
-/** Every step that passed, node by node, with what it was let pass on. */
+/** The section that lists each node's passed steps with their evidence. */
 export function gatesSection(report: RunReport): Section {
   const subjects = [...new Set(report.gates.map(({ node }) => node))];
   return {

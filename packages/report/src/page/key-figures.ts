@@ -10,7 +10,7 @@ interface Tile {
   readonly tone: 'good' | 'bad' | 'plain';
 }
 
-/** The handful of figures that a reader looks for first. */
+/** The tiles with the main figures, below the verdict. */
 export function keyFigures(report: RunReport): Markup {
   const headline = headlineOf(report);
   const { nodeOut } = headline;

@@ -58,18 +58,18 @@ function plannedTerms({ moves }: RunReport['plan'], node: string): number {
   return moves.some((move) => move.node === node && move.place === 'leader') ? 1 : 0;
 }
 
-/** What stands for a count that nobody has: the node was not looked at, or had no turn. */
+/** The placeholder for a missing count: the node was not sampled, or was not replaced. */
 function unsampled({ outMs }: NodeRow): string {
   return outMs === null ? 'not sampled' : '–';
 }
 
-/** A fact that is meant to change. */
+/** Formats a value that is expected to change. */
 function moved({ before, after }: BeforeAfter): Content {
   if (before === after) return code(after);
   return html`${code(before)} → ${code(after)}`;
 }
 
-/** A fact that must stay: a difference is marked. */
+/** Formats a value that must not change, and highlights a difference. */
 function same({ before, after }: BeforeAfter, show = code): Content {
   if (before !== null && after !== null && before !== after) {
     return html`<span class="held no">✗ ${show(before)} → ${show(after)}</span>`;
@@ -81,12 +81,12 @@ function code(text: string | null): Content {
   return text === null ? unknown : html`<code class="whole">${text}</code>`;
 }
 
-/** An id so long that it may be broken at its hyphens, before the figures beside it leave the page. */
+/** Formats a long id, which may wrap at its hyphens so that the table fits the page. */
 function long(text: string | null): Content {
   return text === null ? unknown : html`<code>${text}</code>`;
 }
 
-/** A name is not broken at its hyphens. */
+/** Formats a name that must not wrap at its hyphens. */
 function whole(name: string): Content {
   return html`<span class="whole">${name}</span>`;
 }

@@ -39,11 +39,11 @@ async function extentOf(page: Page, selector: string): Promise<Extent> {
 }
 
 describe('in a browser', () => {
-  test('no page has an error or asks for anything but itself', async () => {
+  test('no page has an error or makes a network request', async () => {
     for (const html of [passed, failed, compared]) {
       const { page, errors, requests } = await looker.open(html);
       await page.locator('h1').waitFor();
-      // The page's own policy forbids what a script might try, the last line of defence behind having none.
+      // The page has no script, and its Content Security Policy would block a script's requests anyway.
       const blocked = await page.evaluate(() =>
         fetch('http://127.0.0.1:9/').then(
           () => 'sent',
@@ -57,7 +57,7 @@ describe('in a browser', () => {
     }
   });
 
-  test('the verdict is the first thing to be seen, and a failure names its cause there', async () => {
+  test('the verdict is at the top, and a failure names its cause there', async () => {
     const { page } = await looker.open(failed);
     expect(await page.locator('h1').innerText()).toBe('✗ Failed: kv 1 → 2');
     const cause = page.locator('.causes li').first();
@@ -83,7 +83,7 @@ describe('in a browser', () => {
     await page.close();
   });
 
-  test('the gap stands where the leader was taken down, and the fault has its mark', async () => {
+  test('the write pause is drawn where the leader was taken down, and the fault has its mark', async () => {
     const { page } = await looker.open(passed);
     const gap = await extentOf(page, '.chart .gap rect');
     const leader = await extentOf(page, '[data-lane="kv-3"] .out');
@@ -101,7 +101,7 @@ describe('in a browser', () => {
     await page.close();
   });
 
-  test('no two texts of the picture lie over each other', async () => {
+  test('no two labels of the chart overlap', async () => {
     const { page } = await looker.open(passed);
     const collisions = await page.evaluate(() => {
       const texts = [...document.querySelectorAll('svg.chart text')];
@@ -110,7 +110,7 @@ describe('in a browser', () => {
         boxes.slice(index + 1).flatMap((b) => {
           const wide = Math.min(a.at.right, b.at.right) - Math.max(a.at.left, b.at.left);
           const high = Math.min(a.at.bottom, b.at.bottom) - Math.max(a.at.top, b.at.top);
-          // Line boxes are taller than letters; only what overlaps by more than that is in the way.
+          // Line boxes are taller than letters, so a small overlap is invisible.
           return wide > 1 && high > 5 ? [`${a.says} / ${b.says}`] : [];
         }),
       );
@@ -119,7 +119,7 @@ describe('in a browser', () => {
     await page.close();
   });
 
-  test('the keyboard reaches everything that does something, in order, and shows where it is', async () => {
+  test('the keyboard reaches every interactive element in order, with a visible focus', async () => {
     const { page } = await looker.open(passed);
     const wanted = await page.locator('a, summary, [tabindex="0"]').filter({ visible: true }).count();
     const reached: string[] = [];
@@ -154,7 +154,7 @@ describe('in a browser', () => {
     await page.close();
   });
 
-  test('the picture has a name and a description for those who do not see it, tables have names', async () => {
+  test('the chart has an accessible name and description, and tables have names', async () => {
     const { page } = await looker.open(passed);
     const picture = page.getByRole('img', { name: 'Timeline of upgrade-v2' });
     expect(await picture.count()).toBe(1);
@@ -167,7 +167,7 @@ describe('in a browser', () => {
   });
 
   test.each([['passed'], ['failed'], ['compared']])(
-    'at fourfold zoom nothing of a page is lost to the side (%s), and wide things scroll by themselves',
+    'at 400 % zoom the page does not overflow (%s), and wide elements scroll on their own',
     async (which) => {
       const { page } = await looker.open({ passed, failed, compared }[which] ?? '', zoomed);
       const lost = await page.evaluate(() => {
@@ -195,7 +195,7 @@ describe('in a browser', () => {
   test.each([
     ['light', 'rgb(251, 251, 249)'],
     ['dark', 'rgb(20, 24, 28)'],
-  ] as const)('in %s every text stands out from what is behind it', async (scheme, paper) => {
+  ] as const)('in %s every text has enough contrast', async (scheme, paper) => {
     for (const html of [passed, failed]) {
       const { page } = await looker.open(html, { ...desktop, scheme });
       expect(await page.evaluate(() => getComputedStyle(document.body).backgroundColor)).toBe(paper);
@@ -219,7 +219,7 @@ describe('in a browser', () => {
     }
   });
 
-  test('on paper everything is there, details too, on white', async () => {
+  test('the printed page has everything, including details, on white', async () => {
     const { page } = await looker.open(passed, { ...desktop, scheme: 'dark' });
     await page.emulateMedia({ media: 'print', colorScheme: 'dark' });
     expect(await page.evaluate(() => getComputedStyle(document.body).backgroundColor)).toBe(

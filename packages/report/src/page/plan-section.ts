@@ -4,7 +4,7 @@ import type { Section } from './section.js';
 import { table } from './table.js';
 import { duration, short } from '../words.js';
 
-/** The approved plan: the order with the reason for each place, cautions, settings. */
+/** The section with the approved plan: the order of the nodes with its reasons, cautions and settings. */
 export function planSection({ plan }: RunReport): Section {
   const head = ['Place', 'Node', 'Is', 'Because'];
   const rows = plan.moves.map(({ node, place, because, canary, wave }, index) => [

@@ -20,13 +20,13 @@ describe('the page', () => {
     expect(renderHtml(reportOf(parts))).toBe(page);
   });
 
-  test('says the verdict before anything else', () => {
+  test('starts with the verdict', () => {
     const text = page.slice(page.indexOf('<body>'));
     expect(text.indexOf('<h1>')).toBeLessThan(text.indexOf('<dl'));
     expect(page).toContain(`<title>Passed: ${headlineOf(reportOf(parts)).versions}</title>`);
   });
 
-  test('says of a run that passed what was not judged, and paints its longest gap neither good nor bad', () => {
+  test('lists the undecided checks of a passed run, and shows its longest write pause as neutral', () => {
     const { traffic } = parts;
     if (traffic === null) throw new Error('the example has traffic');
     const evidence = 'this host was too busy to judge the outage: 6.2 s without an acknowledged write';
@@ -53,7 +53,7 @@ describe('the page', () => {
     expect(page).not.toMatch(/https?:/);
   });
 
-  test('lets nothing that came from outside become markup', () => {
+  test('escapes all external text', () => {
     const evil = '<script>alert("x")</script>\u001b[31m';
     const checks = [{ name: evil, held: 'no', evidence: evil } as const];
     const faults = [{ at: parts.entries[4]?.at ?? 0, node: evil, says: evil }];
@@ -64,14 +64,14 @@ describe('the page', () => {
     expect(poisoned).toContain('&lt;script&gt;alert(&quot;x&quot;)&lt;/script&gt;');
   });
 
-  test('tells the picture in words, too', () => {
+  test('has a text alternative for the chart', () => {
     const [, text = ''] = /<desc id="chart-text">\s*([^<]*)<\/desc>/.exec(page) ?? [];
     expect(text).toContain('kv-1: 0:00.3 to 0:11.4.');
     expect(text).toContain('1 change of leader, 1 term begun, never fewer than 2 of 3 voters.');
     expect(text).toContain('The longest time without an acknowledged write was 1.0 s');
   });
 
-  test('draws the gaps that stand out: a short one beside a long one does not', () => {
+  test('draws only notable write pauses, not a short one beside a long one', () => {
     const { traffic } = parts;
     if (traffic === null) throw new Error('the example has traffic');
     const gap = (from: number, ms: number): (typeof traffic.gaps)[number] => ({
@@ -88,11 +88,11 @@ describe('the page', () => {
     };
     expect(drawn(900, 400, 200, 150)).toBe(2);
     expect(drawn(200, 150)).toBe(2);
-    // Four writes of the schedule: no gap to speak of.
+    // Shorter than four write intervals, so it is not drawn.
     expect(drawn(4 * traffic.everyMs - 1)).toBe(0);
   });
 
-  test('names the version of the image that software came in', () => {
+  test('names the image version that each piece of software is in', () => {
     const { to } = parts.images;
     const sources = [{ name: 'kv', version: '2', sha256: '0'.repeat(64), from: 'archive' }];
     const made = renderHtml(reportOf({ ...parts, images: { from: null, to: { ...to, sources } } }));
@@ -106,12 +106,12 @@ describe('the page', () => {
       expect(one).toMatch(/<caption>[^<]+<\/caption>[^]*<th scope="col"[^]*<th scope="row">/);
   });
 
-  test('has no two elements of one id', () => {
+  test('has no duplicate ids', () => {
     const ids = [...page.matchAll(/ id="([^"]+)"/g)].map(([, id]) => id);
     expect(new Set(ids).size).toBe(ids.length);
   });
 
-  test('shows a run without traffic, samples, nodes or entries as far as it is known', () => {
+  test('renders a run without traffic, samples, nodes or entries', () => {
     const bare = {
       ...parts,
       entries: [],
@@ -149,23 +149,23 @@ describe('the page', () => {
     expect(text.match(/\d\.\d\d %/g)).toHaveLength(1);
   });
 
-  test('labels no segment that is lower than its text', () => {
+  test('labels no segment that is too flat for its text', () => {
     const labelled = [...page.matchAll(/<g class="span (?:(?!<\/g)[^])*?height="([\d.]+)" \/><text/g)];
     expect(labelled.length).toBeGreaterThan(5);
     expect(labelled.map(([, height]) => Number(height)).filter((height) => height < 11)).toEqual([]);
   });
 
-  test('says at whose turn the leader changed', () => {
+  test('shows during which node’s replacement the leader changed', () => {
     const nodes = page.slice(page.indexOf('Every node, before and after'));
     const last = [...nodes.matchAll(/<td class="figure">(\d+)<\/td>\s*<\/tr>/g)].map(([, count]) => count);
     expect(last.slice(0, 3)).toEqual(['0', '0', '1']);
   });
 
-  test('never shows a number that is none', () => {
+  test('never shows an invalid number', () => {
     expect(page).not.toMatch(/NaN|undefined|Infinity|\[object/);
   });
 
-  test('of a halted run says beside the verdict what was seen, what is safe and what to do next', async () => {
+  test('of a halted run shows the evidence, what is safe and the next steps beside the verdict', async () => {
     const halted = renderHtml(reportOf(await exampleParts({ image: 'bad' })));
     const banner = halted.slice(halted.indexOf('<header'), halted.indexOf('</header>'));
     expect(banner).toContain('✗');
@@ -173,14 +173,14 @@ describe('the page', () => {
       expect(banner).toContain(part);
   });
 
-  // Most of its time the engine upgrades the fifty simulated nodes, which is not what is judged here.
+  // Most of this test's time goes into simulating fifty nodes, not into rendering.
   test('of an hour with fifty nodes stays a readable size', { timeout: 30_000 }, async () => {
     const large = renderHtml(reportOf(await exampleParts({ nodes: 51 })));
     expect(large.length).toBeLessThan(5_000_000);
   });
 });
 
-test('a template escapes text and takes markup as it is', () => {
+test('a template escapes text and keeps markup', () => {
   expect(html`<p title="${'"'}">${['<', html`<b>${1}</b>`, null]}</p>`.markup).toBe(
     '<p title="&quot;">&lt;<b>1</b></p>',
   );
@@ -195,15 +195,15 @@ test.each([
   [59_600, '1 min'],
   [200_000, '3 min 20 s'],
   [3_900_000, '1 h 5 min'],
-])('%d ms are read as %s', (ms, text) => {
+])('%d ms are formatted as %s', (ms, text) => {
   expect(duration(ms)).toBe(text);
 });
 
-test('a share is never rounded up to all of it', () => {
+test('a share is never rounded up to 100 %', () => {
   expect([0.99999, 1, 0].map(percent)).toEqual(['99.99 %', '100 %', '0.00 %']);
 });
 
-test('a minute has no sixtieth second', () => {
+test('rounding never gives 60 seconds within a minute', () => {
   const report = { window: { from: 0, to: 100_000 } };
   expect([59_940, 59_960, 65_300].map((at) => sinceStart(report, at))).toEqual([
     '0:59.9',
@@ -212,7 +212,7 @@ test('a minute has no sixtieth second', () => {
   ]);
 });
 
-test('where software came from is said in words, and a name is left as it is', () => {
+test('a source kind is described in words, and any other origin is unchanged', () => {
   expect(['debian', 'url', 'kv_1.0.4_amd64.deb'].map(originInWords)).toEqual([
     'a package of Debian',
     'the URL in the definition',

@@ -17,8 +17,8 @@ import { trafficSection } from './traffic-section.js';
 import { verdictBanner, verdictWord } from './verdict-banner.js';
 
 /**
- * The report as one HTML file: no script, no request, works from disk, in light and dark, on paper, with the keyboard and
- * at 400 % zoom. Pure: the same report gives the same bytes.
+ * Renders a report as one self-contained HTML file, without scripts or network requests. It supports light and dark themes, printing,
+ * keyboard navigation and 400 % zoom. Pure: the same report gives the same bytes.
  */
 export function renderHtml(report: RunReport): string {
   const sections = [

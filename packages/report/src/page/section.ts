@@ -1,6 +1,6 @@
 import { type Content, html, type Markup } from '../markup.js';
 
-/** A part of the page that the contents list leads to. */
+/** A section of the page, listed in the table of contents. */
 export interface Section {
   readonly id: string;
   readonly title: string;
@@ -15,7 +15,7 @@ export function section({ id, title, content }: Section): Markup {
   </section> `;
 }
 
-/** Links to every section, the first thing the keyboard reaches after the verdict. */
+/** The table of contents, which is first in the tab order after the verdict. */
 export function contents(sections: readonly Section[]): Markup {
   return html`<nav aria-label="Contents">
     <ul>

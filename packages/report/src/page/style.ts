@@ -75,5 +75,5 @@ const paper = `
   h2 { break-after: avoid; } tr, figure, .tile { break-inside: avoid; }
 }`;
 
-/** The one style sheet of every page: it is part of the file, and names nothing outside of it. */
+/** The inline style sheet of every page. It refers to no external resource. */
 export const styleSheet: string = [colours, layout, chartStyle, paper].join('\n');

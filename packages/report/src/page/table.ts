@@ -1,18 +1,15 @@
 import { type Content, html, type Markup } from '../markup.js';
 
-/** A table: the first column names its row. */
+/** The contents of a table. The first column has the row headers. */
 export interface TableParts {
   readonly caption: string;
   readonly head: readonly string[];
   readonly rows: readonly (readonly Content[])[];
-  /** Columns that hold figures, counted from 0. */
+  /** The zero-based indexes of the numeric columns. */
   readonly figures?: readonly number[];
 }
 
-/**
- * A semantic table in a region of its own: when the page is zoomed or narrow, the region scrolls and the page does not, and
- * the keyboard reaches it.
- */
+/** Renders a table in a focusable scroll region, so that on a narrow or zoomed page only the table scrolls. */
 export function table({ caption, head, rows, figures = [] }: TableParts): Markup {
   const kind = (column: number): string => (figures.includes(column) ? 'figure' : 'text');
   return html`<div class="scrolls" role="region" aria-label="${caption}" tabindex="0">

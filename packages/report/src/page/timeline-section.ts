@@ -8,7 +8,7 @@ import type { Section } from './section.js';
 import { table } from './table.js';
 import { duration, sinceStart } from '../words.js';
 
-/** The picture, its legend, its marks in words, and all of it as tables. */
+/** The section with the chart, its legend and marks, and the same data as tables. */
 export function timelineSection(report: RunReport): Section {
   return {
     id: 'timeline',

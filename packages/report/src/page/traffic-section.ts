@@ -5,7 +5,7 @@ import type { Section } from './section.js';
 import { table } from './table.js';
 import { duration, grouped, percent, sinceStart } from '../words.js';
 
-/** What clients saw, in numbers. */
+/** The section with the clients' operation counts, latencies and write pauses. */
 export function trafficSection(report: RunReport): Section {
   const { traffic } = report;
   return {
@@ -69,7 +69,7 @@ function latencies({ latency }: TrafficSeen): Markup {
   });
 }
 
-/** More are in the JSON; the longest ones say what there is to say. */
+/** The page lists only this many of the longest write pauses. The JSON has more. */
 const mostGaps = 10;
 
 function gaps(report: RunReport, all: readonly TrafficGap[]): Markup {

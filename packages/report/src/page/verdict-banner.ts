@@ -19,7 +19,7 @@ export function verdictWord({ kind }: ReportVerdict): string {
   return words[kind].word;
 }
 
-/** The first thing on the page: the verdict, of what, and every cause in one sentence. */
+/** The banner at the top of the page: the verdict, the run, and one sentence for each cause. */
 export function verdictBanner(report: RunReport): Markup {
   const { verdict, changed, window, plan, environment } = report;
   const { sign, word } = words[verdict.kind];
@@ -57,12 +57,12 @@ function substitutionList(substitutions: readonly string[] = []): Markup | null 
     </ul>`;
 }
 
-/** A failed run's open questions are said to be such, so that nobody mistakes them for its cause. */
+/** Labels a failed run's undecided checks, so that they are not mistaken for the cause of the failure. */
 function noteOn(kind: ReportVerdict['kind'], cause: Cause): string {
   return kind === 'failed' && cause.kind === 'undecided' ? 'Also undecided: ' : '';
 }
 
-/** What an operator needs next to the verdict of a run that halted: what was seen, what is safe, what to do. */
+/** The details of a halt: the evidence, what is still safe, and the next commands. */
 function stopNotes(stop: Stop | null): Markup | null {
   if (stop === null) return null;
   const seen = stop.seen.map(({ on, says, numbers }) => {

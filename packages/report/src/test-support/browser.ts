@@ -4,33 +4,33 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Browser, chromium, type Page } from 'playwright-core';
 
-/** The browser that bootstrap found, or that somebody names; an empty name is none, and then it is Debian's. */
+/** The browser from MOULT_CHROMIUM, which bootstrap sets. If it is empty, Debian's Chromium is used. */
 const named = process.env['MOULT_CHROMIUM'] ?? '';
 const executablePath = named === '' ? '/usr/bin/chromium' : named;
 
-/** How a page is looked at. */
+/** The viewport and colour scheme for opening a page. */
 export interface Look {
   readonly width: number;
   readonly height: number;
   readonly scheme: 'light' | 'dark';
 }
 
-/** 1280 × 1024 as most people see it. */
+/** A typical desktop window. */
 export const desktop: Look = { width: 1280, height: 1024, scheme: 'light' };
 
-/** The same window at 400 % zoom: what WCAG 2.2, success criterion 1.4.10 calls 320 CSS pixels. */
+/** The same window at 400 % zoom: the 320 CSS pixels of WCAG 2.2, success criterion 1.4.10. */
 export const zoomed: Look = { width: 320, height: 256, scheme: 'light' };
 
-/** A page in a browser, and everything that went wrong in it. */
+/** An open page, with its errors and requests. */
 export interface Seen {
   readonly page: Page;
   /** Errors of the console and of the page. */
   readonly errors: readonly string[];
-  /** Every request but the one for the file itself; none gets through. */
+  /** All requests other than for the file itself. They are blocked. */
   readonly requests: readonly string[];
 }
 
-/** A browser that looks at pages from disk. Leaving the scope of `await using` ends it and removes the files. */
+/** A browser that opens pages from temporary files. Disposal closes it and deletes the files. */
 export class Looker implements AsyncDisposable {
   readonly #browser: Browser;
   readonly #folder: string;

@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 
-/** A text's contrast with what is behind it. */
+/** A text's contrast ratio against its background. */
 export interface Contrast {
   readonly text: string;
   readonly ratio: number;

@@ -5,16 +5,16 @@ import type { ReportParts } from '../build/report-of.js';
 import type { ImageFacts } from '../model/change.js';
 import { type Tick, quorumFrom, trafficFrom } from './seen.js';
 
-/** What the example tells. */
+/** The options of the example run. */
 export interface Story {
   readonly seed?: number;
   readonly nodes?: number;
   readonly faults?: readonly Faults[];
-  /** Whether the service hands its leader's role over, or stopping the leader costs an election. */
+  /** Whether the service transfers leadership, or stopping the leader causes an election. */
   readonly leadership?: 'transfer' | 'election';
-  /** Lost for good once the run is under way, at this tick. */
+  /** A node that is permanently lost at this tick of the run. */
   readonly lose?: { readonly node: string; readonly atTick: number };
-  /** Whether the new image is any good; a bad one never passes its test. */
+  /** A `bad` image never passes its test. */
   readonly image?: 'good' | 'bad';
 }
 
@@ -34,7 +34,7 @@ const image = (version: string): ImageFacts => ({
   ],
 });
 
-/** The parts of a rehearsal that the engine's simulator really ran; what clients saw is made up around it, from the seed. */
+/** The report inputs for a run of the engine's simulator. The client traffic is synthesized from the seed. */
 export async function exampleParts(story: Story = {}): Promise<ReportParts> {
   const { seed = 7, nodes = 3, leadership = 'election' } = story;
   const scenario = new Scenario({ seed, nodes, rules: simRules({ leadership }) });
@@ -116,7 +116,7 @@ function nodeSeen({ world }: Scenario, name: string): NonNullable<ReportParts['n
   };
 }
 
-/** The same story with a fault in the middle of the second node's move. */
+/** Adds a fault during the move of the second node's volume. */
 export function withFault(parts: ReportParts): ReportParts {
   const during = parts.entries.find(
     ({ fact }) => 'step' in fact && fact.subject === 'kv-2' && fact.step === 'detach-volume',

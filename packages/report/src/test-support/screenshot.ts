@@ -3,7 +3,7 @@ import { renderHtml } from '../page/render-html.js';
 import { desktop, Looker } from './browser.js';
 import { exampleParts, withFault } from './example.js';
 
-/** Takes the picture of the example's page that the documents show. */
+/** Takes the screenshot of the example report for the documentation. */
 const [file] = process.argv.slice(2);
 if (file === undefined) throw new Error('usage: screenshot.ts FILE');
 const html = renderHtml(reportOf(withFault(await exampleParts())));

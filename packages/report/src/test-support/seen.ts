@@ -14,7 +14,7 @@ export interface Tick {
 const tickMs = 250;
 const perTick = 12;
 
-/** Neighbours that are alike, as one stretch. */
+/** Merges consecutive ticks with equal values into time spans. */
 function runs<Value>(
   ticks: readonly Tick[],
   value: (tick: Tick) => Value,
@@ -29,7 +29,7 @@ function runs<Value>(
   return found;
 }
 
-/** What a sampler would have written down of these ticks. */
+/** The quorum summary that sampling these ticks would produce. */
 export function quorumFrom(
   ticks: readonly Tick[],
   nodes: readonly string[],
@@ -68,7 +68,7 @@ export function quorumFrom(
   };
 }
 
-/** What writers would have seen: no leader, no acknowledgement; a member away, a little slower. */
+/** Synthetic traffic for these ticks: no acknowledgements without a leader, and higher latency while a member is down. */
 export function trafficFrom(
   ticks: readonly Tick[],
   { random, intervals }: { readonly random: () => number; readonly intervals: readonly NamedInterval[] },

@@ -7,7 +7,7 @@ export interface FakePath extends AsyncDisposable {
   readonly path: string;
 }
 
-/** Commands by name, each the text of a shell script that uses nothing but what the shell itself can do. */
+/** Creates a folder of fake commands. Each is a shell script that uses only builtins. */
 export async function fakePath(commands: Readonly<Record<string, string>>): Promise<FakePath> {
   const path = await mkdtemp(join(tmpdir(), 'moult-path-'));
   for (const [name, script] of Object.entries(commands)) {

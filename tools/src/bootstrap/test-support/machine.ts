@@ -1,6 +1,6 @@
 import type { Machine } from '../probe.js';
 
-/** Root on Debian, out of reach of everything, with nothing on the PATH; and what a test says otherwise. */
+/** A fake host: root on Debian, offline, with an empty PATH, unless `changes` overrides that. */
 export function machine(changes: Partial<Machine> = {}): Machine {
   return {
     isRoot: true,

@@ -11,14 +11,14 @@ import { onPath } from '../../bootstrap/on-path.js';
 
 /** A registry of container images on loopback. */
 export interface LocalRegistry extends AsyncDisposable {
-  /** `127.0.0.1:5000/`, in front of an image's name. */
+  /** The prefix of image names, such as `127.0.0.1:5000/`. */
   readonly prefix: string;
 }
 
-/** It answers in well under a second (ms). */
+/** Start timeout (ms). The registry usually responds in well under a second. */
 const startMs = 20_000;
 
-/** Starts Debian's registry, which keeps everything in `folder`. Where it is not installed, it is unpacked there from its package. */
+/** Starts Debian's Docker registry with its storage in `folder`. If it is not installed, its package is unpacked there. */
 export async function startRegistry(folder: string): Promise<LocalRegistry> {
   const program = (await onPath({ env: process.env }, 'docker-registry')) ?? (await unpacked(folder));
   const port = await freePort();
@@ -51,9 +51,9 @@ export async function startRegistry(folder: string): Promise<LocalRegistry> {
 async function unpacked(folder: string): Promise<string> {
   const place = join(folder, 'program');
   await mkdir(place, { recursive: true });
-  // A container has no lists, and old ones name a version that the archive no longer has.
+  // A container has no package lists, and stale ones name a version that the archive no longer has.
   await readPackageLists(await readMachine(folder));
-  // As another user apt could not write here.
+  // apt's sandbox user could not write to this folder.
   await execa('apt-get', ['download', '-o', 'APT::Sandbox::User=root', 'docker-registry'], { cwd: place });
   const [archive = ''] = await readdir(place);
   await execa('dpkg-deb', ['--extract', archive, '.'], { cwd: place });

@@ -1,7 +1,7 @@
 import { debianConsul } from '@moult/consul-images/shared-1';
 import type { ImageDefinitionInput } from '@moult/image-builder';
 
-/** An image as a team has it that knows nothing of Moult: the binary, a unit and a user of its own, data on a volume that `/etc/fstab` mounts. */
+/** A team's own Consul image, independent of Moult: the binary, a unit, a service user, and a data volume that `/etc/fstab` mounts. */
 export function ownConsul(version: string, base: string): ImageDefinitionInput {
   return {
     name: 'own-consul',

@@ -68,7 +68,7 @@ const site: ClusterSite = {
   instanceTags: { backup: 'no' },
 };
 
-/** Pins of one's own instead of those in S3. */
+/** A user's own store of pinned host keys, instead of S3. */
 class MemoryPins implements Pins {
   readonly #keys = new Map<string, readonly HostKey[]>();
   keysOf(instance: string): Promise<readonly HostKey[] | null> {
@@ -80,7 +80,7 @@ class MemoryPins implements Pins {
   }
 }
 
-/** Everything that the engine is given on AWS, but for the service; nothing is asked of AWS by this. */
+/** The engine's AWS ports, without the service driver. Constructing them calls no AWS API. */
 function portsOn({ ec2, ec2Reads, s3 }: Clients): Omit<Ports, 'driver' | 'clock'> {
   const now = (): number => 0;
   const parts: Ec2Parts = { ec2, ec2Reads, site, now };
@@ -104,7 +104,7 @@ function portsOn({ ec2, ec2Reads, s3 }: Clients): Omit<Ports, 'driver' | 'clock'
   };
 }
 
-/** What asks AWS or a machine is compiled, and not called. */
+/** Code that calls AWS or an instance. It is only compiled, never run. */
 export async function asking(clients: Clients, signal: AbortSignal): Promise<readonly string[]> {
   const safe = gated(clients, () => Promise.resolve());
   const keys = await readHostKeys(safe.ec2Reads, 'i-0a', { deadlineMs: 60_000, everyMs: 1_000, signal });

@@ -39,10 +39,10 @@ import { setup } from '@moult/infra-setup';
 import { infraV1 } from '@moult/infra-v1';
 import { infraV2 } from '@moult/infra-v2';
 
-/** A service with rules of its own, built on one that there is. */
+/** A user's own service, derived from a built-in one. */
 const service: Service = { ...consulService, name: 'my-consul', loginUser: 'ops', byHand: 'consul leave' };
 
-/** A release as somebody may have made one for images of their own. */
+/** A user's own release, for their own images. */
 const mine: InfraRelease = {
   name: 'infra-mine',
   package: { name: '@me/infra-mine', version: '1.0.0' },
@@ -78,7 +78,7 @@ const typed = typedAs('infra-mine', 'upgrade', 'bin', {
   args: ['--yes'],
 });
 
-/** A program that works on a cluster by itself; compiled, and not called. */
+/** A user's program that operates a cluster. It is only compiled, never run. */
 export async function operate(say: (line: string) => void): Promise<number> {
   using interrupts = onSignals(say);
   const cloud = accessFrom(process.env, config.region);

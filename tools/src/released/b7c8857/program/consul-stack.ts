@@ -44,7 +44,7 @@ const description: ClusterDescription = {
   nodes: planAddresses(spec).nodes.map((node) => ({ ...node, subnetId: 'subnet-0a', volumeId: 'vol-0a' })),
 };
 
-/** Writes Terraform's configuration; compiled, and not called. */
+/** Writes Terraform configurations. It is only compiled, never run. */
 export const written = (folder: string): readonly string[] => [
   synthesiseCluster({ ...spec, lifetime: { kind: 'lasting' }, nodes: 5 }, folder),
   synthesiseAccount(

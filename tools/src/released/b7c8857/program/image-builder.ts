@@ -21,7 +21,7 @@ import {
 
 const sha256 = 'a'.repeat(64);
 
-/** With every kind of thing that a definition may have. */
+/** A definition that uses every supported field. */
 const definition = defineImage({
   name: 'kv',
   version: 'v1',
@@ -53,7 +53,7 @@ const definition = defineImage({
   testUserData: '#!/bin/sh\n',
 });
 
-/** Bakes, and looks after the catalogue; compiled, and not called. */
+/** Builds, promotes and prunes images. It is only compiled, never run. */
 export async function bake(ec2: BuildSettings['ec2'], folder: string): Promise<string> {
   const watch = (event: BuildEvent): void => {
     if (event.kind === 'step-failed')

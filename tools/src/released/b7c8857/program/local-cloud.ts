@@ -36,7 +36,7 @@ const machines: readonly MachineFault[] = [
   { kind: 'volume-slow', volumeId: 'vol-0123456789abcdef0', bytesPerSecond: 1_000, operationsPerSecond: 10 },
 ];
 
-/** A test on machines, as somebody may have written it; compiled, and not called. */
+/** A user's test on the local cloud. It is only compiled, never run. */
 export async function onMachines(): Promise<readonly string[]> {
   await using cloud = await LocalCloud.start(options);
   for (const fault of calls) cloud.faults.add(fault);

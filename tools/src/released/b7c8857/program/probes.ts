@@ -4,7 +4,7 @@ import { type Probe, runProgram, type Surroundings, type WritingClient } from '@
 
 const now = (): number => 1_000;
 
-/** A way to a member of one's own; this one answers from memory. */
+/** A user's own transport, which responds from memory. */
 const transport: consul.Transport = {
   label: 'consul-1',
   request: ({ method, path }: consul.TransportRequest): Promise<consul.TransportAnswer> => {
@@ -17,7 +17,7 @@ const transport: consul.Transport = {
   },
 };
 
-/** Looks at a real cluster and moves its leadership; compiled, and not called. */
+/** Observes a real cluster through the probes' APIs. It is only compiled, never run. */
 export async function operate(): Promise<readonly string[]> {
   const read = consul.readAddress('https://10.0.1.10:8501');
   if (read.kind === 'bad') return [read.because];
@@ -58,7 +58,7 @@ export async function operate(): Promise<readonly string[]> {
   ];
 }
 
-/** A probe of one's own service. */
+/** A probe for a user's own service. */
 const probe: Probe<WritingClient, string, never> = {
   name: 'kv-probe',
   description: 'Asks.',

@@ -54,7 +54,7 @@ const release: Release = {
   settings: { ...defaultSettings, bakeMs: 20_000, deadlinesMs: { ...defaultSettings.deadlinesMs, prove: 1 } },
 };
 
-/** A service of one's own, with every member of the port. */
+/** A user's own service driver, which implements every member of the interface. */
 class KeyValueDriver implements ServiceDriver {
   readonly rules: ServiceRules = {
     traits: { name: 'kv', leadership: 'transfer', electionTimeoutMs: 1_000 },
@@ -114,7 +114,7 @@ const eyes: Eyes = {
   guests: () => Promise.resolve([]),
 };
 
-/** Every port as somebody may have written it; what each is asked is typed by the kind of its effect. */
+/** A user's own implementation of every port. Each argument is typed by its kind of effect. */
 const ports: Ports = {
   clock,
   journal,
@@ -141,7 +141,7 @@ const ports: Ports = {
   },
 };
 
-/** Runs a plan to its end; here only its types matter. */
+/** Runs a plan to its end. It is only compiled, never run. */
 export async function upgradeOnce(plan: Plan, stop: StopSignal): Promise<RunEnd['kind']> {
   const events = run(ports, { plan, holder: 'somebody', stop });
   for (;;) {

@@ -23,7 +23,7 @@ function requireNode() {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
   if (major >= 24 || (major === 22 && minor >= 13) || (major === 20 && minor >= 19)) return;
   stop(
-    `Node.js ${process.versions.node} does not fit: Moult's tools need 20.19, 22.13, or 24 and newer.`,
+    `Node.js ${process.versions.node} is not supported: Moult's tools need 20.19, 22.13, or 24 and newer.`,
     'nvm install 22   (or any installer from nodejs.org)',
   );
 }
@@ -31,11 +31,11 @@ function requireNode() {
 /** Runs `npm ci` unless a complete installation exists. An interrupted one is repeated. */
 function installPackages() {
   if (isInstalled()) return;
-  console.error('npm packages: installing what package-lock.json names …');
+  console.error('npm packages: installing from package-lock.json …');
   const npm = spawnSync('npm', ['ci', '--no-audit', '--no-fund'], { cwd: root, stdio: ['ignore', 2, 2] });
   if (npm.error)
     stop('npm is not on the PATH.', 'install Node.js together with npm, then run the command again');
-  if (npm.status !== 0) stop('npm ci failed; its message stands above.', 'npm ci');
+  if (npm.status !== 0) stop('npm ci failed; see its output above.', 'npm ci');
 }
 
 /** Compares the lock file with npm's list of installed packages, which npm writes last. Optional packages for other platforms may be absent. */

@@ -1,7 +1,7 @@
 import { callerIdentity, type Clients, ensureBucket, thisProcess } from '@moult/aws';
 import { type CloudAccess, CommandFailed, defaultStateBucket, throwawayName } from '@moult/cli';
 import { errorMessage } from '@moult/rolling-upgrade';
-import { markBaked } from './mark-baked.js';
+import { tagBuildResources } from './mark-baked.js';
 import { type AccountParts, removeKilledRuns, removeRun } from './remove-run.js';
 import { writeRecord } from './run-record.js';
 
@@ -20,7 +20,7 @@ export interface Account {
 }
 
 /** The credentials, clients and settings for opening an account. */
-export interface WayToAccount extends Pick<AccountParts, 'reportsFolder'> {
+export interface AccountAccess extends Pick<AccountParts, 'reportsFolder'> {
   readonly access: CloudAccess;
   readonly clients: Clients;
   readonly region: string;
@@ -42,13 +42,13 @@ export async function accountParts({
   reportsFolder,
   variables,
   say,
-}: WayToAccount): Promise<AccountParts & { readonly account: string }> {
+}: AccountAccess): Promise<AccountParts & { readonly account: string }> {
   const { account } = await callerIdentity(clients.sts).catch((error: unknown) => {
     const because = errorMessage(error);
     throw CommandFailed.of(
       'authentication-failed',
       1,
-      `AWS authentication failed: ${because}. Renew the credentials, or leave --cloud aws out.`,
+      `AWS authentication failed: ${because}. Refresh the credentials, or omit --cloud aws.`,
       'aws sts get-caller-identity',
     );
   });
@@ -62,7 +62,7 @@ export async function accountParts({
  * Starts a rehearsal in an account: cleans up after killed rehearsals, and records this one before it creates any resource. From then on,
  * images built through `clients` carry its tags.
  */
-export async function openAccount(way: WayToAccount, lifeMs: number = usualLifeMs): Promise<Account> {
+export async function openAccount(way: AccountAccess, lifeMs: number = usualLifeMs): Promise<Account> {
   const parts = await accountParts(way);
   const { stateBucket } = parts;
   const { s3, ec2Reads } = way.clients;
@@ -70,7 +70,7 @@ export async function openAccount(way: WayToAccount, lifeMs: number = usualLifeM
   const environment = throwawayName();
   const expires = new Date(Date.now() + lifeMs).toISOString();
   await writeRecord(s3, stateBucket, { environment, owner: thisProcess(), expires });
-  markBaked(ec2Reads, { environment, expires });
+  tagBuildResources(ec2Reads, { environment, expires });
   let isKept = false;
   return {
     stateBucket,

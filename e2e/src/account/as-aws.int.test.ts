@@ -29,7 +29,7 @@ import { sourcesEnvironment } from '../cloud/started-with.js';
 import { imageStore, workspace } from '../cloud/workspace.js';
 import { outcomeSchema } from '../report/outcome-schema.js';
 import { loadRehearsal } from '../service/rehearsals.js';
-import { markBaked } from './mark-baked.js';
+import { tagBuildResources } from './mark-baked.js';
 import { readRecords, type RunRecord } from './run-record.js';
 
 const consul = await loadRehearsal('consul');
@@ -107,7 +107,7 @@ async function killedRun(): Promise<RunRecord> {
 /** Creates the leftovers of a killed image build: a published image, and a volume with the build tag. */
 async function bakeFor(record: RunRecord): Promise<{ readonly image: string; readonly volume: string }> {
   const baking = connect();
-  markBaked(baking.ec2Reads, record);
+  tagBuildResources(baking.ec2Reads, record);
   const [machine] = await clusterInstances(clients.ec2Reads, { ...record, cluster: consul.name });
   const mark = { Key: 'moult:build', Value: 'consul-v1' };
   const capture = new CreateImageCommand({

@@ -5,14 +5,14 @@ import { tagKeys } from '@moult/aws';
 export const rehearsalTag = 'moult:rehearsal';
 
 /** The rehearsal that owns a build resource, and when the resource expires. */
-export interface BakedFor {
+export interface BuildOwner {
   readonly environment: string;
   /** ISO 8601. */
   readonly expires: string;
 }
 
 /** Adds the rehearsal's tags to every request of this client that creates a tagged resource. */
-export function markBaked(ec2: EC2Client, { environment, expires }: BakedFor): void {
+export function tagBuildResources(ec2: EC2Client, { environment, expires }: BuildOwner): void {
   const own = [
     { Key: rehearsalTag, Value: environment },
     { Key: tagKeys.expires, Value: expires },

@@ -10,7 +10,7 @@ const patience = { everyMs: 1_000, deadlineMs: 300_000 };
  * Deletes the images built for a rehearsal, and the leftovers of its killed builds. An image that is in use elsewhere is kept, and loses
  * the rehearsal's tags.
  */
-export async function removeBaked(
+export async function removeBuiltImages(
   client: EC2Client,
   environment: string,
   say: (line: string) => void,
@@ -25,14 +25,14 @@ export async function removeBaked(
         await removeLeftover(client, leftover);
         return { kind: 'done', value: undefined };
       },
-      { ...patience, what: `the end of ${kind} ${id}` },
+      { ...patience, what: `the deletion of ${kind} ${id}` },
     );
   }
-  const baked = await bakedFor(client, environment);
+  const baked = await imagesBuiltFor(client, environment);
   const used = baked.length === 0 ? new Set<string>() : await imagesInUse(client);
   for (const id of baked) {
     if (used.has(id)) {
-      say(`image ${id} stays: it is in use`);
+      say(`keeping image ${id}, because it is in use`);
       const Tags = [{ Key: rehearsalTag }, { Key: tagKeys.expires }];
       await client.send(new DeleteTagsCommand({ Resources: [id], Tags }));
     } else {
@@ -42,7 +42,7 @@ export async function removeBaked(
   }
 }
 
-async function bakedFor(client: EC2Client, environment: string): Promise<readonly string[]> {
+async function imagesBuiltFor(client: EC2Client, environment: string): Promise<readonly string[]> {
   const ids: string[] = [];
   const Filters = [{ Name: `tag:${rehearsalTag}`, Values: [environment] }];
   for await (const { Images = [] } of paginateDescribeImages({ client }, { Owners: ['self'], Filters }))

@@ -1,6 +1,6 @@
 import { type Clients, poll, thisProcess } from '@moult/aws';
 import { resourceLines, listClusterResources, removeEnvironment } from '@moult/cli';
-import { removeBaked } from './remove-baked.js';
+import { removeBuiltImages } from './remove-baked.js';
 import { removeSnapshots } from './remove-snapshots.js';
 import { isOver, readRecords, removeRecord } from './run-record.js';
 
@@ -34,7 +34,7 @@ export async function removeRun(parts: AccountParts, environment: string): Promi
     },
     { ...patience, what: `the removal of ${environment}` },
   );
-  await removeBaked(clients.ec2Reads, environment, say);
+  await removeBuiltImages(clients.ec2Reads, environment, say);
   await removeRecord(clients.s3, stateBucket, environment);
 }
 
@@ -46,12 +46,14 @@ export async function removeKilledRuns(parts: AccountParts): Promise<readonly st
   for (const record of await readRecords(clients.s3, stateBucket)) {
     const { environment, expires } = record;
     if (isOver(record, world)) {
-      say(`removing what the rehearsal ${environment} left`);
+      say(`removing the leftover resources of the rehearsal ${environment}`);
       await removeSnapshots(parts.reportsFolder, environment);
       await removeRun(parts, environment);
       removed.push(environment);
     } else {
-      say(`the rehearsal ${environment} is under way or kept, until ${expires} at most: it is left alone`);
+      say(
+        `the rehearsal ${environment} is still running or was kept for inspection; skipping it until it expires at ${expires}`,
+      );
     }
   }
   return removed;

@@ -52,7 +52,7 @@ export async function readRecords(s3: S3Client, bucket: string): Promise<readonl
       const answer = await s3.send(new GetObjectCommand({ Bucket: bucket, Key }));
       const record = parseRecord((await objectText(answer, name)) ?? '');
       if (record === null || keyOf(record.environment) !== Key)
-        throw new Error(`${name} is not a record of a rehearsal; look at it and remove it`);
+        throw new Error(`${name} is not a valid rehearsal record. Inspect the object, then delete it.`);
       return record;
     }),
   );

@@ -19,7 +19,7 @@ const flags: {
   readonly killedLeader?: string;
 } = new Command('benchmark')
   .description(
-    'measures how long a node is no voter while its machine or its root volume is replaced, beside Terraform alone',
+    'measure how long a node is not a voter while its instance or root volume is replaced, compared with Terraform alone',
   )
   .addOption(
     new Option('--latency <profile>', 'delays of the local cloud').choices(['fast', 'ec2']).default('fast'),

@@ -147,7 +147,9 @@ async function inEnvironment(
   const outs = reach.nodes.map((node) =>
     outOf(absencesOf(samples, node, { from, to }), turns?.get(node) ?? turnOf(entries, node) ?? { from, to }),
   );
-  parts.say(`silent outside of their turns: ${JSON.stringify(outs.map(({ elsewhereMs }) => elsewhereMs))}`);
+  parts.say(
+    `unreachable outside their replacements: ${JSON.stringify(outs.map(({ elsewhereMs }) => elsewhereMs))}`,
+  );
   const outMs = outs.map(({ inTurnMs }) => inTurnMs);
   return {
     procedure,

@@ -80,7 +80,9 @@ export async function replaceRootVolumes({
   const outs = reach.nodes.map((node) =>
     outOf(absencesOf(samples, node, { from, to }), turnOf(entries, node) ?? { from, to }),
   );
-  say(`silent outside of their turns: ${JSON.stringify(outs.map(({ elsewhereMs }) => elsewhereMs))}`);
+  say(
+    `unreachable outside their replacements: ${JSON.stringify(outs.map(({ elsewhereMs }) => elsewhereMs))}`,
+  );
   return {
     procedure: 'replace-root-volume',
     latency,

@@ -8,7 +8,7 @@ import { quorumScenarios } from '../scenario/scenarios.js';
 import { defaultRehearsal } from '../service/rehearsals.js';
 import type { CampaignRun } from './outcome.js';
 import { runRehearsal } from './run-rehearsal.js';
-import { withStory } from './table.js';
+import { withCampaignRow } from './table.js';
 
 interface Flags {
   readonly service: string;
@@ -63,7 +63,7 @@ for (const profile of flags.latency) {
     }
     const document = join(workspace, 'docs/benchmarks.md');
     const story = { service: flags.service, scenario, profile, seed: flags.seed, commit };
-    await writeFile(document, withStory(await readFile(document, 'utf8'), story, runs));
+    await writeFile(document, withCampaignRow(await readFile(document, 'utf8'), story, runs));
   }
 }
 process.stderr.write(red === 0 ? 'all passed\n' : `${String(red)} did not pass\n`);

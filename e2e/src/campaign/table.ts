@@ -18,7 +18,7 @@ const head = [
 ];
 
 /** The settings shared by all runs in one table row. */
-export interface Story {
+export interface CampaignRow {
   readonly service: string;
   readonly scenario: string;
   readonly profile: string;
@@ -31,7 +31,7 @@ export interface Story {
  * Adds or replaces the row that summarizes these runs in a document's campaign table. Throws an Error if the document has no such table.
  * Pure.
  */
-export function withStory(document: string, story: Story, runs: readonly CampaignRun[]): string {
+export function withCampaignRow(document: string, story: CampaignRow, runs: readonly CampaignRun[]): string {
   const [from, to] = [document.indexOf(begin), document.indexOf(end)];
   if (from < 0 || to < from) throw new Error(`the document has no place between ${begin} and ${end}`);
   const name = (row: readonly string[]): string => row.slice(0, 3).join(' ');
@@ -60,7 +60,7 @@ function tableOf(rows: readonly (readonly string[])[]): string {
 }
 
 /** Summarizes runs: the maximum write pause and memory, and the median durations. */
-function rowOf(story: Story, runs: readonly CampaignRun[]): readonly string[] {
+function rowOf(story: CampaignRow, runs: readonly CampaignRun[]): readonly string[] {
   const figures = (key: 'wholeMs' | 'upgradeMs' | 'gapMs' | 'peakBytes'): number[] =>
     runs.flatMap((run) => run[key] ?? []).toSorted((a, b) => a - b);
   const middle = (some: readonly number[]): number | undefined => some[Math.floor((some.length - 1) / 2)];

@@ -3,8 +3,8 @@ import { type Entry, secondsText } from '@moult/rolling-upgrade';
 import { defaultSampling, type QuorumSample } from '../traffic/sampler.js';
 import type { TrafficRecord } from '../traffic/traffic.js';
 
-const atWork = 'clients were at work until the run had ended';
-const asked = 'every member was asked all the time';
+const atWork = 'clients sent traffic until the run ended';
+const asked = 'every member was sampled throughout the run';
 
 /**
  * Checks that the clients ran until the end of the run. They stop after an hour or 250,000 operations, and a later write pause would go
@@ -16,25 +16,25 @@ export function clientsActiveCheck(
 ): Check {
   const ended = entries.at(-1)?.at ?? schedule.to;
   if (!operations.some(({ kind, client }) => kind !== 'read' && groups.get(client) === 'in-place')) {
-    return { name: atWork, held: 'undecided', evidence: 'no write was sent to a member in place' };
+    return { name: atWork, held: 'undecided', evidence: 'no write was sent to an in-service member' };
   }
   if (schedule.to < ended) {
-    const evidence = `they ended ${secondsText(ended - schedule.to)} before the run`;
+    const evidence = `the clients stopped ${secondsText(ended - schedule.to)} before the run ended`;
     return { name: atWork, held: 'undecided', evidence };
   }
   const after = secondsText(schedule.to - ended);
   return {
     name: atWork,
     held: 'yes',
-    evidence: `${operations.length} operations, up to ${after} after its end`,
+    evidence: `${operations.length} operations, up to ${after} after the run ended`,
   };
 }
 
 /** The share of scheduled samples that may be lost to stalls of the sampler. Above it, the check is undecided. */
-const mostMissing = 0.05;
+const maxMissingShare = 0.05;
 
 /** The inputs of the sampling check. */
-export interface AskedParts {
+export interface SamplingParts {
   readonly nodes: readonly string[];
   readonly samples: readonly QuorumSample[];
   readonly entries: readonly Entry[];
@@ -43,28 +43,28 @@ export interface AskedParts {
 }
 
 /** Checks that members were sampled often enough for no outage to go unnoticed. A lost or skipped sample is not evidence. Pure. */
-export function samplingCheck({ nodes, samples, entries, maxGapMs }: AskedParts): Check {
+export function samplingCheck({ nodes, samples, entries, maxGapMs }: SamplingParts): Check {
   const [first, last] = [entries[0]?.at, entries.at(-1)?.at];
   if (first === undefined || last === undefined)
-    return { name: asked, held: 'undecided', evidence: 'no run was begun' };
+    return { name: asked, held: 'undecided', evidence: 'no run was started' };
   const due = (last - first) / defaultSampling.everyMs;
   const seen = nodes.map((node) => {
     const own = samples.filter((one) => one.node === node && one.asked >= first && one.asked <= last);
     const heard = own.filter(({ answer }) => answer.kind !== 'not-sampled').map((one) => one.asked);
-    return { node, heard: heard.length, longestMs: longestHole([first, ...heard, last]) };
+    return { node, heard: heard.length, longestMs: longestInterval([first, ...heard, last]) };
   });
-  const bad = seen.filter((one) => one.heard < (1 - mostMissing) * due || one.longestMs > maxGapMs);
+  const bad = seen.filter((one) => one.heard < (1 - maxMissingShare) * due || one.longestMs > maxGapMs);
   const says = ({ node, heard, longestMs }: (typeof seen)[number]): string =>
-    `${node}: ${heard} questions of ${due.toFixed(0)} that were due, at most ${secondsText(longestMs)} without one`;
+    `${node}: ${heard} samples of ${due.toFixed(0)} scheduled, at most ${secondsText(longestMs)} without one`;
   return {
     name: asked,
     held: bad.length === 0 && due > 0 ? 'yes' : 'undecided',
-    evidence: (bad.length === 0 ? seen : bad).map(says).join('; ') || 'no member was asked',
+    evidence: (bad.length === 0 ? seen : bad).map(says).join('; ') || 'no member was sampled',
   };
 }
 
 /** The longest interval between consecutive timestamps (ms). They are sorted, except possibly the first and last. */
-function longestHole(instants: readonly number[]): number {
+function longestInterval(instants: readonly number[]): number {
   return instants.reduce(
     (most, at, index) => (index === 0 ? most : Math.max(most, at - (instants[index - 1] ?? at))),
     0,

@@ -17,11 +17,15 @@ export function configurationCheck(samples: readonly QuorumSample[]): Check {
     else known.count += 1;
   }
   const [first, ...others] = [...seen].sort(([, a], [, b]) => b.count - a.count);
-  if (first === undefined) return { name, held: 'undecided', evidence: 'no member was asked' };
+  if (first === undefined) return { name, held: 'undecided', evidence: 'no member was sampled' };
   const [ids, { count }] = first;
   const [other] = others;
-  if (other === undefined) return { name, held: 'yes', evidence: `${count} answers, all of them ${ids}` };
+  if (other === undefined) return { name, held: 'yes', evidence: `all ${count} samples list ${ids}` };
   const [differs, { by, at }] = other;
   const when = new Date(at).toISOString();
-  return { name, held: 'no', evidence: `${by} said ${differs || 'nobody'} at ${when}, otherwise ${ids}` };
+  return {
+    name,
+    held: 'no',
+    evidence: `${by} listed ${differs || 'no members'} at ${when}; most samples list ${ids}`,
+  };
 }

@@ -49,7 +49,11 @@ function orderCheck({ linearizability: found, operations, keys }: ReturnType<typ
     case 'violation':
       return { name: order, held: 'no', evidence: some(found.violations.map(violationSentence)) };
     case 'undecided':
-      return { name: order, held: 'undecided', evidence: `the search ended before an answer was found` };
+      return {
+        name: order,
+        held: 'undecided',
+        evidence: `the linearizability search reached its limit without a result`,
+      };
   }
 }
 

@@ -16,12 +16,12 @@ export function hostCheck({ measured, waits, pressure }: HostSeen, window: Stret
   const stalled =
     pressure === null
       ? ''
-      : `; something on it wanted a processor ${(100 * pressure).toFixed(0)} % of the time`;
+      : `; some process was waiting for a CPU ${(100 * pressure).toFixed(0)} % of the time`;
   return [
     {
-      name: 'waiting for this host was measured',
+      name: 'the load on this host was measured',
       held: 'yes',
-      evidence: `of ${seconds(window.to - window.from)}: ${each.join(', ')}${stalled}`,
+      evidence: `waits during ${seconds(window.to - window.from)}: ${each.join(', ')}${stalled}`,
     },
   ];
 }

@@ -12,7 +12,7 @@ const electionMs = { least: 1_000, most: 2_000 };
 export function handoverCheck(quorum: QuorumSeen | null, rules: SpeedRules): readonly Check[] {
   if (quorum === null) return [];
   const { leaderChanges, termIncrements, reigns } = quorum;
-  const name = 'leadership was handed over once, and no other term began';
+  const name = 'leadership was transferred once, with no other election';
   const evidence = `${count(leaderChanges, 'change')} of leader, ${count(termIncrements, 'term')}`;
   if (leaderChanges === 1 && termIncrements === 1) return [{ name, held: 'yes', evidence }];
   const begun = reigns.filter(({ term }, index) => index > 0 && term > (reigns[index - 1]?.term ?? term));
@@ -23,8 +23,8 @@ export function handoverCheck(quorum: QuorumSeen | null, rules: SpeedRules): rea
   const [first] = excused;
   if (rules.by === 'clock' || leaderChanges === 0 || first === undefined || excused.length < further)
     return [{ name, held: 'no', evidence }];
-  const says = `${evidence}; right before one, ${describeWaits(first)}`;
-  return [{ name, held: 'undecided', evidence: tooBusy('the terms', says) }];
+  const says = `${evidence}; just before one election, ${describeWaits(first)}`;
+  return [{ name, held: 'undecided', evidence: tooBusy('the elections', says) }];
 }
 
 function count(many: number, what: string): string {

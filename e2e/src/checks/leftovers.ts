@@ -11,7 +11,7 @@ export function leftoversCheck(left: Leftovers): readonly Check[] {
         {
           name,
           held: 'yes',
-          evidence: 'everything that was created was searched for, and nothing was found',
+          evidence: 'a search for all created resources found none',
         },
       ];
     case 'some':

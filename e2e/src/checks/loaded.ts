@@ -1,7 +1,7 @@
 import type { Check } from '@moult/report';
 import type { Evidence } from './evidence.js';
 
-const name = 'what was loaded before is on every member';
+const name = 'the data written before the upgrade is on every member';
 
 /** Checks that every member holds the values written before the upgrade, which detects an empty volume. Pure. */
 export function loadedCheck({ values, readBack }: Evidence['loaded']): Check {
@@ -14,7 +14,7 @@ export function loadedCheck({ values, readBack }: Evidence['loaded']): Check {
     const [first] = other;
     return first === undefined
       ? []
-      : [`${member} lacks ${other.length} of ${values.size}, ${first[0]} first`];
+      : [`${member} lacks ${other.length} of ${values.size} values, starting with ${first[0]}`];
   });
   if (missing.length > 0) return { name, held: 'no', evidence: missing.join('; ') };
   return { name, held: 'yes', evidence: `${values.size} values on each of ${readBack.members.size} members` };

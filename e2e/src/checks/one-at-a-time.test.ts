@@ -14,6 +14,6 @@ test('two nodes taken down within one millisecond fail the check, although no sa
   const others = entries.filter((entry) => !downs.includes(entry));
   expect(oneAtATime({ ...unsampled, entries: [...together, ...others] })).toMatchObject({
     held: 'no',
-    evidence: expect.stringMatching(/^kv-\d was taken down before kv-\d was proved to be back/) as unknown,
+    evidence: expect.stringMatching(/^kv-\d was taken down before kv-\d was verified as healthy/) as unknown,
   });
 });

@@ -61,7 +61,7 @@ function takenDownTooSoon(
     const { subject } = fact;
     const others = [...out].filter((node) => areApart(node, subject));
     out.add(subject);
-    return others.map((node) => `${subject} was taken down before ${node} was proved to be back`);
+    return others.map((node) => `${subject} was taken down before ${node} was verified as healthy`);
   });
 }
 

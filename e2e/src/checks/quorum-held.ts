@@ -28,7 +28,9 @@ export function quorumCheck({ quorum, plan, runs, record }: QuorumParts, rules: 
   const count = (voters: number): string => `${voters} of ${members} voters`;
   const isBelow = ({ voters }: { readonly voters: number }): boolean => voters < needed;
   // Checked first, because a node that the run has not yet verified may already vote.
-  const ours = voterCounts(oursAmong(nodes, runs, plan.settings.freshMs), members, quorum).find(isBelow);
+  const ours = voterCounts(outagesCausedByRun(nodes, runs, plan.settings.freshMs), members, quorum).find(
+    isBelow,
+  );
   if (ours !== undefined) {
     const evidence = `${count(ours.voters)} for ${seconds(ours.to - ours.from)} caused by the upgrade, ${needed} needed`;
     return { name, held: 'no', evidence };
@@ -40,7 +42,7 @@ export function quorumCheck({ quorum, plan, runs, record }: QuorumParts, rules: 
   const lost = quorum.voters.filter(isBelow);
   const silent = lost.flatMap((one) => unanswered(one, record).map((stretch) => ({ ...one, ...stretch })));
   const [first, ...rest] = silent.map(({ from, to, voters }): Timed => {
-    const says = `${count(voters)} answered, ${needed} needed, and no write was acknowledged for ${seconds(to - from)}; no step had the others down`;
+    const says = `${count(voters)} answered, ${needed} needed, and no write was acknowledged for ${seconds(to - from)}; the upgrade had not taken the others down`;
     return { from, to, says };
   });
   if (first === undefined) {
@@ -52,7 +54,7 @@ export function quorumCheck({ quorum, plan, runs, record }: QuorumParts, rules: 
 }
 
 /** The outages that the run is responsible for: of a node that it took down, and of a node that was out when it took another down. */
-function oursAmong(
+function outagesCausedByRun(
   nodes: QuorumSeen['nodes'],
   runs: QuorumParts['runs'],
   freshMs: number,

@@ -8,9 +8,9 @@ import { type SpeedRules, tooBusy } from './speed.js';
  * The minimum share of answered writes to members that are not being replaced. It is below 1 because they also wait for elections. The
  * longest write pause is checked separately.
  */
-const leastAnswered = 0.8;
+const minAnsweredShare = 0.8;
 
-const name = `at least ${leastAnswered * 100} % of the writes to members in place were answered`;
+const name = `at least ${minAnsweredShare * 100} % of the writes to in-service members were answered`;
 
 /**
  * Checks the share of answered writes; a refused compare-and-set counts as answered. An unanswered write is attributed to the host if host
@@ -29,7 +29,7 @@ export function successCheck(
   const answered = writes.filter(({ outcome }) => outcome === 'ok').length;
   const acknowledged = writes.filter(isAcknowledgedWrite).length;
   const evidence = `${percent(answered / wanted)}: ${answered} of ${wanted} (${acknowledged} acknowledged, ${answered - acknowledged} refused compare-and-sets)`;
-  if (answered / wanted >= leastAnswered) return [{ name, held: 'yes', evidence }];
+  if (answered / wanted >= minAnsweredShare) return [{ name, held: 'yes', evidence }];
   if (rules.by === 'clock') return [{ name, held: 'no', evidence }];
   const given = [
     ...writes.filter(({ outcome }) => outcome !== 'ok').map(timeGiven),
@@ -37,9 +37,9 @@ export function successCheck(
     ...neverSent.map(({ at }) => ({ from: at - defaultTraffic.deadlineMs, to: at })),
   ];
   const excused = given.filter((one) => rules.waited(one).ms >= (one.to - one.from) / 2).length;
-  const rest = `${evidence}; ${excused} without an answer mostly waited for this host`;
-  return answered / (wanted - excused) >= leastAnswered
-    ? [{ name, held: 'undecided', evidence: tooBusy('the answers', rest) }]
+  const rest = `${evidence}; ${excused} unanswered writes mostly waited for this host`;
+  return answered / (wanted - excused) >= minAnsweredShare
+    ? [{ name, held: 'undecided', evidence: tooBusy('the share of answered writes', rest) }]
     : [{ name, held: 'no', evidence: rest }];
 }
 

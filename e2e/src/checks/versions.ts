@@ -2,8 +2,8 @@ import type { Check } from '@moult/report';
 import { clockText } from '@moult/rolling-upgrade';
 import type { QuorumSample } from '../traffic/sampler.js';
 
-const path = 'members went to the new version one by one, and none went back';
-const spoken = 'the cluster took up the new version once every member ran it';
+const path = 'members moved to the new version one by one, and none reverted';
+const spoken = 'the cluster version rose only after every member was upgraded';
 
 /** A member's reported version and cluster version (`spoken`), and the time of the response. */
 interface Said {
@@ -22,7 +22,7 @@ export function versionChecks(samples: readonly QuorumSample[], to: string): rea
     .sort((a, b) => a.at - b.at);
   const from = said[0]?.version;
   if (from === undefined || said.every(({ version }) => version === to)) return [];
-  return [pathCheck(said, from, to), ...spokenCheck(said, to)];
+  return [pathCheck(said, from, to), ...clusterVersionCheck(said, to)];
 }
 
 function pathCheck(said: readonly Said[], from: string, to: string): Check {
@@ -33,18 +33,19 @@ function pathCheck(said: readonly Said[], from: string, to: string): Check {
     if (before !== one.version) turned.push(one);
     now.set(one.node, one.version);
   }
-  const wrong = turned.filter(({ version }, index) => version !== to || seenBefore(turned, index));
+  const wrong = turned.filter(({ version }, index) => version !== to || changedEarlier(turned, index));
   if (wrong.length > 0) {
-    const says = wrong.map(({ node, version, at }) => `${node} said ${version} at ${clockText(at)}`);
+    const says = wrong.map(({ node, version, at }) => `${node} reported ${version} at ${clockText(at)}`);
     return { name: path, held: 'no', evidence: says.join('; ') };
   }
   const left = [...now].filter(([, version]) => version !== to).map(([node]) => node);
-  if (left.length > 0) return { name: path, held: 'no', evidence: `${left.join(', ')} still said ${from}` };
+  if (left.length > 0)
+    return { name: path, held: 'no', evidence: `${left.join(', ')} still reported ${from}` };
   const turns = turned.map(({ node, at }) => `${node} at ${clockText(at)}`).join(', ');
   return { name: path, held: 'yes', evidence: `all ${from}, then ${to} on ${turns}` };
 }
 
-function seenBefore(turned: readonly Said[], index: number): boolean {
+function changedEarlier(turned: readonly Said[], index: number): boolean {
   return turned.slice(0, index).some(({ node }) => node === turned[index]?.node);
 }
 
@@ -53,7 +54,7 @@ function minorOf(version: string): string {
 }
 
 /** Checks the cluster-wide version. Empty for a service that has none. */
-function spokenCheck(said: readonly Said[], to: string): readonly Check[] {
+function clusterVersionCheck(said: readonly Said[], to: string): readonly Check[] {
   const words = said.flatMap((one) => (one.spoken === null ? [] : [{ ...one, spoken: one.spoken }]));
   const [first, last] = [words[0], words.at(-1)];
   if (first === undefined || last === undefined) return [];
@@ -61,10 +62,10 @@ function spokenCheck(said: readonly Said[], to: string): readonly Check[] {
   // The cluster version is a minor version, so a patch upgrade leaves it unchanged.
   if (risen === undefined && minorOf(first.spoken) === minorOf(to)) return [];
   if (risen === undefined || last.spoken === first.spoken)
-    return [{ name: spoken, held: 'no', evidence: `it was ${first.spoken} in the end` }];
+    return [{ name: spoken, held: 'no', evidence: `the cluster version stayed at ${first.spoken}` }];
   const old = said.findLast(({ version }) => version !== to);
   if (old !== undefined && risen.at < old.at) {
-    const evidence = `${risen.node} said ${risen.spoken} at ${clockText(risen.at)}, while ${old.node} ran ${old.version}`;
+    const evidence = `${risen.node} reported ${risen.spoken} at ${clockText(risen.at)}, while ${old.node} ran ${old.version}`;
     return [{ name: spoken, held: 'no', evidence }];
   }
   return [

@@ -7,7 +7,7 @@ import { provideImage } from '../cloud/images.js';
 import { workspace } from '../cloud/workspace.js';
 import { ApplicationMachine } from './application-machine.js';
 import { Company, outcome } from './company.js';
-import { silentTurns } from './silent-turns.js';
+import { nodesWithoutWrites } from './silent-turns.js';
 
 const [before, after] = ['infra/etcd-v2', 'infra/etcd-v3'] as const;
 
@@ -70,7 +70,7 @@ test('the application keeps writing during an upgrade and a rollback, and no ack
   const { writes, lost, pauses, longestPauseMs } = await application.stop();
   say(`${String(writes)} orders were acknowledged; the longest pause was ${String(longestPauseMs)} ms`);
   const nodes = ['etcd-1', 'etcd-2', 'etcd-3'];
-  for (const run of [upgrade, rollback]) expect(silentTurns(run, nodes, pauses)).toEqual([]);
+  for (const run of [upgrade, rollback]) expect(nodesWithoutWrites(run, nodes, pauses)).toEqual([]);
   expect(lost).toEqual([]);
   expect(await company.publicAddresses('etcd')).toEqual([null, null, null]);
 });

@@ -1,6 +1,6 @@
 import { type Entry, parseEntry } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
-import { silentTurns } from './silent-turns.js';
+import { nodesWithoutWrites } from './silent-turns.js';
 
 const entry = (at: number, fact: object): Entry =>
   parseEntry(JSON.stringify({ seq: 0, id: 'one', at, by: 'ada', fact }));
@@ -17,9 +17,9 @@ const entries = [...out('consul-1', 10, 20), ...out('consul-2', 30, 40)];
 const nodes = ['consul-1', 'consul-2'];
 
 test('no node is reported if the application writes while each node is down', () => {
-  expect(silentTurns(entries, nodes, [])).toEqual([]);
+  expect(nodesWithoutWrites(entries, nodes, [])).toEqual([]);
   expect(
-    silentTurns(entries, nodes, [
+    nodesWithoutWrites(entries, nodes, [
       { from: 5, to: 19 },
       { from: 31, to: 45 },
     ]),
@@ -27,7 +27,7 @@ test('no node is reported if the application writes while each node is down', ()
 });
 
 test('a node is reported if a write pause spans its downtime, or if it was not replaced', () => {
-  expect(silentTurns(entries, nodes, [{ from: 10, to: 20 }])).toEqual(['consul-1']);
-  expect(silentTurns(entries, nodes, [{ from: 5, to: 50 }])).toEqual(nodes);
-  expect(silentTurns(entries, ['consul-3'], [])).toEqual(['consul-3']);
+  expect(nodesWithoutWrites(entries, nodes, [{ from: 10, to: 20 }])).toEqual(['consul-1']);
+  expect(nodesWithoutWrites(entries, nodes, [{ from: 5, to: 50 }])).toEqual(nodes);
+  expect(nodesWithoutWrites(entries, ['consul-3'], [])).toEqual(['consul-3']);
 });

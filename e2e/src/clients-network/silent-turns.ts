@@ -6,7 +6,7 @@ import { turnOf } from '../benchmark/turn.js';
  * The nodes during whose replacement the application had no write acknowledged. A node that the run did not replace is included, because
  * nothing was shown for it. Pure.
  */
-export function silentTurns(
+export function nodesWithoutWrites(
   entries: readonly Entry[],
   nodes: readonly string[],
   pauses: readonly Stretch[],

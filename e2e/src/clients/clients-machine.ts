@@ -151,7 +151,7 @@ function connectionsFrom(
     const address = nodes.find(({ name }) => name === node)?.serviceAddress ?? '';
     return withTimeout((await session).forward(address, port), {
       limitMs: connectMs,
-      because: () => `${node} takes no connection within ${String(connectMs)} ms`,
+      because: () => `${node} accepted no connection within ${String(connectMs)} ms`,
       late: (stream) => void stream.destroy(),
     });
   };

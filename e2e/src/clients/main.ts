@@ -28,12 +28,12 @@ const connectMs = 20_000;
 // Exits when the parent disconnects, after reading the result or by dying.
 process.once('disconnect', () => process.exit());
 process.on('message', (message: ToClients) => {
-  if (message.kind === 'begin') begin(message.order).catch(giveUp);
+  if (message.kind === 'begin') begin(message.order).catch(exitWithError);
 });
 
 /** Runs the clients and the sampler until the stop message arrives. */
 async function begin({ way, seed, prefix, longestMs, host: measured }: ClientsOrder): Promise<void> {
-  beforeOthers();
+  raisePriority();
   const { service, workload } = await loadWorkload(way);
   const clients = newClients(way.client);
   await using cluster: ObservedCluster = openForObservation({
@@ -45,8 +45,8 @@ async function begin({ way, seed, prefix, longestMs, host: measured }: ClientsOr
   const reach = withApplication(cluster.reach, way);
   const live = new LiveWatch(processClock);
   let inPlace = reach.nodes;
-  const targets = reach.nodes.map((node) => live.feeling(workload.target(node, reach)));
-  const probes = reach.nodes.map((node) => live.looking(workload.quorumProbe(node, reach)));
+  const targets = reach.nodes.map((node) => live.observeWrites(workload.target(node, reach)));
+  const probes = reach.nodes.map((node) => live.observeSamples(workload.quorumProbe(node, reach)));
   await connected(targets, probes, `${prefix}nothing`);
   // The limits on memory grow with the duration.
   const scale = (longestMs ?? defaultTraffic.longestMs) / defaultTraffic.longestMs;
@@ -85,13 +85,13 @@ async function connected(
 ): Promise<void> {
   const limit = AbortSignal.timeout(connectMs);
   await Promise.all([
-    ...targets.map((target) => getIn(() => target.get(key, 'own', limit), limit)),
-    ...probes.map((quorumProbe) => getIn(() => quorumProbe.look(limit), limit)),
+    ...targets.map((target) => retryUntilConnected(() => target.get(key, 'own', limit), limit)),
+    ...probes.map((quorumProbe) => retryUntilConnected(() => quorumProbe.look(limit), limit)),
   ]);
 }
 
 /** Retries, because a client's own timeout may be too short for the first connection on a busy host. */
-async function getIn(ask: () => Promise<Answer<unknown>>, limit: AbortSignal): Promise<void> {
+async function retryUntilConnected(ask: () => Promise<Answer<unknown>>, limit: AbortSignal): Promise<void> {
   for (;;) {
     const answer = await ask();
     if (answer.kind === 'ok') return;
@@ -104,7 +104,7 @@ async function getIn(ask: () => Promise<Answer<unknown>>, limit: AbortSignal): P
  * Raises the process's priority if permitted. Otherwise clients share the host like any process. Where Linux schedules by session (sched(7), "The
  * autogroup feature"), the session's weight counts.
  */
-function beforeOthers(): void {
+function raisePriority(): void {
   const ways = [() => setPriority(priority), () => writeFileSync('/proc/self/autogroup', String(priority))];
   for (const way of ways) {
     try {
@@ -115,7 +115,7 @@ function beforeOthers(): void {
   }
 }
 
-function giveUp(error: unknown): void {
+function exitWithError(error: unknown): void {
   process.stderr.write(`${errorMessage(error)}\n`);
   process.exit(1);
 }

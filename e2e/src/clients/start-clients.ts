@@ -46,7 +46,7 @@ export function forkClients(): ClientsProcess {
     serialization: 'advanced',
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   });
-  return { child, died: deathOf(child), [Symbol.dispose]: () => void child.kill('SIGKILL') };
+  return { child, died: rejectOnExit(child), [Symbol.dispose]: () => void child.kill('SIGKILL') };
 }
 
 /**
@@ -91,19 +91,19 @@ async function hear<Kind extends FromClients['kind']>(
     for await (const [message] of messages as AsyncIterable<[FromClients]>) {
       if (message.kind === kind) return message as Extract<FromClients, { readonly kind: Kind }>;
     }
-    throw new Error('nothing more was said');
+    throw new Error('the clients sent no further message');
   } catch (cause) {
-    throw new Error(`the clients did not say "${kind}" within ${String(patienceMs / 1000)} s`, { cause });
+    throw new Error(`the clients did not report "${kind}" within ${String(patienceMs / 1000)} s`, { cause });
   }
 }
 
 /** Rejects with the end of a process's standard error when it exits. */
-function deathOf(child: ChildProcess): Promise<never> {
+function rejectOnExit(child: ChildProcess): Promise<never> {
   const words = child.stderr === null ? Promise.resolve('') : text(child.stderr);
   const died = new Promise<never>((_, reject) => {
     child.once('error', reject);
     child.once('exit', (code, signal) => {
-      const how = `the clients' process ended (${String(code ?? signal)})`;
+      const how = `the clients' process exited (${String(code ?? signal)})`;
       void words.then((said) => reject(new Error(`${how}: ${said.trim().split('\n').slice(-6).join(' ')}`)));
     });
   });

@@ -11,7 +11,7 @@ import type { ImageFacts } from '@moult/report';
 import { home } from './workspace.js';
 
 /** The inputs of an image build, apart from the definition. */
-export interface BakeParts {
+export interface BuildParts {
   readonly clients: Clients;
   readonly watch: (version: string, event: BuildEvent) => void;
   readonly signal: AbortSignal;
@@ -25,7 +25,7 @@ export interface BakeParts {
 /** Finds the image of a definition, or builds and tests it if the definition has changed. */
 export async function provideImage(
   definition: LoadedDefinition,
-  { clients, watch, signal, onSources, sourceKind, subnetId }: BakeParts,
+  { clients, watch, signal, onSources, sourceKind, subnetId }: BuildParts,
 ): Promise<BuildResult> {
   const { version } = definition.definition;
   return build(definition, {

@@ -1,6 +1,6 @@
 import type { Instance } from '@aws-sdk/client-ec2';
 import { expect, test } from 'vitest';
-import { standsOn } from './node-facts.js';
+import { attachmentsOf } from './node-facts.js';
 
 const node = { volumeId: 'vol-1', serviceAddress: '10.0.0.20' };
 
@@ -29,7 +29,7 @@ function instance(id: string, volumes: readonly string[], addresses: readonly st
 }
 
 test('a node is reported with its volume and address', () => {
-  expect(standsOn(node, [instance('i-1', ['vol-1'], ['10.0.0.20'])])).toEqual({
+  expect(attachmentsOf(node, [instance('i-1', ['vol-1'], ['10.0.0.20'])])).toEqual({
     instance: 'i-1',
     volume: 'vol-1',
     address: '10.0.0.20',
@@ -37,7 +37,7 @@ test('a node is reported with its volume and address', () => {
 });
 
 test('a node that has another node’s volume or address is reported with it', () => {
-  expect(standsOn(node, [instance('i-1', ['vol-9'], ['10.0.0.29'])])).toEqual({
+  expect(attachmentsOf(node, [instance('i-1', ['vol-9'], ['10.0.0.29'])])).toEqual({
     instance: 'i-1',
     volume: 'vol-9',
     address: '10.0.0.29',
@@ -46,12 +46,12 @@ test('a node that has another node’s volume or address is reported with it', (
 
 test('of two instances of a node the one with its volume counts', () => {
   const two = [instance('i-new', [], []), instance('i-old', ['vol-1'], ['10.0.0.20'])];
-  expect(standsOn(node, two).instance).toBe('i-old');
+  expect(attachmentsOf(node, two).instance).toBe('i-old');
 });
 
 test('a node without an instance, a volume or an address has none', () => {
-  expect(standsOn(node, [])).toEqual({ instance: null, volume: null, address: null });
-  expect(standsOn(node, [instance('i-1', [], [])])).toEqual({
+  expect(attachmentsOf(node, [])).toEqual({ instance: null, volume: null, address: null });
+  expect(attachmentsOf(node, [instance('i-1', [], [])])).toEqual({
     instance: 'i-1',
     volume: null,
     address: null,

@@ -9,7 +9,7 @@ import type { RehearsedService } from '../rehearsed-service.js';
 const identifyMs = 10_000;
 
 /** The clients and the cluster for observing its nodes. */
-export interface NodeQuestions {
+export interface NodeQuery {
   readonly clients: Clients;
   readonly service: RehearsedService;
   readonly description: ClusterDescription;
@@ -20,12 +20,12 @@ export interface NodeQuestions {
  * Observes every node: its tagged instance, that instance's actual volume and address, and its member's identity. It queries EC2 and the
  * members directly, independently of the engine and the plan.
  */
-export async function seeNodes({
+export async function observeNodes({
   clients,
   service,
   description,
   reach,
-}: NodeQuestions): Promise<ReadonlyMap<string, NodeSeen>> {
+}: NodeQuery): Promise<ReadonlyMap<string, NodeSeen>> {
   const instances = await runningOf(clients.ec2Reads, description);
   const seen = description.nodes.map(async (node): Promise<[string, NodeSeen]> => {
     const own = instances.filter(({ Tags = [] }) =>
@@ -34,7 +34,7 @@ export async function seeNodes({
     const self = await service
       .identify(node.name, reach, { deadlineMs: identifyMs })
       .catch(() => ({ nodeId: null, version: null }));
-    return [node.name, { ...standsOn(node, own), nodeId: self.nodeId, version: self.version }];
+    return [node.name, { ...attachmentsOf(node, own), nodeId: self.nodeId, version: self.version }];
   });
   return new Map(await Promise.all(seen));
 }
@@ -59,7 +59,7 @@ async function runningOf(
  * A node's actual instance, volume and address. The expected ones are preferred only if there are several candidates, so an unexpected
  * volume or address is still reported. Pure.
  */
-export function standsOn(
+export function attachmentsOf(
   { volumeId, serviceAddress }: Pick<NodeWanted, 'volumeId' | 'serviceAddress'>,
   instances: readonly Instance[],
 ): Pick<NodeSeen, 'instance' | 'volume' | 'address'> {

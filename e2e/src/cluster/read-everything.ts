@@ -27,10 +27,13 @@ export async function readEverything(
     { length: defaultTraffic.keys },
     (_, index) => `${trafficBelow(prefix)}${String(index).padStart(3, '0')}`,
   );
-  return { traffic: await sideBySide(targets, keys), loaded: await sideBySide(targets, loadedKeys) };
+  return {
+    traffic: await readConcurrently(targets, keys),
+    loaded: await readConcurrently(targets, loadedKeys),
+  };
 }
 
-async function sideBySide(targets: readonly KvTarget[], keys: readonly string[]): Promise<ReadBack> {
+async function readConcurrently(targets: readonly KvTarget[], keys: readonly string[]): Promise<ReadBack> {
   const shares = Array.from({ length: readers }, (_, reader) =>
     keys.filter((_key, index) => index % readers === reader),
   );

@@ -6,11 +6,11 @@ import Docker from 'dockerode';
 const everyMs = 1_000;
 
 /** A node and the data volume that identifies its instance. */
-type Embodied = Pick<ClusterDescription['nodes'][number], 'name' | 'volumeId'>;
+type NodeVolume = Pick<ClusterDescription['nodes'][number], 'name' | 'volumeId'>;
 
 /** Maps instance ids to the nodes whose data volumes they have. Pure. */
 export function machinesOfNodes(
-  nodes: readonly Embodied[],
+  nodes: readonly NodeVolume[],
   machines: readonly Pick<MachineSummary, 'instanceId' | 'volumes'>[],
 ): ReadonlyMap<string, string> {
   return new Map(
@@ -25,7 +25,7 @@ export function machinesOfNodes(
 /** Reports the mapping of containers to nodes, initially and whenever a node changes its instance, until disposed. */
 export function followMachines(
   cloud: Pick<LocalCloud, 'machines'>,
-  { nodes }: { readonly nodes: readonly Embodied[] },
+  { nodes }: { readonly nodes: readonly NodeVolume[] },
   tell: (containers: ReadonlyMap<string, string>) => void,
 ): Disposable {
   let told = '';

@@ -16,7 +16,7 @@ import { configOf } from '../request/config-of.js';
 import { commandOf, type RehearsalRequest } from '../request/request.js';
 import { scenarioNamed } from '../scenario/scenarios.js';
 import { loadRehearsal } from '../service/rehearsals.js';
-import { accountParts, type WayToAccount } from '../account/account.js';
+import { accountParts, type AccountAccess } from '../account/account.js';
 import { estimateLines } from './estimate.js';
 import { removeKilledRuns } from '../account/remove-run.js';
 
@@ -53,8 +53,8 @@ export async function confirmCost(
       );
     const next = `${commandOf(request)} --yes`;
     const confirm = confirmer({ yes: request.yes, next }, terminalOf(interrupts.first));
-    if (!(await confirm('Create all of this, and remove it at the end?')))
-      throw CommandFailed.of('declined', 1, 'Nothing was made.');
+    if (!(await confirm('Create these resources, and delete them afterwards?')))
+      throw CommandFailed.of('declined', 1, 'Cancelled. No resources were created.');
   });
 }
 
@@ -66,7 +66,11 @@ export async function cleanUp(
 ): Promise<void> {
   await inAccount(request, variables, say, async (way) => {
     const removed = await removeKilledRuns(await accountParts(way));
-    say(removed.length === 0 ? 'no killed rehearsal has left anything' : `removed: ${removed.join(', ')}`);
+    say(
+      removed.length === 0
+        ? 'no leftover resources of killed rehearsals were found'
+        : `removed: ${removed.join(', ')}`,
+    );
   });
 }
 
@@ -74,7 +78,7 @@ async function inAccount(
   { region, own }: RehearsalRequest,
   variables: Variables,
   say: (line: string) => void,
-  work: (way: WayToAccount, interrupts: Interrupts) => Promise<void>,
+  work: (way: AccountAccess, interrupts: Interrupts) => Promise<void>,
 ): Promise<void> {
   const copy = own?.service.copy;
   const access = copy?.cloud ?? accessFrom(variables, region);
@@ -91,7 +95,7 @@ async function inAccount(
 
 async function findingsOf(
   request: RehearsalRequest,
-  { way, stateBucket, interrupts }: { way: WayToAccount; stateBucket: string; interrupts: Interrupts },
+  { way, stateBucket, interrupts }: { way: AccountAccess; stateBucket: string; interrupts: Interrupts },
 ): Promise<readonly Finding[]> {
   const service = request.own?.service ?? (await loadRehearsal(request.service, request));
   const scenario = scenarioNamed(request.scenario);

@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { Clients } from '@moult/aws';
 import { BuildRefused, type BuildResult, type LoadedDefinition, Waits } from '@moult/image-builder';
 import { expect, test } from 'vitest';
-import type { BakeParts } from '../cloud/images.js';
+import type { BuildParts } from '../cloud/images.js';
 import type { RehearsedService } from '../rehearsed-service.js';
 import { badImage } from '../scenario/bad-image.js';
 import type { Scenario } from '../scenario/scenario.js';
@@ -37,7 +37,7 @@ class Builder {
     );
   }
 
-  async #provide({ definition }: LoadedDefinition, { watch, onSources }: BakeParts): Promise<BuildResult> {
+  async #provide({ definition }: LoadedDefinition, { watch, onSources }: BuildParts): Promise<BuildResult> {
     const { name, version } = definition;
     this.order.push(`start ${version}`);
     const variants = definition.sources.flatMap((source) => source.variants);

@@ -9,7 +9,7 @@ import {
   stepsAsWaits,
 } from '@moult/image-builder';
 import { secondsText } from '@moult/rolling-upgrade';
-import { type BakeParts, provideImage } from '../cloud/images.js';
+import { type BuildParts, provideImage } from '../cloud/images.js';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import type { OlderImage, RehearsedService } from '../rehearsed-service.js';
 import { releaseTo, type Scenario } from '../scenario/scenario.js';
@@ -40,11 +40,11 @@ export interface ImageActions {
 /** Finds or builds one image. The failure of an `optional` one is left to the caller to report. */
 type Provide = (
   definition: LoadedDefinition,
-  options?: Pick<BakeParts, 'onSources'> & { readonly optional?: true },
+  options?: Pick<BuildParts, 'onSources'> & { readonly optional?: true },
 ) => Promise<BuildResult>;
 
 /** Free memory needed for two concurrent builds, each with an instance and an archive in progress (bytes). */
-const sideBySideBytes = 4 * 2 ** 30;
+const concurrentBuildBytes = 4 * 2 ** 30;
 
 /** Finds or builds both images. They are built concurrently if there is enough memory and the newer one does not depend on the older. */
 export async function bothImages(
@@ -73,12 +73,12 @@ export async function bothImages(
     return result(from, await provide(withinOneStep(newer, from, release)));
   }
   // The starting image depends on the target's sources, which are known long before the target is built.
-  let onSources: BakeParts['onSources'];
+  let onSources: BuildParts['onSources'];
   const obtained = new Promise<BuildResult['sources']>((resolve) => (onSources = resolve));
-  const isSideBySide = actions.freeBytes() > sideBySideBytes;
+  const isConcurrent = actions.freeBytes() > concurrentBuildBytes;
   const target = provide(newer, { onSources });
   const built = target.then(({ sources }) => sources);
-  const ready = isSideBySide ? Promise.race([obtained, built]) : built;
+  const ready = isConcurrent ? Promise.race([obtained, built]) : built;
   const both = [ready.then((sources) => startingImage(parts, provide, plain, sources)), target] as const;
   // A failed build aborts the other, and both must settle before their cloud is removed.
   for (const one of both) one.catch((error: unknown) => failed.abort(error));
@@ -125,7 +125,7 @@ function olderImage(
 /** Shows one line per image, each fallback once, and failures; the steps of a build are details. */
 function provider(
   { service, show }: ImageParts,
-  place: Pick<BakeParts, 'clients' | 'signal'>,
+  place: Pick<BuildParts, 'clients' | 'signal'>,
   actions: ImageActions,
 ): Provide {
   const fallbacks = new Set<string>();

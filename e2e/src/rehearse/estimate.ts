@@ -53,16 +53,16 @@ export function estimateLines(
     const { nodes, instanceType, volume } = own.to;
     return [
       `This rehearsal restores backup ${backup.id} of ${backup.environment} into an isolated VPC in account ${account}, region ${request.region}.`,
-      `It creates VPC endpoints, ${nodes} volumes of ${volume.sizeGiB} GiB and up to ${nodes + 3} instances ${instanceType}, and removes them at the end. Its duration and cost depend on the data.`,
+      `It creates VPC endpoints, ${nodes} volumes of ${volume.sizeGiB} GiB and up to ${nodes + 3} ${instanceType} instances, and removes them at the end. Its duration and cost depend on the data.`,
     ];
   }
   const { minutes: all, cost } = estimateOf(request);
   const { region, asOf } = prices;
   const type = own?.to.instanceType ?? 't3.small';
   return [
-    `This rehearsal works in AWS account ${account}, region ${request.region}.`,
-    `It makes a VPC of its own, ${request.nodes} instances ${type} and one more at a time, and bakes images that are missing. In the end it removes all of that.`,
-    `Estimate: ${all} minutes (${all - minutes.images} when both images are there) and less than ${dollars(cost)} at the prices of ${region}, ${asOf}; other regions cost up to twice as much.`,
+    `This rehearsal runs in AWS account ${account}, region ${request.region}.`,
+    `It creates its own VPC and ${request.nodes} ${type} instances, plus one during each replacement, and builds any missing images. It deletes all of these at the end.`,
+    `Estimate: ${all} minutes (${all - minutes.images} if both images exist) and less than ${dollars(cost)} at the prices of ${region}, ${asOf}; other regions cost up to twice as much.`,
     ...(type === 't3.small' ? [] : [`The estimate assumes t3.small; ${type} may cost much more.`]),
   ];
 }

@@ -50,7 +50,7 @@ test('a failure and a missing verdict exit with 1, and print their causes above 
   const red = said(await judgedResult(forced));
   expect(red.code).toBe(1);
   expect(red.err.slice(-2)).toEqual([
-    expect.stringContaining('Did not hold: no volume was detached by force'),
+    expect.stringContaining('Check failed: no volume was detached by force'),
     'FAILED',
   ]);
   expect(read(red)).toMatchObject({ outcome: 'told', verdict: { kind: 'failed' } });

@@ -39,7 +39,7 @@ export function outputOf(result: RehearsalResult, { json, again, verbose = false
       };
     }
     case 'stopped': {
-      const error = 'it was interrupted before there was a verdict';
+      const error = 'the rehearsal was interrupted before its verdict';
       return {
         code: 130,
         out: out({ outcome: 'stopped', error, next: again, left: result.left }),

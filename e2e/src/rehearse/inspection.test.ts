@@ -23,17 +23,17 @@ test('a kept rehearsal prints why it failed, then how to log in, then how to rem
   };
   expect(inspectionLines(await judgedResult(forced), kept).join('\n')).toMatchInlineSnapshot(`
     "
-    test-1 is kept for inspection. Why it is not green:
-      Did not hold: no volume was detached by force (vol-1 at 2026-01-01T00:00:00Z).
+    test-1 is kept for inspection. Why it did not pass:
+      Check failed: no volume was detached by force (vol-1 at 2026-01-01T00:00:00Z).
     report: /r/report.html
-    for every command in another terminal:
+    set these variables in another terminal:
       export AWS_ENDPOINT_URL=http://127.0.0.1:4566
       export AWS_SECRET_ACCESS_KEY='it'\\''s'
-    how the cluster is:
+    to check the cluster:
       ENV=test-1 npx nx run infra-v1:status
     to log in:
       ssh -o UserKnownHostsFile=/r/known -i /r/key admin@10.0.0.4  # kv-1
-    Ctrl-C ends the cloud with everything in it."
+    Press Ctrl-C to stop the local cloud and delete everything in it."
   `);
 });
 
@@ -48,10 +48,10 @@ test('without a verdict it prints the error and next step instead, and on AWS no
   expect(inspectionLines({ kind: 'failed', error, left: { kind: 'kept' } }, kept).join('\n'))
     .toMatchInlineSnapshot(`
     "
-    test-1 is kept for inspection. Why it is not green:
+    test-1 is kept for inspection. Why it did not pass:
       There is no room.
       next: make some
-    how the cluster is:
+    to check the cluster:
       ENV=test-1 npx nx run infra-v1:status
     to log in:
       ssh -o UserKnownHostsFile=/r/known -i /r/key admin@10.0.0.4  # kv-1

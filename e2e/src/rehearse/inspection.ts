@@ -6,7 +6,7 @@ import { failureLines } from './exit-code-and-output.js';
 import type { RehearsalResult } from '../report/result.js';
 
 /** An instance to log in to. */
-interface LookedAt {
+interface NodeAddress {
   readonly node: string;
   readonly address: string;
 }
@@ -14,7 +14,7 @@ interface LookedAt {
 /** How to access a rehearsal that was kept for inspection. */
 export interface KeptRehearsal {
   readonly environment: KeptEnvironment;
-  readonly machines: readonly LookedAt[];
+  readonly machines: readonly NodeAddress[];
   /** Path of a `known_hosts` file with the instances' host keys. */
   readonly knownHosts: string;
   /** Environment variables for connecting to the local cloud; null on AWS. */
@@ -32,7 +32,7 @@ export async function machinesOf(
   { clients, local }: RehearsalCloud,
   of: { readonly environment: string; readonly cluster: string },
   knownHosts: string,
-): Promise<readonly LookedAt[]> {
+): Promise<readonly NodeAddress[]> {
   const instances = await clusterInstances(clients.ec2Reads, of).catch(() => []);
   const known = instances.map(async ({ id, node = id, privateAddress, publicAddress }) => {
     const address = (local === null ? publicAddress : undefined) ?? privateAddress ?? '';
@@ -56,20 +56,22 @@ export function inspectionLines(
   const variables = Object.entries(local ?? {});
   return [
     '',
-    `${environment.environment} is kept for inspection. Why it is not green:`,
-    ...whyRed(result).map((line) => `  ${line}`),
+    `${environment.environment} is kept for inspection. Why it did not pass:`,
+    ...failureCauses(result).map((line) => `  ${line}`),
     ...(result.kind === 'judged' ? [`report: ${result.outcome.report.html}`] : []),
-    ...(variables.length === 0 ? [] : ['for every command in another terminal:']),
+    ...(variables.length === 0 ? [] : ['set these variables in another terminal:']),
     ...variables.map(([name, value]) => `  export ${name}=${shellWord(value)}`),
-    'how the cluster is:',
+    'to check the cluster:',
     `  ${commands.status}`,
     ...(machines.length === 0 ? [] : ['to log in:']),
     ...machines.map(({ node, address }) => `  ${ssh} ${loginUser}@${address}  # ${node}`),
-    local === null ? `to remove it: ${commands.destroy}` : 'Ctrl-C ends the cloud with everything in it.',
+    local === null
+      ? `to remove it: ${commands.destroy}`
+      : 'Press Ctrl-C to stop the local cloud and delete everything in it.',
   ];
 }
 
-function whyRed(result: RehearsalResult): readonly string[] {
+function failureCauses(result: RehearsalResult): readonly string[] {
   switch (result.kind) {
     case 'judged':
       return result.report.verdict.causes.map(({ says }) => says);

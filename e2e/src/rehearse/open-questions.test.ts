@@ -1,21 +1,21 @@
 import { neverInterrupted } from '@moult/cli';
 import { expect, test } from 'vitest';
-import { openQuestions } from './open-questions.js';
+import { optionalQueries } from './open-questions.js';
 
 const unknowable = (): Promise<number> => Promise.reject(new Error('EC2 did not answer'));
 
 test('a failed query after the upgrade yields null, and its error is printed', async () => {
   const said: string[] = [];
-  const orNothing = openQuestions({ interrupts: neverInterrupted() }, (line) => said.push(line));
-  expect(await orNothing('the nodes', unknowable)).toBeNull();
-  expect(await orNothing('the stack', () => Promise.resolve(7))).toBe(7);
-  expect(said).toEqual(['the nodes: not known: EC2 did not answer']);
+  const queryOrNull = optionalQueries({ interrupts: neverInterrupted() }, (line) => said.push(line));
+  expect(await queryOrNull('the nodes', unknowable)).toBeNull();
+  expect(await queryOrNull('the stack', () => Promise.resolve(7))).toBe(7);
+  expect(said).toEqual(['could not check the nodes: EC2 did not answer']);
 });
 
 test('after an interrupt, a failed query rejects without printing anything', async () => {
   const stop = new AbortController();
   stop.abort(new Error('stopped'));
   const interrupts = { ...neverInterrupted(), first: stop.signal };
-  const orNothing = openQuestions({ interrupts }, () => undefined);
-  await expect(orNothing('the nodes', unknowable)).rejects.toThrow('stopped');
+  const queryOrNull = optionalQueries({ interrupts }, () => undefined);
+  await expect(queryOrNull('the nodes', unknowable)).rejects.toThrow('stopped');
 });

@@ -8,7 +8,7 @@ type Ask = <Value>(what: string, ask: () => Promise<Value>) => Promise<Value | n
  * Wraps the queries that follow the upgrade, so that a failed one is printed and yields null instead of discarding the other results.
  * Rejects only after an interrupt.
  */
-export function openQuestions(
+export function optionalQueries(
   { interrupts }: Pick<ClusterSession, 'interrupts'>,
   say: (line: string) => void,
 ): Ask {
@@ -17,7 +17,7 @@ export function openQuestions(
       return await ask();
     } catch (error) {
       interrupts.first.throwIfAborted();
-      say(`${what}: not known: ${errorMessage(error)}`);
+      say(`could not check ${what}: ${errorMessage(error)}`);
       return null;
     }
   };

@@ -49,7 +49,7 @@ test('--help lists every scenario on standard output, and exits with 0', async (
   const { code, out, err, asked } = await typed(['--help']);
   expect([code, err, asked]).toEqual([0, '', []]);
   for (const { name, says } of scenarios) expect(out).toMatch(new RegExp(`^  ${name} +${says}$`, 'm'));
-  expect(out).toContain('130 stopped before there was a verdict');
+  expect(out).toContain('130 interrupted before a verdict');
 });
 
 test.each([
@@ -74,11 +74,11 @@ test.each([
   [['--max-outage', '601'], '--max-outage is too long'],
   [
     ['--cloud', 'aws', '--scenario', 'stuck-detach'],
-    '--scenario stuck-detach makes things go wrong that only the local cloud can make go wrong',
+    '--scenario stuck-detach injects faults, which requires --cloud local',
   ],
   [
     ['--cloud', 'aws', '--latency', 'ec2'],
-    '--latency is for the local cloud; AWS takes the time that it takes',
+    '--latency applies only to the local cloud; omit it with --cloud aws',
   ],
   [['--clean-up'], '--clean-up is for --cloud aws; npx @moult/local-cloud down --all removes local ones'],
   [['--seed'], "error: option '--seed <number>' argument missing"],

@@ -140,19 +140,19 @@ function rehearseCommand(): Command {
     )
     .option('--scenario <name>', 'one of the scenarios below')
     .option('--nodes <count>', 'number of nodes: 3 or 5 for a service with a leader')
-    .option('--strategy <name>', 'swap: a new machine boots before the old one stops; replace: afterwards')
-    .option('--latency <profile>', 'delays of the local cloud: fast has none, ec2 those of EC2')
+    .option('--strategy <name>', 'swap: the new instance boots before the old one stops; replace: afterwards')
+    .option('--latency <profile>', 'delays of the local cloud: fast (none) or ec2 (like EC2)')
     .option('--seed <number>', 'seed of all random choices; the same number repeats them')
     .option(
       '--max-outage <seconds>',
       'fail if no write was acknowledged for longer than this, even on a busy host',
     )
-    .option('--speed-decides', 'fail if the upgrade exceeds a budget of speed, even on a busy host')
+    .option('--speed-decides', 'fail if the upgrade exceeds any speed budget, even on a busy host')
     .option('--cloud <name>', 'local, or aws: an AWS account, which costs money')
     .option('--yes', 'on AWS and with --data-from: do not ask for confirmation')
     .option('--clean-up', 'on AWS: only remove the resources of rehearsals that were killed')
     .option('--region <name>', 'AWS region; default on AWS: AWS_REGION')
-    .option('--keep-on-failure', 'keep the cluster if the verdict is not green, and print how to log in')
+    .option('--keep-on-failure', 'keep the cluster if the rehearsal does not pass, and print how to log in')
     .option('--json', 'print the result as one JSON object, also after a failure')
     .option('--verbose', 'print every step; rehearsal.log beside the report always has them')
     .option('--quiet', 'print only the verdict')
@@ -172,7 +172,7 @@ ${listed}
 A rehearsal fails if the upgrade was unsafe: a write was lost, two nodes were out at once, a volume or an address
 was not kept, or resources were left behind. It also fails if the upgrade was too slow, unless this host was too busy.
 
-Exit codes: 0 the verdict is green, 130 stopped before there was a verdict, else 1.`,
+Exit codes: 0 passed, 130 interrupted before a verdict, otherwise 1.`,
     )
     .exitOverride();
 }

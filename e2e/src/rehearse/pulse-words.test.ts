@@ -41,7 +41,7 @@ test('voters and the leader are taken from the members’ own reports of the las
 
 test('the status shows each member’s role, the leader, and the write rate', () => {
   const [first, second] = statusLines(seen, ['kv-1', 'kv-2', 'kv-4'], new Set(['kv-4']));
-  expect(first?.trim()).toBe('kv-1 leader   kv-2 learner   kv-4 away (being replaced)   term 4');
+  expect(first?.trim()).toBe('kv-1 leader   kv-2 learner   kv-4 unreachable (being replaced)   term 4');
   expect(second?.trim()).toBe('writes 25/s   no acknowledged write for 0.3 s, at most 1.3 s so far');
   expect(statusLines(noLiveStatus, ['kv-1'], new Set()).join()).toContain('for none yet');
 });

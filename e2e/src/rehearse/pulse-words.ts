@@ -25,22 +25,22 @@ export function statusLines(
   nodes: readonly string[],
   replaced: ReadonlySet<string>,
 ): readonly string[] {
-  const words = nodes.map((node) => nodeWord(live, node, replaced));
+  const words = nodes.map((node) => nodeStatus(live, node, replaced));
   const rate = live.acknowledged / (rateMs / 1000);
   const gap = live.last === null ? 'none yet' : secondsText(live.at - live.last);
   return [
-    `           ${words.join('   ')}   ${termWord(live)}`,
+    `           ${words.join('   ')}   ${termStatus(live)}`,
     `           writes ${rate.toFixed(0)}/s   no acknowledged write for ${gap}, at most ${secondsText(live.longestMs)} so far`,
   ];
 }
 
-function nodeWord({ said }: LiveStatus, node: string, replaced: ReadonlySet<string>): string {
+function nodeStatus({ said }: LiveStatus, node: string, replaced: ReadonlySet<string>): string {
   const answer = said.get(node)?.answer ?? null;
-  const is = answer === null ? 'away' : answer.leader === node ? 'leader' : answer.role;
+  const is = answer === null ? 'unreachable' : answer.leader === node ? 'leader' : answer.role;
   return `${node} ${is}${replaced.has(node) ? ' (being replaced)' : ''}`;
 }
 
-function termWord({ said }: LiveStatus): string {
+function termStatus({ said }: LiveStatus): string {
   if ([...said.values()].some(({ answer }) => answer?.role === 'replica')) return '';
   const terms = [...said.values()].map(({ answer }) => answer?.term ?? 0);
   const term = Math.max(0, ...terms);

@@ -58,7 +58,7 @@ class Fakes {
       callLogPath: '/cloud/calls',
       calls: () => [],
     } as unknown as LocalCloud,
-    [Symbol.asyncDispose]: () => Promise.resolve(void this.did.push('end the cloud')),
+    [Symbol.asyncDispose]: () => Promise.resolve(void this.did.push('stop the cloud')),
   };
   readonly actions: RehearsalActions = {
     openCloud: () => Promise.resolve(this.place as unknown as RehearsalCloud),
@@ -107,12 +107,12 @@ test('a passed rehearsal has a verdict, a report on disk, and no leftovers', asy
   });
   expect(fakes.phases()).toEqual([
     'start the cloud',
-    'find or bake the images',
+    'find or build the images',
     'destroy',
-    'end the cloud',
+    'stop the cloud',
     'search for leftover resources',
   ]);
-  expect(fakes.did).toEqual(['remove', 'end the cloud']);
+  expect(fakes.did).toEqual(['remove', 'stop the cloud']);
   const outcome: unknown = JSON.parse(await readFile(join(folder, 'outcome.json'), 'utf8'));
   expect(outcome).toMatchObject({ outcome: 'told', left: { kind: 'nothing' } });
 });
@@ -157,7 +157,7 @@ test('a failed image build stops the cloud, which removes the build’s resource
   const error = new Error('No archive answers.');
   const result = await fakes.rehearse({ bothImages: () => Promise.reject(error) });
   expect(result).toEqual({ kind: 'failed', error, left: { kind: 'nothing' } });
-  expect(fakes.did).toEqual(['end the cloud']);
+  expect(fakes.did).toEqual(['stop the cloud']);
 });
 
 test('an environment that cannot be opened fails with its reason, and the cloud is stopped', async () => {
@@ -169,7 +169,7 @@ test('an environment that cannot be opened fails with its reason, and the cloud 
     error,
     left: { kind: 'not-looked', because: 'no environment was created' },
   });
-  expect(fakes.did).toEqual(['end the cloud']);
+  expect(fakes.did).toEqual(['stop the cloud']);
 });
 
 test('an error that prevents a verdict is printed before the cleanup', async () => {
@@ -177,7 +177,9 @@ test('an error that prevents a verdict is printed before the cleanup', async () 
   const error = new Error('The cluster could not be created.');
   const result = await fakes.rehearse({ runScenario: () => Promise.reject(error) });
   expect(result).toEqual({ kind: 'failed', error, left: { kind: 'nothing' } });
-  const [said] = fakes.lines.filter((line) => line.includes('it failed: Error: The cluster could not'));
+  const [said] = fakes.lines.filter((line) =>
+    line.includes('the rehearsal failed: Error: The cluster could not'),
+  );
   expect(fakes.lines.indexOf(said ?? '')).toBeLessThan(
     fakes.lines.findIndex((line) => line.endsWith('destroy')),
   );
@@ -188,13 +190,13 @@ test('evidence that cannot be evaluated leaves no environment behind', async () 
   const unreadable = { ...(await material()), run: null } as unknown as Awaited<ReturnType<typeof material>>;
   const result = await fakes.rehearse({ runScenario: () => Promise.resolve(unreadable) });
   expect(result).toMatchObject({ kind: 'failed', left: { kind: 'nothing' } });
-  expect(fakes.did).toEqual(['remove', 'end the cloud']);
+  expect(fakes.did).toEqual(['remove', 'stop the cloud']);
 });
 
 test('with --keep-on-failure, a failed rehearsal and its report are kept until Ctrl-C stops the cloud', async () => {
   const fakes = new Fakes();
   const running = fakes.rehearse(red, kept);
-  await expect.poll(() => fakes.lines.at(-1)).toContain('Ctrl-C ends the cloud');
+  await expect.poll(() => fakes.lines.at(-1)).toContain('Ctrl-C to stop the local cloud');
   const written: unknown = JSON.parse(await readFile(join(folder, 'outcome.json'), 'utf8'));
   expect(written).toMatchObject({ left: { kind: 'kept' } });
   expect(fakes.did).toEqual(['keep']);
@@ -203,13 +205,13 @@ test('with --keep-on-failure, a failed rehearsal and its report are kept until C
     kind: 'judged',
     outcome: { verdict: { kind: 'failed' }, left: { kind: 'nothing' } },
   });
-  expect(fakes.did).toEqual(['keep', 'end the cloud']);
+  expect(fakes.did).toEqual(['keep', 'stop the cloud']);
 });
 
 test('without --keep-on-failure, a failed rehearsal is removed', async () => {
   const fakes = new Fakes();
   expect(await fakes.rehearse(red)).toMatchObject({ outcome: { verdict: { kind: 'failed' } } });
-  expect(fakes.did).toEqual(['remove', 'end the cloud']);
+  expect(fakes.did).toEqual(['remove', 'stop the cloud']);
 });
 
 test('in an AWS account, a kept environment outlives the command', async () => {
@@ -226,7 +228,7 @@ test('if keeping fails, the environment is not removed and the leftovers are unk
   fakes.environment.keep = () => Promise.reject(new Error('no space left'));
   const result = await fakes.rehearse(red, kept);
   expect(result).toMatchObject({ outcome: { left: { kind: 'not-looked', because: 'no space left' } } });
-  expect(fakes.did).toEqual(['end the cloud']);
+  expect(fakes.did).toEqual(['stop the cloud']);
 });
 
 test('an interrupted rehearsal is neither evaluated nor kept, and everything is removed', async () => {
@@ -240,7 +242,7 @@ test('an interrupted rehearsal is neither evaluated nor kept, and everything is 
       kind: 'stopped',
       left: { kind: 'nothing' },
     });
-    expect(fakes.did).toEqual(['remove', 'end the cloud']);
+    expect(fakes.did).toEqual(['remove', 'stop the cloud']);
     await expect(access(join(folder, 'outcome.json'))).rejects.toThrow('ENOENT');
   }
 });

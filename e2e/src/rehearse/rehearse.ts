@@ -143,7 +143,7 @@ async function imagesOf(
 ): Promise<{ readonly images: Evidence['images']; readonly release: SessionOptions['release'] }> {
   const { copy, from } = parts.service;
   if (copy !== undefined) return { images: copy.images, release: from };
-  parts.show.phase('find or bake the images');
+  parts.show.phase('find or build the images');
   const built = await actions.bothImages(parts, place);
   return { images: { from: imageFacts(built.from), to: imageFacts(built.to) }, release: built.startRelease };
 }
@@ -199,7 +199,7 @@ async function keepForInspection(
     for (const line of inspectionLines(await result({ kind: 'kept' }), found)) show.announce(line);
     if (local === null) return { kind: 'kept' };
     if (!interrupts.first.aborted)
-      await interrupts.until('once the cloud has ended', () => once(interrupts.first, 'abort'));
+      await interrupts.until('once the cloud has stopped', () => once(interrupts.first, 'abort'));
     // The environment disappears when the local cloud stops.
     return leftoversOf([]);
   } catch (error) {
@@ -222,7 +222,7 @@ async function removeEnvironment(
   },
 ): Promise<Leftovers> {
   // Print the error now, because the cleanup takes a while.
-  if (ending.kind === 'failed') show.say(`it failed: ${errorMessage(ending.error)}`);
+  if (ending.kind === 'failed') show.say(`the rehearsal failed: ${errorMessage(ending.error)}`);
   show.phase('destroy');
   const { stateBucket: bucket, config } = environment.session;
   const removal = await environment.remove(place.local === null ? 'destroy' : 'by-tags').then(
@@ -240,7 +240,7 @@ async function closeCloud(
   place: RehearsalCloud,
   actions: Pick<RehearsalActions, 'leftOnHost'>,
 ): Promise<Leftovers> {
-  show.phase('end the cloud');
+  show.phase('stop the cloud');
   const cloud = place.local === null ? null : endedCloud(place.local);
   const unended = await lookForLeftovers(async () => {
     await place[Symbol.asyncDispose]();

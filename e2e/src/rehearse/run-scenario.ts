@@ -11,7 +11,7 @@ import type { NodeFacts, NodeSeen } from '@moult/report';
 import type { ClientsResult } from '../clients/messages.js';
 import { type ClientsProcess, forkClients, trafficBelow } from '../clients/start-clients.js';
 import { load } from '../cluster/load.js';
-import { type NodeQuestions, seeNodes } from '../cluster/node-facts.js';
+import { type NodeQuery, observeNodes } from '../cluster/node-facts.js';
 import { readEverything } from '../cluster/read-everything.js';
 import { readReplicas } from '../cluster/read-replicas.js';
 import { acknowledgedValues } from '../checks/replicas.js';
@@ -31,9 +31,9 @@ import type { RunWatch } from '../watch/run-watch.js';
 import { readRun, type RunRead } from '../watch/journal.js';
 import { copyLimits, keyPrefix, restoreCopy } from '../own/data-copy.js';
 import { withTargetSettings } from '../own/own-sessions.js';
-import { beginWatching } from './watching.js';
+import { startWatching } from './watching.js';
 import { environmentOf } from '../request/environment.js';
-import { openQuestions } from './open-questions.js';
+import { optionalQueries } from './open-questions.js';
 import type { RehearsalRequest } from '../request/request.js';
 
 /** Clients run for this long before and after the upgrade (ms), as a baseline. */
@@ -54,8 +54,8 @@ export interface ScenarioParts {
 }
 
 /** The scenario ended before the upgrade started. */
-class NotBegun extends Error {
-  override readonly name = 'NotBegun';
+class ClusterNotCreated extends Error {
+  override readonly name = 'ClusterNotCreated';
 
   constructor(because: string) {
     super(`The cluster could not be created, so there was nothing to upgrade: ${because}.`);
@@ -80,8 +80,8 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
   const prefix = keyPrefix(service, description.environment);
   show.phase('load data');
   const values = await load(targets, seed, prefix);
-  const questions: NodeQuestions = { clients: place.clients, service, description, reach };
-  const before = await seeNodes(questions);
+  const questions: NodeQuery = { clients: place.clients, service, description, reach };
+  const before = await observeNodes(questions);
   const to = releaseTo(scenario, service);
   show.phase(`${scenario.name} to ${to.name}`, 'upgrade');
   let terraform: Evidence['terraform'] = null;
@@ -99,9 +99,9 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
     privateKey: throwaway.login.privateKey,
     say: (line) => show.say(line),
   };
-  const { played, watched } = await playWatched(parts, stage, cluster, clients);
+  const { played, watched } = await runUnderTraffic(parts, stage, cluster, clients);
   const run = played.run ?? noRun(created, to.name);
-  show.phase('read everything back');
+  show.phase('read the data back');
   const { replicas } = service;
   const copies =
     replicas &&
@@ -109,8 +109,8 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
   const held = copies
     ? { traffic: copies, loaded: copies }
     : await readEverything(targets, [...values.keys()], prefix);
-  const orNothing = openQuestions(session, stage.say);
-  const after = await orNothing('the nodes', () => seeNodes(questions));
+  const queryOrNull = optionalQueries(session, stage.say);
+  const after = await queryOrNull('the nodes', () => observeNodes(questions));
   return {
     run,
     followed: played.followed ?? null,
@@ -150,25 +150,25 @@ async function createCluster({ service, show }: ScenarioParts, session: ClusterS
   session.interrupts.first.throwIfAborted();
   if (code !== 0) {
     for (const line of said.slice(-failureLines)) show.summarize(line);
-    throw new NotBegun(`exit code ${String(code)}`);
+    throw new ClusterNotCreated(`exit code ${String(code)}`);
   }
   if (service.copy !== undefined) {
     show.phase('restore the backup');
     await restoreCopy(session, service.copy);
   }
   const run = await readRun(session);
-  if (run === null) throw new NotBegun('it has left no journal');
+  if (run === null) throw new ClusterNotCreated('no journal was written');
   return run;
 }
 
 /** An empty placeholder for a run that never started. */
 function noRun({ plan }: RunRead, release: string): RunRead {
   const none = { ...plan, release, intent: 'upgrade', moves: [] } as const;
-  return { run: 'none was begun', intent: 'upgrade', plan: none, entries: [] };
+  return { run: 'not started', intent: 'upgrade', plan: none, entries: [] };
 }
 
 /** Runs the scenario under traffic and sampling, which stop however the scenario ends. */
-async function playWatched(
+async function runUnderTraffic(
   { request, service, scenario, watch, show, place }: ScenarioParts,
   stage: Omit<ScenarioContext, 'voters'>,
   { way }: WatchedCluster,
@@ -182,7 +182,7 @@ async function playWatched(
     prefix: trafficBelow(keyPrefix(service, way.description.environment)),
     ...(service.copy === undefined ? {} : { longestMs: copyLimits.trafficMs }),
   };
-  using watching = await beginWatching(way, { watch, traffic, clients, local: place.local });
+  using watching = await startWatching(way, { watch, traffic, clients, local: place.local });
   try {
     show.watch(watching.now);
     await sleep(quietMs, undefined, { signal });

@@ -18,7 +18,7 @@ test('the summary starts with versions, lost writes, write pause and node downti
     expect.stringMatching(/^longest time a node was out: \d\.\d s \(kv-\d\)$/),
     'quorum: never fewer than 2 of 3 voters; 1 leader change, 1 new term',
     'total time: 2 min 5 s',
-    'again:  npm run rehearse',
+    'repeat: npm run rehearse',
     'report: /r/report.html',
     'PASSED',
   ]);

@@ -34,7 +34,7 @@ export function verdictLines(
     `total time: ${spanText(Math.round(outcome.ms / 1000) * 1000)}`,
     ...(verbose ? phaseLines(outcome) : []),
     ...(outcome.substitutions ?? []).map((sentence) => `substituted: ${sentence}`),
-    `again:  ${report.environment.command}`,
+    `repeat: ${report.environment.command}`,
     `report: ${outcome.report.html}`,
     ...(log === undefined ? [] : [`log:    ${log}`]),
     ...recordLines(outcome),

@@ -28,7 +28,7 @@ export interface WatchingParts {
 }
 
 /** Starts the clients, tells them which nodes are being replaced, and starts sampling the members and the host. */
-export async function beginWatching(
+export async function startWatching(
   way: ClusterRoute,
   { watch, traffic, clients, local }: WatchingParts,
 ): Promise<Watching> {

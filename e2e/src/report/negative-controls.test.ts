@@ -45,7 +45,7 @@ test('an acknowledged write that a member lacks fails, and the member is named',
   members.set('kv-2', held);
   const { kind, says } = verdictAnywhere({ readBack: { kind: 'read', members } });
   expect(kind).toBe('failed');
-  expect(says).toContain('Did not hold: no acknowledged write was lost');
+  expect(says).toContain('Check failed: no acknowledged write was lost');
   expect(says).toContain('kv-2');
   expect(says).toContain(key);
 });
@@ -74,7 +74,7 @@ test('a stale read fails and is named', () => {
   };
   const { kind, says } = verdictAnywhere(withOperations([...operations, stale]));
   expect(kind).toBe('failed');
-  expect(says).toContain('Did not hold: the history is linearizable');
+  expect(says).toContain('Check failed: the history is linearizable');
   expect(says).toContain('stale read');
 });
 
@@ -92,10 +92,10 @@ test('a node taken down while another is out fails, and both are named', () => {
   );
   const { kind, says } = verdictAnywhere({ watched: { ...seen.watched, samples } });
   expect(kind).toBe('failed');
-  expect(says).toContain(`Did not hold: ${oneAtATime}`);
+  expect(says).toContain(`Check failed: ${oneAtATime}`);
   expect(says).toContain(`${down.fact.subject} was taken down`);
   expect(says).toContain('while kv-1 was out');
-  expect(says).toContain('Did not hold: the quorum held throughout');
+  expect(says).toContain('Check failed: the quorum held throughout');
 });
 
 test('a node taken down before the previous one was verified fails', () => {
@@ -104,8 +104,8 @@ test('a node taken down before the previous one was verified fails', () => {
   );
   const { kind, says } = verdictAnywhere({ run: { ...seen.run, entries } });
   expect(kind).toBe('failed');
-  expect(says).toContain(`Did not hold: ${oneAtATime}`);
-  expect(says).toMatch(/kv-\d was taken down before kv-1 was proved to be back/);
+  expect(says).toContain(`Check failed: ${oneAtATime}`);
+  expect(says).toMatch(/kv-\d was taken down before kv-1 was verified as healthy/);
 });
 
 test('a volume replaced by an empty one fails for the changed volume and for the missing data', () => {
@@ -118,9 +118,9 @@ test('a volume replaced by an empty one fails for the changed volume and for the
   const loaded = { values: seen.loaded.values, readBack: { kind: 'read', members: empty } as const };
   const { kind, says } = verdictAnywhere({ nodes, loaded });
   expect(kind).toBe('failed');
-  expect(says).toContain('Did not hold: every node kept its volume');
-  expect(says).toContain('Did not hold: every node kept its node id');
-  expect(says).toContain('kv-2 lacks 2 of 2, loaded/1 first');
+  expect(says).toContain('Check failed: every node kept its volume');
+  expect(says).toContain('Check failed: every node kept its node id');
+  expect(says).toContain('kv-2 lacks 2 of 2 values, starting with loaded/1');
 });
 
 test('traffic that stopped gives no verdict, because an outage cannot be detected without requests', () => {
@@ -144,14 +144,14 @@ function standingStill(from: number, ms: number): Pick<Evidence, 'watched'> {
   return { watched: { ...seen.watched, samples } };
 }
 
-const alwaysSampled = 'every member was asked all the time';
+const alwaysSampled = 'every member was sampled throughout the run';
 
 test('a short stall of the sampler is not an outage, but a long one or many leave the quorum undecided', () => {
   const from = (seen.watched.samples[0]?.asked ?? 0) + 5_000;
   expect(verdictOn(standingStill(from, 1_000))).toEqual({ kind: 'passed', says: '' });
   const { kind, says } = verdictOn(standingStill(from, 8_000));
   expect(kind).toBe('no-verdict');
-  expect(says).toContain(`Could not be decided: ${alwaysSampled} (kv-1: `);
+  expect(says).toContain(`Check undecided: ${alwaysSampled} (kv-1: `);
   const often = seen.watched.samples.map((one, index) =>
     index % 30 < 3 ? { ...one, answer: { kind: 'not-sampled', because: 'planted' } as const } : one,
   );
@@ -166,7 +166,7 @@ test('clients or a sampler that stopped before the run ended give no verdict', (
   const readBack = { kind: 'read', members: onEveryMember(lastValues(operations)) } as const;
   const clients = verdictAnywhere({ watched: { ...seen.watched, record: ended }, readBack });
   expect(clients.kind).toBe('no-verdict');
-  expect(clients.says).toContain('until the run had ended (they ended 10.0 s before the run)');
+  expect(clients.says).toContain('until the run ended (the clients stopped 10.0 s before the run ended)');
   const sampler = verdictAnywhere({
     watched: { ...seen.watched, samples: samples.filter(({ asked }) => asked < end) },
   });
@@ -182,7 +182,7 @@ test('a member that left and rejoined fails', () => {
   );
   const { kind, says } = verdictAnywhere({ watched: { ...seen.watched, samples } });
   expect(kind).toBe('failed');
-  expect(says).toContain('Did not hold: no member left or joined the cluster');
+  expect(says).toContain('Check failed: no member left or joined the cluster');
 });
 
 test('a force-detached volume fails and is named', () => {
@@ -207,12 +207,12 @@ test('a failed search for leftover resources prevents a pass', () => {
 
 test('an upgrade that was refused before it started fails with the refusal, and keeps the evidence', () => {
   const says = 'kv-2 is not healthy, so no plan is made.';
-  const run = { ...seen.run, run: 'none was begun', plan: { ...seen.run.plan, moves: [] }, entries: [] };
+  const run = { ...seen.run, run: 'not started', plan: { ...seen.run.plan, moves: [] }, entries: [] };
   const verdict = verdictAnywhere({ run, scenario: [provedCheck({ code: 4, says })] });
   expect(verdict.kind).toBe('failed');
   expect(verdict.says).toContain(`exit code 4: ${says}`);
-  expect(verdict.says).toContain('No run was begun.');
-  expect(verdict.says).toContain(`${alwaysSampled} (no run was begun)`);
+  expect(verdict.says).toContain('No run was started.');
+  expect(verdict.says).toContain(`${alwaysSampled} (no run was started)`);
 });
 
 test('an upgrade that finishes with work remaining fails, although its journal is complete', () => {

@@ -77,7 +77,7 @@ test('a second leader change fails with leadership transfer, unless the scenario
   const watched = { ...seen.watched, samples: [...seen.watched.samples, ...samples] };
   const { kind, says } = verdictOn({ watched });
   expect(kind).toBe('failed');
-  expect(says).toContain('leadership was handed over once, and no other term began');
+  expect(says).toContain('leadership was transferred once, with no other election');
   expect(verdictOn({ watched, leadership: 'disturbed' }).kind).toBe('passed');
   // A host wait just before the election. Half of the election timeout is enough to excuse it.
   const excused = (ms: number): string => {

@@ -23,7 +23,7 @@ export async function environmentOf(
     region,
     seed,
     scenario,
-    profile: `${cloud === 'local' ? `${latency}; ` : ''}${bakesSay(session.config.settings)}`,
+    profile: `${cloud === 'local' ? `${latency}; ` : ''}${describeBakeTimes(session.config.settings)}`,
     command: commandOf(request),
     machine: machineDescription(),
     tools: [...(await toolVersions(session)), ...(local?.software ?? [])],
@@ -35,9 +35,9 @@ export async function environmentOf(
   };
 }
 
-function bakesSay(given: ClusterSession['config']['settings']): string {
+function describeBakeTimes(given: ClusterSession['config']['settings']): string {
   const seconds = (ms: number): string => `${ms / 1000} s`;
   const { bakeMs, canaryBakeMs } = defaultSettings;
   const its = settingsSchema.parse(given ?? {});
-  return `bakes of ${seconds(its.bakeMs)}, the canary's ${seconds(its.canaryBakeMs)} (by default ${seconds(bakeMs)} and ${seconds(canaryBakeMs)})`;
+  return `bake time ${seconds(its.bakeMs)}, for the canary ${seconds(its.canaryBakeMs)} (by default ${seconds(bakeMs)} and ${seconds(canaryBakeMs)})`;
 }

@@ -74,7 +74,7 @@ test.each([
   [{ seed: 'seven' }, /^--seed must be a whole number$/],
   [{ maxOutage: '0' }, /^--max-outage must be above 0$/],
   [{ service: 'zookeeper' }, /^--service must be one of consul/],
-  [{ scenario: 'stuck-detach', cloud: 'aws' }, /only the local cloud can/],
+  [{ scenario: 'stuck-detach', cloud: 'aws' }, /requires --cloud local/],
 ])('%j is refused in one sentence that names the flag', (flags, sentence) => {
   const read = readRequest(flags, { seed: 1, region: null });
   if (read.kind !== 'refused') throw new Error('it was taken');

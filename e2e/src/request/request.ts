@@ -174,10 +174,10 @@ function misplaced(
       : [];
   return [
     ...(scenario.where === 'local'
-      ? [`--scenario ${scenario.name} makes things go wrong that only the local cloud can make go wrong`]
+      ? [`--scenario ${scenario.name} injects faults, which requires --cloud local`]
       : []),
-    ...(latency === undefined ? [] : ['--latency is for the local cloud; AWS takes the time that it takes']),
-    ...(cleanUp && json ? ['--clean-up has no outcome that --json could print'] : []),
+    ...(latency === undefined ? [] : ['--latency applies only to the local cloud; omit it with --cloud aws']),
+    ...(cleanUp && json ? ['--clean-up cannot be combined with --json'] : []),
   ];
 }
 

@@ -12,7 +12,10 @@ const withHits = (hits: number): Pick<LocalCloud, 'faults'> => {
 };
 
 test('a fault that never occurred or does not exist leaves the check undecided', () => {
-  expect(hitCheck(withHits(2), fault)).toMatchObject({ held: 'yes', evidence: '2 of 3 were hit' });
+  expect(hitCheck(withHits(2), fault)).toMatchObject({
+    held: 'yes',
+    evidence: '2 of 3 matching calls were affected',
+  });
   expect(hitCheck(withHits(0), fault).held).toBe('undecided');
   expect(hitCheck(withHits(2), { ...fault, name: 'another' }).held).toBe('undecided');
 });

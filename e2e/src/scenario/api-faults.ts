@@ -10,7 +10,7 @@ import { staleCheck, watchStale } from './stale-watch.js';
 import { provedCheck } from './upgrade.js';
 
 /** An EC2 API fault that is injected during the upgrade. */
-interface ApiStory {
+interface ApiFaultScenario {
   readonly name: string;
   readonly says: string;
   readonly fault: Fault;
@@ -18,7 +18,7 @@ interface ApiStory {
   readonly holds?: (run: RunRead) => readonly Check[];
 }
 
-const stories: readonly ApiStory[] = [
+const stories: readonly ApiFaultScenario[] = [
   {
     name: 'throttled-api',
     says: 'EC2 refuses every seventh call with RequestLimitExceeded; the upgrade still finishes',
@@ -43,7 +43,7 @@ const stories: readonly ApiStory[] = [
   },
   {
     name: 'lost-answers',
-    says: 'EC2 carries out every call, but a third of the answers to changes are lost; nothing is created twice',
+    says: 'EC2 carries out every call, but a third of the responses to mutating calls are lost; nothing is created twice',
     fault: {
       kind: 'lost-response',
       name: 'lost',
@@ -67,9 +67,12 @@ export const apiFaults: readonly Scenario[] = stories.map((story) => ({
   play: (stage) => playUnder(story, stage),
 }));
 
-async function playUnder({ fault, holds }: ApiStory, stage: ScenarioContext): Promise<ScenarioResult> {
+async function playUnder(
+  { fault, holds }: ApiFaultScenario,
+  stage: ScenarioContext,
+): Promise<ScenarioResult> {
   const { cloud } = stage;
-  if (cloud === null) throw new Error('only a local cloud can be made to do things wrong');
+  if (cloud === null) throw new Error('API faults can be injected only on the local cloud');
   const began = Date.now();
   cloud.faults.add(fault);
   const end = await endOf(stage.session, upgrade);
@@ -100,7 +103,7 @@ export const staleReads: Scenario = {
 
 async function playStale(stage: ScenarioContext): Promise<ScenarioResult> {
   const { cloud, session } = stage;
-  if (cloud === null) throw new Error('only a local cloud can be made to do things wrong');
+  if (cloud === null) throw new Error('API faults can be injected only on the local cloud');
   const over = new AbortController();
   const watched = watchStale(cloud, session.clients.ec2Reads, over.signal);
   const end = await endOf(session, upgrade).finally(() => over.abort());
@@ -134,7 +137,7 @@ export function hitCheck({ faults }: Pick<LocalCloud, 'faults'>, fault: Fault): 
   return {
     name: 'the injected fault occurred',
     held: hits > 0 ? 'yes' : 'undecided',
-    evidence: `${String(hits)} of ${String(status?.matched ?? 0)} were hit`,
+    evidence: `${String(hits)} of ${String(status?.matched ?? 0)} matching calls were affected`,
   };
 }
 
@@ -153,9 +156,9 @@ export function machinesCheck(
   const running = inVpc.length - (service.admit === undefined ? 0 : 1);
   const wanted = description.nodes.length;
   return {
-    name: 'as many machines run as there are nodes',
+    name: 'exactly one instance runs per node',
     held: running === wanted ? 'yes' : 'no',
-    evidence: `${String(running)} machines for ${String(wanted)} nodes`,
+    evidence: `${String(running)} instances for ${String(wanted)} nodes`,
   };
 }
 

@@ -6,7 +6,7 @@ import type { RunRead } from '../watch/journal.js';
 import { type ScenarioResult, runOf, type Scenario, type ScenarioContext } from './scenario.js';
 
 /** Deadline for the broken image to become healthy (ms), instead of the default of 15 minutes. */
-const hopelessMs = 40_000;
+const unhealthyDeadlineMs = 40_000;
 
 /** The scenario in which the new image passes its own tests but never becomes healthy. */
 export const badImage: Scenario = {
@@ -18,7 +18,7 @@ export const badImage: Scenario = {
   says: 'the new image never becomes healthy; the upgrade halts at the first node, which is rolled back with its data',
   to: (service) => service.neverHealthy,
   rollsBack: true,
-  settings: { deadlinesMs: { 'start-service': hopelessMs, prove: hopelessMs } },
+  settings: { deadlinesMs: { 'start-service': unhealthyDeadlineMs, prove: unhealthyDeadlineMs } },
   play,
 };
 
@@ -38,18 +38,18 @@ async function play(stage: ScenarioContext): Promise<ScenarioResult> {
     ...(followed === null ? {} : { followed }),
     checks: [
       {
-        name: 'the run halted with the exit code for an operator',
+        name: 'the run halted with exit code 3',
         held: end.code === 3 ? 'yes' : 'no',
         evidence: describeCommandEnd(end),
       },
       haltedAtCanary(halted),
-      canaryAlone(of, 'no other node than the canary was touched by the upgrade'),
+      canaryAlone(of, 'only the canary was changed by the upgrade'),
       {
-        name: 'the rollback ended with the proof that nothing is left to do',
+        name: 'the rollback finished with no pending changes',
         held: back.code === 0 ? 'yes' : 'no',
         evidence: describeCommandEnd(back),
       },
-      canaryAlone(after, 'no other node than the canary was touched by the rollback'),
+      canaryAlone(after, 'only the canary was changed by the rollback'),
       ...settingsBack(of, after),
     ],
   };
@@ -95,9 +95,9 @@ export function settingsBack(halted: readonly Entry[], after: readonly Entry[]):
       .join(', ');
   return [
     {
-      name: 'the settings that the upgrade found were put back by the rollback',
+      name: 'the rollback restored the service settings that the upgrade changed',
       held: same ? 'yes' : 'no',
-      evidence: put === undefined ? 'nothing was put back' : says(put),
+      evidence: put === undefined ? 'nothing was restored' : says(put),
     },
   ];
 }

@@ -53,7 +53,7 @@ test('a run with a single runner does not prove a takeover', () => {
 
 test('settings that a halted run changed must be restored', () => {
   expect(settingsBack(entries, entries)).toMatchObject([{ held: 'yes' }]);
-  expect(settingsBack(entries, [])).toMatchObject([{ held: 'no', evidence: 'nothing was put back' }]);
+  expect(settingsBack(entries, [])).toMatchObject([{ held: 'no', evidence: 'nothing was restored' }]);
   expect(settingsBack([], entries)).toEqual([]);
 });
 

@@ -17,7 +17,7 @@ import { type ScenarioResult, runOf, type Scenario, type ScenarioContext } from 
 import { provedCheck } from './upgrade.js';
 
 /** The canary's steps at which the runner may be killed. The seed chooses one. */
-const deadlySteps = [
+const killSteps = [
   ...['launch', 'save-snapshot', 'take-down', 'detach-volume', 'move-address', 'snapshot-volume'],
   ...['attach-volume', 'mount-volume', 'start-service', 'prove'],
 ];
@@ -44,11 +44,11 @@ async function play(stage: ScenarioContext): Promise<ScenarioResult> {
   try {
     const identity = join(folder, 'key');
     await writeFile(identity, stage.privateKey, { mode: 0o600 });
-    const step = deadlySteps[Math.floor(prng(stage.seed)() * deadlySteps.length)] ?? 'take-down';
+    const step = killSteps[Math.floor(prng(stage.seed)() * killSteps.length)] ?? 'take-down';
     const typed = (): Runner => runner(stage, { identity, home: folder });
     const follower = new RunFollower(stage.session, 'upgrade');
     const killed = await killAt(step, typed(), () => follow(stage, follower));
-    stage.say(`the runner is killed in ${step}, and the same command is typed again`);
+    stage.say(`killed the runner during ${step}; running the same command again`);
     const end = await followed(typed(), () => follow(stage, follower));
     stage.session.interrupts.first.throwIfAborted();
     if (end.says !== null) stage.say(`the second runner: ${end.says}`);
@@ -115,14 +115,16 @@ type Follow = () => Promise<(step: string) => boolean>;
 /** Kills a runner during a step, and returns the time. Throws an Error with the end of its output if it exits earlier. */
 async function killAt(step: string, process: Runner, look: Follow): Promise<number> {
   const isIn = async (): Promise<PollResult<void>> =>
-    (await look())(step) ? { kind: 'done', value: undefined } : { kind: 'not-yet', because: 'it is not' };
-  const signal = overWith(process);
-  const what = `the runner to be in ${step}`;
+    (await look())(step)
+      ? { kind: 'done', value: undefined }
+      : { kind: 'not-yet', because: 'the step has not started' };
+  const signal = abortOnExit(process);
+  const what = `the runner to reach ${step}`;
   await poll(isIn, { what, everyMs: followMs, deadlineMs: runMs, signal, isFatal: () => true }).catch(
     async (error: unknown) => {
       process.kill('SIGKILL');
       const { stderr } = await process;
-      throw new Error(`The runner was not in ${step} in time: ${tail(stderr)}`, { cause: error });
+      throw new Error(`The runner did not reach ${step} in time: ${tail(stderr)}`, { cause: error });
     },
   );
   const at = Date.now();
@@ -133,7 +135,7 @@ async function killAt(step: string, process: Runner, look: Follow): Promise<numb
 
 /** Follows a runner until it exits, and kills it on timeout. */
 async function followed(process: Runner, look: Follow): Promise<CommandEnd> {
-  const over = overWith(process);
+  const over = abortOnExit(process);
   const limit = setTimeout(() => process.kill('SIGKILL'), runMs);
   try {
     while (!over.aborted) {
@@ -148,11 +150,11 @@ async function followed(process: Runner, look: Follow): Promise<CommandEnd> {
   }
   const { exitCode, stderr } = await process;
   if (exitCode === 0) return { code: 0, says: null };
-  return { code: 3, says: `it ended with ${String(exitCode)}: ${tail(stderr)}` };
+  return { code: 3, says: `it exited with ${String(exitCode)}: ${tail(stderr)}` };
 }
 
 /** A signal that aborts when the process exits. */
-function overWith(process: Runner): AbortSignal {
+function abortOnExit(process: Runner): AbortSignal {
   const over = new AbortController();
   void process.finally(() => over.abort(new Error('the runner has ended')));
   return over.signal;
@@ -168,7 +170,7 @@ async function follow({ watch }: ScenarioContext, follower: RunFollower): Promis
 export function takenOverCheck(entries: readonly Entry[]): Check {
   const runners = entries.filter(({ fact }) => fact.kind === 'runner-attached').length;
   return {
-    name: 'a second runner took the run over and finished it',
+    name: 'a second runner took over the run and finished it',
     held: runners === 2 ? 'yes' : 'no',
     evidence: `${String(runners)} runners in one journal`,
   };

@@ -48,14 +48,14 @@ const check = (changed: Partial<CreatedResources> = {}): ReturnType<typeof creat
 test('resources that were created once pass, with their counts', () => {
   expect(check()).toMatchObject({
     held: 'yes',
-    evidence: '6 machines, 3 snapshots, 3 data volumes made, each in a journal, as many as were planned',
+    evidence: '6 instances, 3 snapshots, 3 data volumes were created, all as planned and journaled',
   });
 });
 
 test('an instance that was launched twice fails and is named, although one was terminated', () => {
   expect(check({ machines: [...made.machines, 'i-twin'] })).toMatchObject({
     held: 'no',
-    evidence: 'machines that no journal knows: i-twin',
+    evidence: 'instances that are in no journal: i-twin',
   });
 });
 
@@ -63,7 +63,7 @@ test('a duplicate snapshot, a snapshot of an unknown volume, and an extra volume
   const { volume = '' } = made.snapshots[0] ?? {};
   expect(check({ snapshots: [...made.snapshots, { id: 'snap-twin', volume }] })).toMatchObject({
     held: 'no',
-    evidence: 'snapshots that no journal knows: snap-twin',
+    evidence: 'snapshots that are in no journal: snap-twin',
   });
   expect(check({ snapshots: [...made.snapshots, { id: 'snap-x', volume: 'vol-x' }] }).held).toBe('no');
   expect(check({ volumes: [...volumes, 'vol-4'] }).held).toBe('no');

@@ -56,11 +56,11 @@ export interface CreatedBy {
  * extra data volume. It detects a duplicate even if one copy was already terminated. Pure.
  */
 export function createdOnceCheck(made: CreatedResources, { created, run, volumes }: CreatedBy): Check {
-  const name = 'nothing was made twice';
+  const name = 'no resource was created twice';
   const moves = run?.plan.moves.length ?? 0;
   const lists = [
     {
-      what: 'machines',
+      what: 'instances',
       ids: made.machines,
       wanted: created.plan.moves.length + moves,
       known: [...launchedBy(created), ...launchedBy(run)],
@@ -75,12 +75,12 @@ export function createdOnceCheck(made: CreatedResources, { created, run, volumes
   ];
   const wrong = lists.flatMap(({ what, ids, wanted, known }) => {
     const unknownIds = ids.filter((id) => !known.includes(id));
-    if (unknownIds.length > 0) return [`${what} that no journal knows: ${unknownIds.join(', ')}`];
+    if (unknownIds.length > 0) return [`${what} that are in no journal: ${unknownIds.join(', ')}`];
     return ids.length === wanted ? [] : [`${String(ids.length)} ${what} for ${String(wanted)}`];
   });
   if (wrong.length > 0) return { name, held: 'no', evidence: wrong.join('; ') };
   const evidence = lists.map(({ what, ids }) => `${String(ids.length)} ${what}`).join(', ');
-  return { name, held: 'yes', evidence: `${evidence} made, each in a journal, as many as were planned` };
+  return { name, held: 'yes', evidence: `${evidence} were created, all as planned and journaled` };
 }
 
 /**

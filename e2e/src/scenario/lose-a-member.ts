@@ -35,12 +35,12 @@ export const loseAMember: Scenario = {
 
 async function play(stage: ScenarioContext): Promise<ScenarioResult> {
   const { cloud } = stage;
-  if (cloud === null) throw new Error('only the machines of a local cloud can be killed');
+  if (cloud === null) throw new Error('instances can be killed only on the local cloud');
   const began = Date.now();
   const over = new AbortController();
   const failed = new AbortController();
   const ended = endOf(stoppable(stage.session, failed.signal), upgrade).finally(() =>
-    over.abort(new Error('the upgrade ended before a member could be lost')),
+    over.abort(new Error('the upgrade ended before a member could be killed')),
   );
   const lost = loseOne(stage, cloud, over.signal).catch((error: unknown) => {
     failed.abort();
@@ -66,7 +66,11 @@ async function play(stage: ScenarioContext): Promise<ScenarioResult> {
 /** The check is undecided if no member could be killed. */
 function notLostCheck(reason: unknown): Check {
   const because = errorMessage(reason);
-  return { name: 'no node was taken down while a member was away', held: 'undecided', evidence: because };
+  return {
+    name: 'no node was taken down while a member was unreachable',
+    held: 'undecided',
+    evidence: because,
+  };
 }
 
 /** Wraps a session so that it stops at once if the scenario fails. */
@@ -114,15 +118,15 @@ async function loseOne(
   const victim = names.filter((name) => !watch.touched.has(name)).find((name) => name !== voters.leader());
   const volume = description.nodes.find(({ name }) => name === victim)?.volumeId ?? '';
   const machine = cloud.machines().find(({ volumes }) => volumes.includes(volume));
-  if (victim === undefined || machine === undefined) throw new Error('there is no member left to lose');
+  if (victim === undefined || machine === undefined) throw new Error('there is no member left to kill');
   const { instanceId } = machine;
   const from = Date.now();
-  say(`${victim} loses its machine ${instanceId}`);
+  say(`killing the instance ${instanceId} of ${victim}`);
   await cloud.machineFaults.inject({ kind: 'kill', name: 'lost-member', instanceId });
   await sleep(awayMs);
   const to = Date.now();
   await session.clients.ec2.send(new StartInstancesCommand({ InstanceIds: [instanceId] }));
-  say(`${victim} is started again`);
+  say(`restarted the instance of ${victim}`);
   return { node: victim, from, to };
 }
 
@@ -131,7 +135,7 @@ export function untouchedCheck(entries: readonly Entry[], { node, from, to }: Me
   const taken = entries.filter(
     ({ at, fact }) => fact.kind === 'effect-intended' && fact.step === 'take-down' && at > from && at < to,
   );
-  const name = `no node was taken down while ${node} was away`;
+  const name = `no node was taken down while ${node} was unreachable`;
   const seconds = ((to - from) / 1000).toFixed(0);
   return taken.length === 0
     ? { name, held: 'yes', evidence: `none in ${seconds} s` }

@@ -20,7 +20,7 @@ export function replacementFirst({ plan, entries }: Pick<RunRead, 'plan' | 'entr
     return missing.length === 0 ? [] : [`${node} at ${at} before ${missing.join(' and ')}`];
   });
   if (early.length > 0) return [{ name, held: 'no', evidence: early.join('; ') }];
-  const evidence = `${String(downs.length)} times, each with a tested machine beside it`;
+  const evidence = `${String(downs.length)} nodes, each with a tested replacement running`;
   return [{ name, held: 'yes', evidence }];
 }
 

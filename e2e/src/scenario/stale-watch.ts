@@ -20,10 +20,10 @@ export async function watchStale(
 ): Promise<StaleSeen> {
   let [looks, stale] = [0, 0];
   while (!over.aborted) {
-    const before = truthOf(cloud);
+    const before = actualState(cloud);
     const shown = await shownBy(ec2).catch(() => null);
     // Skip the comparison if the state changed during the call.
-    if (shown !== null && before === truthOf(cloud)) {
+    if (shown !== null && before === actualState(cloud)) {
       looks += 1;
       if (shown !== before) stale += 1;
     }
@@ -32,7 +32,7 @@ export async function watchStale(
   return { looks, stale };
 }
 
-function truthOf(cloud: Pick<LocalCloud, 'machines'>): string {
+function actualState(cloud: Pick<LocalCloud, 'machines'>): string {
   return linesOf(cloud.machines().map(({ instanceId, state }) => [instanceId, state]));
 }
 
@@ -56,8 +56,8 @@ function linesOf(machines: readonly (readonly [id: string, state: string])[]): s
 /** Checks that stale reads occurred. Otherwise the scenario proves nothing. Pure. */
 export function staleCheck({ looks, stale }: StaleSeen): Check {
   return {
-    name: 'what was to be stale was stale',
+    name: 'stale reads occurred',
     held: stale > 0 ? 'yes' : 'undecided',
-    evidence: `${String(stale)} of ${String(looks)} answers to the same question were of earlier`,
+    evidence: `${String(stale)} of ${String(looks)} DescribeInstances responses were stale`,
   };
 }

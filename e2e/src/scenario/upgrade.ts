@@ -10,7 +10,7 @@ async function play(stage: ScenarioContext): Promise<ScenarioResult> {
 
 /** Checks for exit code 0, which means that a second Terraform plan and a second upgrade plan were both empty. Pure. */
 export function provedCheck(end: CommandEnd): ScenarioResult['checks'][number] {
-  const name = 'the upgrade ended with the proof that nothing is left to do';
+  const name = 'the upgrade finished with no pending changes';
   return { name, held: end.code === 0 ? 'yes' : 'no', evidence: describeCommandEnd(end) };
 }
 
@@ -22,7 +22,7 @@ export const plainUpgrade: Scenario = {
   name: 'upgrade',
   nodes: 3,
   strategy: 'swap',
-  says: 'three nodes are replaced, one at a time; each new machine boots before the old one stops',
+  says: 'three nodes are replaced, one at a time; each new instance boots before the old one stops',
 };
 
 /** The default scenario with the strategy `replace`, which needs no extra instance. */
@@ -31,7 +31,7 @@ export const replaceUpgrade: Scenario = {
   name: 'upgrade-replace',
   nodes: 3,
   strategy: 'replace',
-  says: 'three nodes are replaced, one at a time; each new machine boots after the old one has stopped',
+  says: 'three nodes are replaced, one at a time; each new instance boots after the old one has stopped',
 };
 
 /** The default scenario with five nodes, whose quorum tolerates one more failure. */

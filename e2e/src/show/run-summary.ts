@@ -3,8 +3,8 @@ import type { Fact, ServiceSeen, StepName } from '@moult/rolling-upgrade';
 
 /** The steps that the short output names, and how. `says` is the step's evidence. */
 const milestones: Partial<Record<StepName, (says: string) => string>> = {
-  'test-replacement': (says) => `new machine ready: ${says}`,
-  'take-down': () => 'stopped; its volume and address move to the new machine',
+  'test-replacement': (says) => `new instance ready: ${says}`,
+  'take-down': () => 'stopped; its volume and address move to the new instance',
   prove: () => 'back in the cluster: healthy and caught up',
   'check-data': (says) => `data checked: ${says}`,
   'convert-data': (says) => `data converted: ${says}`,

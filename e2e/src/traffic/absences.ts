@@ -5,7 +5,7 @@ import type { QuorumSample } from './sampler.js';
  * A voter that knows no leader while another member leads counts as out only after this time (ms), because members learn of an election one
  * by one. A partitioned member stays leaderless for longer.
  */
-const aloneMs = 1_000;
+const leaderlessMs = 1_000;
 
 /**
  * The time spans in which a node was not a voter, each from its last response as a voter to the next. An absence is two failed queries in a
@@ -22,16 +22,16 @@ export function absencesOf(
 ): readonly Stretch[] {
   // Only a leader's own report counts, because followers keep naming a dead leader until they time out.
   const followed = samples
-    .filter((one) => one.node !== node && leadsBySelf(one))
+    .filter((one) => one.node !== node && reportsItselfLeader(one))
     .map(({ answered }) => answered)
     .sort((a, b) => a - b);
   const absences: Stretch[] = [];
   /** When the node was last known to be a voter; null after a gap in the samples. */
   let known: number | null = window.from;
   let between: QuorumSample[] = [];
-  let isBlind = false;
+  let isStalled = false;
   const endAt = (end: number): void => {
-    const to = isBlind ? (between.at(-1)?.answered ?? end) : end;
+    const to = isStalled ? (between.at(-1)?.answered ?? end) : end;
     const began = known ?? between[0]?.asked ?? to;
     // A late response may belong to a query sent during the previous absence. Absences must not overlap.
     const from = Math.max(began, absences.at(-1)?.to ?? began);
@@ -42,20 +42,20 @@ export function absencesOf(
     if (sample.node !== node) continue;
     if (sample.answer.kind === 'not-sampled') {
       if (between.length === 0) known = null;
-      isBlind = true;
+      isStalled = true;
       continue;
     }
     if (isIn(sample, followed, of)) {
       endAt(sample.answered);
       known = sample.asked;
     } else between.push(sample);
-    isBlind = false;
+    isStalled = false;
   }
   endAt(window.to);
   return absences;
 }
 
-function leadsBySelf({ node, answer }: QuorumSample): boolean {
+function reportsItselfLeader({ node, answer }: QuorumSample): boolean {
   return answer.kind === 'answered' && answer.leader === node;
 }
 
@@ -67,7 +67,9 @@ function isIn(
   if (answer.kind !== 'answered' || answer.role === 'learner') return false;
   if (of === 'vote' && answer.votes === true) return true;
   // While no member has a leader, an election is in progress and the voters count as present.
-  return answer.leader !== null || !hasBetween(followed, asked - aloneMs / 2, answered + aloneMs / 2);
+  return (
+    answer.leader !== null || !hasBetween(followed, asked - leaderlessMs / 2, answered + leaderlessMs / 2)
+  );
 }
 
 /** Whether the samples between two responses as a voter amount to an absence. */
@@ -75,7 +77,7 @@ function isAbsence(between: readonly QuorumSample[]): boolean {
   const silent = between.filter(({ answer }) => answer.kind === 'silent');
   const learner = between.some(({ answer }) => answer.kind === 'answered' && answer.role === 'learner');
   const answered = between.filter(({ answer }) => answer.kind === 'answered');
-  const alone = (answered.at(-1)?.answered ?? 0) - (answered[0]?.asked ?? 0) >= aloneMs;
+  const alone = (answered.at(-1)?.answered ?? 0) - (answered[0]?.asked ?? 0) >= leaderlessMs;
   return silent.length > 1 || learner || alone;
 }
 

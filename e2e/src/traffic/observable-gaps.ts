@@ -7,7 +7,7 @@ export interface ObservableGap extends Silence {
 }
 
 /** An operation sent this late (ms) indicates a stall in the clients' process, because the schedule never waits for a member. */
-const heldUpMs = 50;
+const stallMs = 50;
 
 /**
  * The write pauses, each minus the time in which the clients stalled. A blocked or descheduled process receives no response, whatever the
@@ -28,14 +28,14 @@ export function observableGaps(record: TrafficRecord): readonly ObservableGap[] 
  */
 export function standstills({ operations, withheld, schedule: { to } }: TrafficRecord): readonly Silence[] {
   const held = operations.flatMap(({ due, start }) =>
-    due !== undefined && start - due > heldUpMs ? [{ from: due, to: start }] : [],
+    due !== undefined && start - due > stallMs ? [{ from: due, to: start }] : [],
   );
   const awake = [...operations.map(({ start }) => start), ...withheld.map(({ at }) => at)].sort(
     (a, b) => a - b,
   );
   const idle = awake
     .map((from, index) => ({ from, to: awake[index + 1] ?? to }))
-    .filter((one) => one.to - one.from > heldUpMs);
+    .filter((one) => one.to - one.from > stallMs);
   const late = [...held, ...idle].sort((a, b) => a.from - b.from);
   const merged: { from: number; to: number }[] = [];
   for (const { from, to } of late) {

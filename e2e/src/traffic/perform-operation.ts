@@ -29,19 +29,19 @@ export async function performOperation(
   slot: Slot,
   target: KvTarget,
   due: number,
-  hands: OperationContext,
+  context: OperationContext,
 ): Promise<Operation> {
   // A timer may fire slightly early, but an operation must not start before its due time.
-  const start = Math.max(due, hands.clock.now());
+  const start = Math.max(due, context.clock.now());
   const asked = { client: `${slot.client.name}@${target.member}`, due, start };
-  if (slot.kind === 'read') return await read(slot, target, asked, hands);
-  const seen = slot.kind === 'compare-and-set' ? hands.found.get(slot.client.name) : undefined;
+  if (slot.kind === 'read') return await read(slot, target, asked, context);
+  const seen = slot.kind === 'compare-and-set' ? context.found.get(slot.client.name) : undefined;
   // A client without an earlier read has nothing to compare with, so it does a plain write.
-  if (seen === undefined) return await write(slot, target, asked, hands);
+  if (seen === undefined) return await write(slot, target, asked, context);
   // Use each read only once, because a second compare-and-set on it would always be refused.
-  hands.found.delete(slot.client.name);
+  context.found.delete(slot.client.name);
   const { value } = slot;
-  const answer = await ask(hands, (signal) => target.cas(seen.key, value, seen.found, signal));
+  const answer = await ask(context, (signal) => target.cas(seen.key, value, seen.found, signal));
   const rest = {
     ...asked,
     kind: 'compare-and-set',
@@ -50,32 +50,32 @@ export async function performOperation(
     expected: seen.found.value,
   } as const;
   return answer.kind === 'ok'
-    ? { ...rest, outcome: 'ok', end: endOf(asked, hands), returned: answer.result }
-    : { ...rest, outcome: answer.kind, end: endOf(asked, hands) };
+    ? { ...rest, outcome: 'ok', end: endOf(asked, context), returned: answer.result }
+    : { ...rest, outcome: answer.kind, end: endOf(asked, context) };
 }
 
 async function read(
   { client, key }: Slot,
   target: KvTarget,
   asked: Asked,
-  hands: OperationContext,
+  context: OperationContext,
 ): Promise<Operation> {
-  const answer = await ask(hands, (signal) => target.get(key, 'consistent', signal));
+  const answer = await ask(context, (signal) => target.get(key, 'consistent', signal));
   const rest = { ...asked, kind: 'read', key } as const;
-  if (answer.kind !== 'ok') return { ...rest, outcome: answer.kind, end: endOf(asked, hands) };
-  hands.found.set(client.name, { key, found: answer.result });
-  return { ...rest, outcome: 'ok', end: endOf(asked, hands), returned: answer.result.value };
+  if (answer.kind !== 'ok') return { ...rest, outcome: answer.kind, end: endOf(asked, context) };
+  context.found.set(client.name, { key, found: answer.result });
+  return { ...rest, outcome: 'ok', end: endOf(asked, context), returned: answer.result.value };
 }
 
 async function write(
   { key, value }: Slot,
   target: KvTarget,
   asked: Asked,
-  hands: OperationContext,
+  context: OperationContext,
 ): Promise<Operation> {
-  const answer = await ask(hands, (signal) => target.put(key, value, signal));
+  const answer = await ask(context, (signal) => target.put(key, value, signal));
   const outcome = answer.kind;
-  return { ...asked, kind: 'write', key, value, outcome, end: endOf(asked, hands) };
+  return { ...asked, kind: 'write', key, value, outcome, end: endOf(asked, context) };
 }
 
 function ask<Result>(

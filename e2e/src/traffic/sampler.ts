@@ -27,7 +27,7 @@ export interface SamplerSettings {
 export const defaultSampling: SamplerSettings = { everyMs: 100, deadlineMs: 1_000, mostSamples: 300_000 };
 
 /** A deadline that fires this late (ms) indicates a stall in this process, not a slow member. */
-const heldUpMs = 50;
+const stallMs = 50;
 
 /** Queries every member directly on a fixed schedule. A pending query does not delay the next one. */
 export class Sampler {
@@ -96,7 +96,10 @@ export class Sampler {
   #answerOf(said: Answer<QuorumAnswer>, tookMs: number): QuorumSample['answer'] {
     if (said.kind === 'ok') return { kind: 'answered', ...said.result };
     const lateMs = tookMs - this.#settings.deadlineMs - graceMs;
-    if (lateMs <= heldUpMs) return { kind: 'silent', because: said.because };
-    return { kind: 'not-sampled', because: `the deadline came ${lateMs.toFixed(0)} ms too late here` };
+    if (lateMs <= stallMs) return { kind: 'silent', because: said.because };
+    return {
+      kind: 'not-sampled',
+      because: `the sampler stalled: its deadline fired ${lateMs.toFixed(0)} ms late`,
+    };
   }
 }

@@ -107,7 +107,7 @@ describe('a summary of traffic', () => {
       by,
     );
     expect(seen.groups).toEqual([
-      { name: 'members in place', sent: 50, acknowledged: 50, failed: 0, unknown: 0, longestGapMs: 200 },
+      { name: 'in-service members', sent: 50, acknowledged: 50, failed: 0, unknown: 0, longestGapMs: 200 },
       { name: 'every member', sent: 50, acknowledged: 25, failed: 25, unknown: 0, longestGapMs: 5_096 },
     ]);
   });

@@ -56,7 +56,7 @@ export function summariseTraffic(record: TrafficRecord, by: JudgedBy): TrafficSe
 }
 
 const groupNames: readonly (readonly [GroupName, string])[] = [
-  ['in-place', 'members in place'],
+  ['in-place', 'in-service members'],
   ['all', 'every member'],
 ];
 

@@ -127,8 +127,8 @@ export class Traffic {
 
   async #carryOut(slot: Slot, due: number): Promise<void> {
     const { clock } = this.#parts;
-    const hands = { clock, deadlineMs: this.#settings.deadlineMs, found: this.#found };
-    const operation = await performOperation(slot, this.#targetFor(slot), due, hands);
+    const context = { clock, deadlineMs: this.#settings.deadlineMs, found: this.#found };
+    const operation = await performOperation(slot, this.#targetFor(slot), due, context);
     this.#operations.push(operation);
     this.#groups.set(operation.client, slot.client.group);
   }

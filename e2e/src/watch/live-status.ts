@@ -5,7 +5,7 @@ import type { TrafficClock } from '../traffic/clock.js';
 export const rateMs = 2_000;
 
 /** A member's latest response. `answer` is null if it was unreachable. */
-interface Word {
+interface MemberResponse {
   readonly at: number;
   readonly answer: QuorumAnswer | null;
 }
@@ -15,7 +15,7 @@ export interface LiveStatus {
   /** When the status was taken (epoch ms). */
   readonly at: number;
   /** The latest response of each node. */
-  readonly said: ReadonlyMap<string, Word>;
+  readonly said: ReadonlyMap<string, MemberResponse>;
   /** The number of writes acknowledged within {@link rateMs}. */
   readonly acknowledged: number;
   /** When the last write was acknowledged; null before the first. */
@@ -30,7 +30,7 @@ export const noLiveStatus: LiveStatus = { at: 0, said: new Map(), acknowledged: 
 /** Collects the live status from the clients and the sampler. */
 export class LiveWatch {
   readonly #clock: TrafficClock;
-  readonly #said = new Map<string, Word>();
+  readonly #said = new Map<string, MemberResponse>();
   readonly #acknowledged: number[] = [];
   #last: number | null = null;
   #longestMs = 0;
@@ -40,7 +40,7 @@ export class LiveWatch {
   }
 
   /** Wraps a member's client to record every acknowledged write. */
-  feeling(target: KvTarget): KvTarget {
+  observeWrites(target: KvTarget): KvTarget {
     return {
       member: target.member,
       put: async (key, value, signal) => {
@@ -58,7 +58,7 @@ export class LiveWatch {
   }
 
   /** Wraps a quorum probe to record every response. */
-  looking(quorumProbe: QuorumProbe): QuorumProbe {
+  observeSamples(quorumProbe: QuorumProbe): QuorumProbe {
     return {
       node: quorumProbe.node,
       look: async (signal) => {

@@ -8,7 +8,7 @@ import { S3BucketVersioningA } from '@cdktf/provider-aws/lib/s3-bucket-versionin
 import { S3Bucket } from '@cdktf/provider-aws/lib/s3-bucket/index.js';
 import { LocalBackend, S3Backend, TerraformStack } from 'cdktf';
 import type { Construct } from 'constructs';
-import { leftAsFound } from './left-as-found.js';
+import { ignoredChanges } from './left-as-found.js';
 import { trustEc2 } from './region.js';
 
 /** The one-time setup of an AWS account in one region. */
@@ -41,13 +41,13 @@ export class AccountStack extends TerraformStack {
     new AwsProvider(this, 'aws', { region });
     const bucket = new S3Bucket(this, 'state', {
       bucket: stateBucket,
-      lifecycle: { preventDestroy: true, ignoreChanges: [...leftAsFound.tagged] },
+      lifecycle: { preventDestroy: true, ignoreChanges: [...ignoredChanges.tagged] },
     });
     if (spec.adopt.includes('bucket')) bucket.importFrom(stateBucket);
     const of = { bucket: bucket.id };
     // Versioning allows a lost state to be recovered.
     new S3BucketVersioningA(this, 'versions', { ...of, versioningConfiguration: { status: 'Enabled' } });
-    const bucketRules = { ignoreChanges: [...leftAsFound.bucketRules] };
+    const bucketRules = { ignoreChanges: [...ignoredChanges.bucketRules] };
     const encryption = new S3BucketServerSideEncryptionConfigurationA(this, 'encryption', {
       ...of,
       rule: [{ applyServerSideEncryptionByDefault: { sseAlgorithm: 'AES256' } }],
@@ -75,18 +75,18 @@ export class AccountStack extends TerraformStack {
     });
     if (spec.adopt.includes('lifecycle')) rules.importFrom(stateBucket);
     // The whole account may use this role, so Moult never changes it after creation.
-    const theAccounts = { ignoreChanges: 'all' } as const;
+    const ignoreAll = { ignoreChanges: 'all' } as const;
     const role = new IamRole(this, 'default-role', {
       name: defaultProfile,
       assumeRolePolicy: trustEc2(region),
       ...(permissionsBoundary === undefined ? {} : { permissionsBoundary }),
-      lifecycle: theAccounts,
+      lifecycle: ignoreAll,
     });
     if (spec.adopt.includes('role')) role.importFrom(defaultProfile);
     const profile = new IamInstanceProfile(this, 'default-profile', {
       name: defaultProfile,
       role: role.name,
-      lifecycle: theAccounts,
+      lifecycle: ignoreAll,
     });
     if (spec.adopt.includes('profile')) profile.importFrom(defaultProfile);
   }

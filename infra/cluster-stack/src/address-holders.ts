@@ -3,7 +3,7 @@ import { NetworkInterface } from '@cdktf/provider-aws/lib/network-interface/inde
 import { Construct } from 'constructs';
 import type { NodePlan } from './address-plan.js';
 import type { ExistingNetwork } from './existing-network.js';
-import { leftAsFound } from './left-as-found.js';
+import { ignoredChanges } from './left-as-found.js';
 
 interface AddressHoldersProps {
   readonly name: string;
@@ -31,7 +31,7 @@ export class AddressHolders extends Construct {
           description: `service addresses of ${name}`,
           securityGroups: [securityGroupId],
           tags: { Name: `${name}-addresses` },
-          lifecycle: { ignoreChanges: [...leftAsFound.addressHolder] },
+          lifecycle: { ignoreChanges: [...ignoredChanges.addressHolder] },
         }).id,
       ]),
     );

@@ -3,7 +3,7 @@ import { VpcSecurityGroupEgressRule } from '@cdktf/provider-aws/lib/vpc-security
 import { VpcSecurityGroupIngressRule } from '@cdktf/provider-aws/lib/vpc-security-group-ingress-rule/index.js';
 import { Construct } from 'constructs';
 import { type ClientPort, type ClusterClients, sourceKind } from './clients.js';
-import { leftAsFound } from './left-as-found.js';
+import { ignoredChanges } from './left-as-found.js';
 
 interface ClientsFirewallProps {
   readonly name: string;
@@ -75,7 +75,7 @@ export class ClientsFirewall extends Construct {
   }
 }
 
-const lifecycle = { ignoreChanges: [...leftAsFound.tagged] };
+const lifecycle = { ignoreChanges: [...ignoredChanges.tagged] };
 
 function matchOf({ port, protocol }: ClientPort) {
   return { ipProtocol: protocol, fromPort: port, toPort: port };

@@ -2,7 +2,7 @@ import { EbsVolume } from '@cdktf/provider-aws/lib/ebs-volume/index.js';
 import { Construct } from 'constructs';
 import type { NodePlan } from './address-plan.js';
 import type { ClusterSpec } from './cluster-spec.js';
-import { leftAsFound } from './left-as-found.js';
+import { ignoredChanges } from './left-as-found.js';
 import { tagKeys } from './tags.js';
 
 /** One encrypted data volume per node. It outlives instances and, except in throwaway environments, Terraform may not destroy it. */
@@ -52,7 +52,7 @@ export class DataVolumes extends Construct {
           lifecycle: {
             preventDestroy: protect,
             // This also preserves the tag that the engine sets after formatting the volume.
-            ignoreChanges: leftAsFound.volume.filter((name) => !managed.includes(name)),
+            ignoreChanges: ignoredChanges.volume.filter((name) => !managed.includes(name)),
           },
         });
         const existing = adopt[name];

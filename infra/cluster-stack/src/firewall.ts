@@ -4,7 +4,7 @@ import { VpcSecurityGroupIngressRule } from '@cdktf/provider-aws/lib/vpc-securit
 import { Construct } from 'constructs';
 import { peerOf } from './clients-firewall.js';
 import type { StackExtras } from './stack-extras.js';
-import { leftAsFound } from './left-as-found.js';
+import { ignoredChanges } from './left-as-found.js';
 import type { PeerPort } from './peer-ports.js';
 
 /** The members' security group. It allows peer traffic, SSH from the operator and the monitoring ports, and no other ingress. */
@@ -26,7 +26,7 @@ export class Firewall extends Construct {
   ) {
     super(scope, id);
     const { name, vpcId, operatorCidr, peerPorts } = props;
-    const lifecycle = { ignoreChanges: [...leftAsFound.tagged] };
+    const lifecycle = { ignoreChanges: [...ignoredChanges.tagged] };
     const group = new SecurityGroup(this, 'group', {
       name,
       description: `members of ${name}`,

@@ -3,7 +3,7 @@ import { IamRole } from '@cdktf/provider-aws/lib/iam-role/index.js';
 import { IamRolePolicy } from '@cdktf/provider-aws/lib/iam-role-policy/index.js';
 import { IamRolePolicyAttachment } from '@cdktf/provider-aws/lib/iam-role-policy-attachment/index.js';
 import { Construct } from 'constructs';
-import { leftAsFound } from './left-as-found.js';
+import { ignoredChanges } from './left-as-found.js';
 import { partitionOf, trustEc2 } from './region.js';
 
 /** The role name of a new cluster. It includes the region, because IAM names are global, and fits IAM's limit of 64 characters. */
@@ -45,7 +45,7 @@ export class InstanceRole extends Construct {
       path,
       assumeRolePolicy: trustEc2(region),
       ...(permissionsBoundary === undefined ? {} : { permissionsBoundary }),
-      lifecycle: { ignoreChanges: [...leftAsFound.role] },
+      lifecycle: { ignoreChanges: [...ignoredChanges.role] },
     });
     new IamRolePolicy(this, 'policy', {
       name,
@@ -58,7 +58,7 @@ export class InstanceRole extends Construct {
       name,
       path,
       role: role.name,
-      lifecycle: { ignoreChanges: [...leftAsFound.tagged] },
+      lifecycle: { ignoreChanges: [...ignoredChanges.tagged] },
     }).name;
   }
 }

@@ -5,7 +5,7 @@ import { VpcSecurityGroupIngressRule } from '@cdktf/provider-aws/lib/vpc-securit
 import { Construct } from 'constructs';
 import type { ClusterSpec } from './cluster-spec.js';
 import { instanceStatements } from './instance-role.js';
-import { leftAsFound } from './left-as-found.js';
+import { ignoredChanges } from './left-as-found.js';
 import type { Network } from './network.js';
 import { partitionOf } from './region.js';
 import { tagKeys } from './tags.js';
@@ -18,7 +18,7 @@ interface IsolationProps extends Pick<ClusterSpec, 'cluster' | 'environment' | '
   readonly endpoints: readonly string[];
 }
 
-const lifecycle = { ignoreChanges: [...leftAsFound.tagged] };
+const lifecycle = { ignoreChanges: [...ignoredChanges.tagged] };
 const https = { ipProtocol: 'tcp', fromPort: 443, toPort: 443, lifecycle };
 
 /**

@@ -2,7 +2,7 @@
  * The `ignore_changes` lists: attributes that Terraform sets at creation and then leaves to other tools. They always include tags, because
  * backups, cost reports and cleanups select by tag. Moult's ownership tags are the provider's default tags, so they are still enforced.
  */
-export const leftAsFound: Readonly<
+export const ignoredChanges: Readonly<
   Record<
     'tagged' | 'volume' | 'vpc' | 'subnet' | 'addressHolder' | 'role' | 'launchTemplate' | 'bucketRules',
     readonly string[]

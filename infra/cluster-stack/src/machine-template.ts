@@ -1,6 +1,6 @@
 import { LaunchTemplate } from '@cdktf/provider-aws/lib/launch-template/index.js';
 import { Construct } from 'constructs';
-import { leftAsFound } from './left-as-found.js';
+import { ignoredChanges } from './left-as-found.js';
 
 /** The launch template of the cluster's instances. The engine pins a version of it, and adds the subnet and node. */
 export class MachineTemplate extends Construct {
@@ -37,7 +37,7 @@ export class MachineTemplate extends Construct {
         { resourceType: 'volume', tags: props.tags },
       ],
       tags: { Name: props.name },
-      lifecycle: { ignoreChanges: [...leftAsFound.launchTemplate] },
+      lifecycle: { ignoreChanges: [...ignoredChanges.launchTemplate] },
     });
     this.id = template.id;
     this.latestVersion = template.latestVersion;

@@ -7,7 +7,7 @@ import { Subnet } from '@cdktf/provider-aws/lib/subnet/index.js';
 import { Vpc } from '@cdktf/provider-aws/lib/vpc/index.js';
 import { Construct } from 'constructs';
 import type { AddressPlan } from './address-plan.js';
-import { leftAsFound } from './left-as-found.js';
+import { ignoredChanges } from './left-as-found.js';
 
 /** A VPC of the cluster's own: one public subnet per zone, each with its reserved service addresses. */
 export class Network extends Construct {
@@ -29,7 +29,7 @@ export class Network extends Construct {
       // The private DNS names of interface endpoints need both attributes.
       ...(props.hasEndpoints ? { enableDnsHostnames: true } : {}),
       tags: { Name: name },
-      lifecycle: { ignoreChanges: [...leftAsFound.vpc] },
+      lifecycle: { ignoreChanges: [...ignoredChanges.vpc] },
     });
     const routes = this.#routesToTheInternet(name, vpc.id);
     this.vpcId = vpc.id;
@@ -41,7 +41,7 @@ export class Network extends Construct {
           cidrBlock,
           mapPublicIpOnLaunch: true,
           tags: { Name: `${name}-${zone}` },
-          lifecycle: { ignoreChanges: [...leftAsFound.subnet] },
+          lifecycle: { ignoreChanges: [...ignoredChanges.subnet] },
         });
         new RouteTableAssociation(this, `routes-${zone}`, { subnetId: subnet.id, routeTableId: routes });
         const reserved = new Ec2SubnetCidrReservation(this, `service-addresses-${zone}`, {
@@ -57,7 +57,7 @@ export class Network extends Construct {
   }
 
   #routesToTheInternet(name: string, vpcId: string): string {
-    const props = { vpcId, tags: { Name: name }, lifecycle: { ignoreChanges: [...leftAsFound.tagged] } };
+    const props = { vpcId, tags: { Name: name }, lifecycle: { ignoreChanges: [...ignoredChanges.tagged] } };
     const gateway = new InternetGateway(this, 'gateway', props);
     const table = new RouteTable(this, 'routes', props);
     new Route(this, 'default-route', {

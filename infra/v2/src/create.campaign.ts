@@ -13,7 +13,7 @@ import {
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { isLockNoted, lockSeen } from './testing/lock-seen.js';
 import { launchOutsider } from './testing/outsider.js';
-import { dialling, saysOn } from './testing/shells.js';
+import { dialling, runOn } from './testing/shells.js';
 import { typedWithTerraformKilled } from './testing/terraform-killed.js';
 
 const { v1 } = scripts.consul;
@@ -137,7 +137,7 @@ test('an instance accepts connections only from members and the operator, and it
   const other = second?.serviceAddress ?? '';
   const targets = [22, 8300, 8301, 8500].map((port) => `${other}:${String(port)}`);
   const said = async (instance: string): Promise<readonly string[]> =>
-    (await saysOn(sshPool, instance, dialling(targets))).split('\n');
+    (await runOn(sshPool, instance, dialling(targets))).split('\n');
   expect(await said(outsider.instance)).toEqual(targets.map((target) => `${target} closed`));
   // Control: a member reaches its peers, but only on the service's ports.
   expect(await said(member)).toEqual([
@@ -148,7 +148,7 @@ test('an instance accepts connections only from members and the operator, and it
   const status = "curl -s -m 5 -o /dev/null -w '%{http_code}'";
   const token = `$(curl -s -m 5 -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 60' ${imds}/api/token)`;
   const script = `${status} ${imds}/meta-data/; echo; ${status} -H "X-aws-ec2-metadata-token: ${token}" ${imds}/meta-data/`;
-  expect(await saysOn(sshPool, member, script)).toBe('401\n200');
+  expect(await runOn(sshPool, member, script)).toBe('401\n200');
 }, 120_000);
 
 test('a cluster destroyed without its data returns with the same addresses, volumes and data', async () => {

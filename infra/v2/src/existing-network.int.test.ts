@@ -6,8 +6,13 @@ import {
 import { consulService } from '@moult/cli';
 import { expectReasons, Laboratory, phrases, scripts, takeBlock } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { countingLooks } from './testing/looks.js';
-import { addEndpoint, asItStands, makeOwnersNetwork, type OwnersNetwork } from './testing/owners-network.js';
+import { countReads } from './testing/looks.js';
+import {
+  addEndpoint,
+  describeNetwork,
+  makeOwnersNetwork,
+  type OwnersNetwork,
+} from './testing/owners-network.js';
 
 const { v2 } = scripts.consul;
 
@@ -22,7 +27,7 @@ beforeAll(async () => {
   const block = `10.${String(await takeBlock(64, 26))}`;
   network = await makeOwnersNetwork(lab.clients.ec2, { block, region });
   subnets = network.subnets.join(',');
-  before = await asItStands(lab.clients.ec2, network);
+  before = await describeNetwork(lab.clients.ec2, network);
 });
 
 afterAll(() => lab[Symbol.asyncDispose]());
@@ -66,7 +71,7 @@ test('a cluster is created in the private subnets of an existing VPC', async () 
 
 test('nodes are replaced there, each under its address, with one SSH session each and few reads of S3', async () => {
   const [instances, kept] = [await lab.instances(), await addresses()];
-  const { env, read } = countingLooks(lab.folder);
+  const { env, read } = countReads(lab.folder);
   const command = [v2, 'upgrade', '--strategy', 'replace', '--instance-type', 't3.medium'] as const;
   const end = await lab.type(command, { env });
   expect(end.code, end.said).toBe(0);
@@ -109,5 +114,5 @@ test('destroy removes the whole cluster, and leaves the owner’s network unchan
   const end = await lab.type([v2, 'destroy', '--yes', '--delete-data']);
   expect(end.code, end.said).toBe(0);
   await expect.poll(() => lab.census(), { timeout: 20_000 }).toEqual({});
-  expect(await asItStands(lab.clients.ec2, network)).toEqual(before);
+  expect(await describeNetwork(lab.clients.ec2, network)).toEqual(before);
 });

@@ -11,7 +11,7 @@ import {
   type TypedEnd,
 } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { saysOn } from './testing/shells.js';
+import { runOn } from './testing/shells.js';
 
 const { v1, v2 } = scripts.consul;
 
@@ -21,7 +21,7 @@ const env = {
 };
 
 /** Deadline for the broken service to become healthy (ms), instead of the default of 15 minutes. */
-const hopelessMs = 40_000;
+const unhealthyDeadlineMs = 40_000;
 
 /** Makes the service start and stay active, but never respond. */
 const neverHealthy = `sudo sh -c '
@@ -126,10 +126,13 @@ test('a new instance whose service never responds halts the run, and the printed
   const spoilt = atFirst(/test-replacement .*✓/, async () => {
     const [replacement = ''] = (await lab.instances()).filter((id) => !Object.values(before).includes(id));
     await using sshPool = lab.sshPool();
-    expect(await saysOn(sshPool, replacement, neverHealthy)).toContain('sleep infinity');
+    expect(await runOn(sshPool, replacement, neverHealthy)).toContain('sleep infinity');
   });
   // Simulates an operator who uses Nx in a checkout, so that the hints are Nx commands too.
-  const typed = { MOULT_NX: 'yes', MOULT_SETTINGS: settingsWith({ deadlinesMs: { prove: hopelessMs } }) };
+  const typed = {
+    MOULT_NX: 'yes',
+    MOULT_SETTINGS: settingsWith({ deadlinesMs: { prove: unhealthyDeadlineMs } }),
+  };
   const halted = await lab.type([v2, 'upgrade'], { env: typed, onLine: spoilt.onLine });
   await spoilt.done();
   await expectHalted(halted, { step: 'prove', cause: 'deadline-exceeded' }, Object.values(before));
@@ -168,7 +171,7 @@ test('no member starts on a volume that is marked as another node’s, and the o
   await using sshPool = lab.sshPool();
   const lie =
     'sudo sed -i s/^node=.*/node=stranger/ /var/lib/moult/data/identity; sudo cat /var/lib/moult/data/identity';
-  for (const instance of before) expect(await saysOn(sshPool, instance, lie)).toContain('node=stranger');
+  for (const instance of before) expect(await runOn(sshPool, instance, lie)).toContain('node=stranger');
   const halted = await lab.type([v2, 'rollback'], { env });
   await expectHalted(halted, { step: 'mount-volume' }, before);
   expect(halted.said).toContain('stranger');

@@ -2,7 +2,7 @@ import type { S3Journal } from '@moult/aws';
 import { consulService } from '@moult/cli';
 import { expectReasons, killsAround, Laboratory, type Moment, scripts } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { saysOn } from './testing/shells.js';
+import { runOn } from './testing/shells.js';
 
 const { v1, v2 } = scripts.consul;
 
@@ -126,7 +126,7 @@ test('an instance that does not mount and start by itself is told to, even if th
   let idle: Promise<string> | undefined;
   const stopWaiting = async (): Promise<string> => {
     const [replacement = ''] = (await lab.instances()).filter((id) => !instances.includes(id));
-    return saysOn(
+    return runOn(
       sshPool,
       replacement,
       'sudo systemctl stop moult-await.service; systemctl is-active moult-await.service',

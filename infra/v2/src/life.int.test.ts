@@ -11,7 +11,7 @@ import { type CommandEvent, commandEventSchema, commandResultSchema, consulServi
 import { Laboratory, phrases, scripts } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { takeOwnBlock } from './testing/own-block.js';
-import { saysOn } from './testing/shells.js';
+import { runOn } from './testing/shells.js';
 
 const { v1, v2 } = scripts.consul;
 
@@ -214,7 +214,7 @@ async function userDataOfTemplates(): Promise<{ from: string; text: string }[]> 
 async function logOfMember(): Promise<{ from: string; text: string }> {
   await using sshPool = lab.sshPool();
   const instance = await lab.instanceOf('consul-1');
-  return { from: 'journal of consul-1', text: await saysOn(sshPool, instance, 'sudo journalctl --no-pager') };
+  return { from: 'journal of consul-1', text: await runOn(sshPool, instance, 'sudo journalctl --no-pager') };
 }
 
 async function objects(): Promise<{ from: string; text: string }[]> {

@@ -138,7 +138,7 @@ test('a sweep removes only the expired leftovers of a killed run', async () => {
 }, 600_000);
 
 /** Repeats a command until the earlier runner's lease and its margin have expired. */
-async function onceTheLeaseHasEnded(args: Parameters<Laboratory['type']>[0]): Promise<TypedEnd> {
+async function afterLeaseExpires(args: Parameters<Laboratory['type']>[0]): Promise<TypedEnd> {
   const until = Date.now() + 120_000;
   for (;;) {
     const end = await lab.type(args);
@@ -170,7 +170,7 @@ test('a frozen destroy that wakes up removes nothing of a cluster created meanwh
     void frozen.then(({ said }) => never(new Error(`It ended and was never frozen: ${said}`)));
   });
   await moveElsewhere();
-  const again = await onceTheLeaseHasEnded([v1, 'create']);
+  const again = await afterLeaseExpires([v1, 'create']);
   expect(again.code, again.said).toBe(0);
   const instances = await lab.instances();
   expect(instances).toHaveLength(3);

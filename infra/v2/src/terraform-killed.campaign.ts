@@ -17,14 +17,14 @@ afterAll(() => lab[Symbol.asyncDispose]());
 const isLocked = async (): Promise<boolean> => (await lockSeen(lab)).there !== null;
 
 /** Whether the apply is half-way: subnets are created only after the VPC. */
-const someAreMade = async (): Promise<boolean> =>
+const isHalfApplied = async (): Promise<boolean> =>
   (await isLockNoted(lab)) && ((await lab.census())['subnet'] ?? 0) > 0;
 
 test('a killed Terraform leaves its lock, and the command explains what happens to it', async () => {
   const end = await typedWithTerraformKilled(lab, [v1, 'create'], {
     at: 'apply',
     who: 'terraform',
-    isTime: someAreMade,
+    isTime: isHalfApplied,
   });
   expectReasons(end, ['terraform-failed']);
   expect(end.said).toContain(phrases.lockRemains);

@@ -23,7 +23,7 @@ const everything = async () => ({
 });
 
 /** Repeats the command until the frozen runner's lease and its margin have expired. */
-async function onceTheLeaseHasEnded(): Promise<TypedEnd> {
+async function afterLeaseExpires(): Promise<TypedEnd> {
   const until = Date.now() + 60_000;
   for (;;) {
     const end = await lab.type([v2, 'upgrade']);
@@ -51,7 +51,7 @@ test('a runner frozen between its journal entry and its call changes nothing onc
       never(new Error(`It ended and was never frozen: ${said}`));
     });
   });
-  const second = await onceTheLeaseHasEnded();
+  const second = await afterLeaseExpires();
   expect(second.code, second.said).toBe(0);
   await lab.expectConverged();
 

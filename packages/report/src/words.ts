@@ -46,7 +46,7 @@ const origins: Readonly<Record<string, string>> = {
 };
 
 /** Describes the kind of source that an image's tag records. Other values are returned unchanged. */
-export function originInWords(from: string): string {
+export function describeOrigin(from: string): string {
   return origins[from] ?? from;
 }
 
@@ -57,7 +57,7 @@ export function memberWords({ quorum }: Pick<RunReport, 'quorum'>): {
 } {
   return quorum?.leaderless === true
     ? { present: 'nodes answering', out: 'not answering' }
-    : { present: 'voters', out: 'out of the voters' };
+    : { present: 'voters', out: 'not a voter' };
 }
 
 /** The placeholder for an unknown value in a table. */

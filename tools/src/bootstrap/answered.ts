@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Machine } from './probe.js';
 
 /** A successful check is cached for a day: long enough to spare most runs the wait, and short enough to notice a change. */
-const believedMs = 24 * 3600 * 1000;
+const cacheMs = 24 * 3600 * 1000;
 
 /** The checks that are cached between runs, because they take seconds. */
 type Question = 'registry' | 'moto';
@@ -18,12 +18,12 @@ export function answered(
 }
 
 /** Whether the check of `who` succeeded within the last day. */
-export async function answeredLately(machine: Machine, question: Question, who: string): Promise<boolean> {
+export async function succeededRecently(machine: Machine, question: Question, who: string): Promise<boolean> {
   const text = await readFile(fileOf(machine, question), 'utf8').catch(() => '');
-  const [, at, whoAnswered] = /^(\d+) (.+)\n$/.exec(text) ?? [];
+  const [, at, cachedTarget] = /^(\d+) (.+)\n$/.exec(text) ?? [];
   const age = machine.now - Number(at);
   // A timestamp in the future comes from a wrong clock, and is ignored.
-  return whoAnswered === who && age >= 0 && age < believedMs;
+  return cachedTarget === who && age >= 0 && age < cacheMs;
 }
 
 const fileOf = (machine: Machine, question: Question): string =>

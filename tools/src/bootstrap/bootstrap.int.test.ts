@@ -98,7 +98,7 @@ describe('a missing prerequisite gives one sentence and a next step, and nothing
     const answer = await execa(process.execPath, ['--import', older, firstStage], { reject: false });
     expect(answer.exitCode).toBe(1);
     expect(answer.stderr.trim()).toBe(
-      `bootstrap: Node.js ${version} does not fit: Moult's tools need 20.19, 22.13, or 24 and newer.\n  next: nvm install 22   (or any installer from nodejs.org)`,
+      `bootstrap: Node.js ${version} is not supported: Moult's tools need 20.19, 22.13, or 24 and newer.\n  next: nvm install 22   (or any installer from nodejs.org)`,
     );
   });
 
@@ -127,14 +127,16 @@ describe('a missing prerequisite gives one sentence and a next step, and nothing
     const answer = await bootstrap({ DOCKER_HOST: host });
     expect(answer.exitCode).toBe(1);
     expect(answer.stderr).toBe(
-      `bootstrap: Docker Engine: DOCKER_HOST is ${host}, and no engine answers there.\n  next: unset DOCKER_HOST`,
+      `bootstrap: Docker Engine: DOCKER_HOST is ${host}, but no Docker Engine responds there.\n  next: unset DOCKER_HOST`,
     );
   });
 
   test('an ordinary user, who may neither create loop devices nor use Docker', async () => {
     const answer = await bootstrapAsNobody();
     expect(answer.exitCode).toBe(1);
-    expect(answer.stderr).toMatch(/^bootstrap: rights: the local cloud needs root, .*\.\n {2}next: sudo /);
+    expect(answer.stderr).toMatch(
+      /^bootstrap: privileges: the local cloud needs root, .*\.\n {2}next: sudo /,
+    );
     expect(answer.stderr).toMatch(/\nbootstrap: Docker Engine: .*\.\n {2}next: sudo /);
   });
 
@@ -160,7 +162,7 @@ describe('a missing prerequisite gives one sentence and a next step, and nothing
     const answer = await bootstrap({ PATH: bin, MOULT_OFFLINE: '1' });
     expect(answer.exitCode).toBe(1);
     expect(answer.stderr).toMatch(
-      /^bootstrap: moto: the control plane .*\.\n {2}next: docker pull motoserver/,
+      /^bootstrap: moto: the local cloud's AWS emulator .*\.\n {2}next: docker pull motoserver/,
     );
   });
 

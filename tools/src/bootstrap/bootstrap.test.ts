@@ -9,7 +9,7 @@ import { canInstallDebianPackages } from './probe.js';
 import { environmentFile, missingText } from './render.js';
 import { fakePath } from './test-support/fake-path.js';
 import { machine } from './test-support/machine.js';
-import { probeRights } from './rights.js';
+import { probePrivileges } from './rights.js';
 import { platformOf, verifiedBinary } from './terraform.js';
 import { atLeast } from './version.js';
 
@@ -28,7 +28,7 @@ describe('versions', () => {
 
 test('a user other than root is told to repeat the command as root', async () => {
   const env = { npm_lifecycle_event: 'test' };
-  expect(await probeRights(machine({ isRoot: false, env }))).toMatchObject({
+  expect(await probePrivileges(machine({ isRoot: false, env }))).toMatchObject({
     kind: 'missing',
     next: 'sudo env PATH="$PATH" npm run test',
   });
@@ -54,7 +54,7 @@ describe('without an engine', () => {
     expect(await probeDocker(machine({}))).toMatchObject({ kind: 'installable' });
     expect(await probeDocker(machine({ isRoot: false }))).toMatchObject({
       kind: 'missing',
-      reason: 'no Docker Engine answers here.',
+      reason: 'no Docker Engine is running.',
       next: 'sudo env PATH="$PATH" npm run bootstrap',
     });
     // An installation from a package or a git URL has no npm scripts.

@@ -9,8 +9,8 @@ import { probeAwsCli, probeBoto3 } from './outside-clients.js';
 import type { Found } from './probe.js';
 import { probeProvider } from './provider.js';
 import { environmentFile, summary } from './render.js';
-import { probeRights } from './rights.js';
-import { roomAt } from './room.js';
+import { probePrivileges } from './rights.js';
+import { probeInotifyLimit } from './room.js';
 import { type Prober, settleAll } from './settle.js';
 import { probeSystemTools } from './system-packages.js';
 import { probeTerraform } from './terraform.js';
@@ -26,18 +26,18 @@ const home = isCheckout ? join(root, '.moult') : resolve(givenHome === '' ? '.mo
 const foundFile = isCheckout ? join(root, '.env.local') : join(home, 'found.env');
 
 /** The prerequisites of a rehearsal, in installation order. */
-const ofRehearsals: readonly Prober[] = [
-  probeRights,
+const rehearsalProbes: readonly Prober[] = [
+  probePrivileges,
   probeDocker,
   probeTerraform,
   probeProvider,
   probeMoto,
   probeSystemTools,
-  roomAt('/proc/sys/fs/inotify/max_user_instances'),
+  probeInotifyLimit('/proc/sys/fs/inotify/max_user_instances'),
 ];
 
 /** The additional prerequisites of the tests. */
-const ofTests: readonly Prober[] = [probeChromium, probeAwsCli, probeBoto3];
+const testProbes: readonly Prober[] = [probeChromium, probeAwsCli, probeBoto3];
 
 /**
  * Finds or installs the prerequisites. Returns the exit code: 0, or 1 after printing what is missing. `quiet` omits the table of what was
@@ -47,7 +47,7 @@ export async function bootstrap({ quiet }: { readonly quiet: boolean }): Promise
   const machine = await readMachine(home);
   const settled = await settleAll(
     machine,
-    isCheckout ? [...ofRehearsals, ...ofTests] : ofRehearsals,
+    isCheckout ? [...rehearsalProbes, ...testProbes] : rehearsalProbes,
     (text) => process.stderr.write(text),
   );
   if (settled === undefined) return 1;

@@ -12,15 +12,15 @@ const commands = ['chromium', 'google-chrome', 'google-chrome-stable'];
 export async function probeChromium(machine: Machine): Promise<Probe> {
   const there = await find(machine);
   if (there !== undefined) return found(there);
-  const named = nameGiven(machine);
+  const named = configuredPath(machine);
   if (named !== undefined) {
-    const reason = `MOULT_CHROMIUM is ${named}, and that is nothing that can be run.`;
+    const reason = `MOULT_CHROMIUM is ${named}, which is not an executable file.`;
     return { kind: 'missing', name, reason, next: 'unset MOULT_CHROMIUM' };
   }
   // Ubuntu's `chromium` package only installs a snap, which does not run everywhere.
   const isUbuntu = machine.distributions.includes('ubuntu');
   if (machine.offline || isUbuntu || !canInstallDebianPackages(machine)) {
-    const reason = 'no browser is on the PATH, and the tests look at the page of a report in one.';
+    const reason = 'no browser is on the PATH, and the tests of the report page need one.';
     return { kind: 'missing', name, reason, next: advice(machine) };
   }
   return { kind: 'installable', name, what: "Debian's chromium", install: () => install(machine) };
@@ -35,7 +35,7 @@ async function install(machine: Machine): Promise<Found> {
 
 /** The browser in MOULT_CHROMIUM, or else the first on the PATH. */
 async function find(machine: Machine): Promise<string | undefined> {
-  const named = nameGiven(machine);
+  const named = configuredPath(machine);
   if (named === undefined) {
     const places = await Promise.all(commands.map((command) => onPath(machine, command)));
     return places.find((place) => place !== undefined);
@@ -48,7 +48,7 @@ async function find(machine: Machine): Promise<string | undefined> {
 }
 
 /** An empty variable counts as unset. */
-function nameGiven(machine: Machine): string | undefined {
+function configuredPath(machine: Machine): string | undefined {
   const named = machine.env['MOULT_CHROMIUM'];
   return named === '' ? undefined : named;
 }

@@ -20,21 +20,21 @@ const startDeadlineMs = 60_000;
 export async function probeDocker(machine: Machine): Promise<Probe> {
   const chosen = machine.env['DOCKER_HOST'] ?? '';
   if (chosen !== '' && !chosen.startsWith('unix:///')) {
-    const reason = `DOCKER_HOST is ${chosen}, and the local cloud needs an engine on this very machine (a unix socket).`;
+    const reason = `DOCKER_HOST is ${chosen}, and the local cloud needs an engine on this machine (a unix socket).`;
     return missing(reason, 'unset DOCKER_HOST');
   }
   const socket = chosen === '' ? machine.dockerSocket : chosen.slice('unix://'.length);
-  const answer = await askEngine(socket);
+  const answer = await queryEngine(socket);
   if (answer.kind === 'engine') return usable(answer, socket);
   if (chosen !== '')
-    return missing(`DOCKER_HOST is ${chosen}, and no engine answers there.`, 'unset DOCKER_HOST');
+    return missing(`DOCKER_HOST is ${chosen}, but no Docker Engine responds there.`, 'unset DOCKER_HOST');
   if (answer.kind === 'forbidden') {
     return missing(
-      'a Docker Engine runs, but this user may not talk to it.',
+      'a Docker Engine runs, but this user has no permission to use it.',
       'sudo usermod -aG docker "$USER" && newgrp docker',
     );
   }
-  if (!canInstallDebianPackages(machine)) return missing('no Docker Engine answers here.', advice(machine));
+  if (!canInstallDebianPackages(machine)) return missing('no Docker Engine is running.', advice(machine));
   const dockerd = await onPath(machine, 'dockerd');
   const what = dockerd === undefined ? "Debian's docker.io, started" : `${dockerd}, started`;
   return { kind: 'installable', name, what, install: () => start(machine, dockerd) };
@@ -55,9 +55,9 @@ async function start(machine: Machine, dockerd: string | undefined): Promise<Fou
   const socket = machine.dockerSocket;
   // Installing the package may have started the engine already, where an init system runs.
   if (existsSync('/run/systemd/system')) await execa('systemctl', ['start', 'docker']);
-  else if ((await askEngine(socket)).kind !== 'engine')
+  else if ((await queryEngine(socket)).kind !== 'engine')
     return found(await spawnEngine(machine, socket), socket);
-  return found(await untilEngineAnswers(machine, socket, () => undefined), socket);
+  return found(await waitForEngine(machine, socket, () => undefined), socket);
 }
 
 async function installEngine(machine: Machine): Promise<void> {
@@ -76,17 +76,17 @@ async function spawnEngine(machine: Machine, socket: string): Promise<string> {
   engine.once('error', (error) => (ended = error.message));
   engine.once('exit', (code, signal) => (ended = `it ended with ${signal ?? `exit code ${String(code)}`}`));
   engine.unref();
-  return untilEngineAnswers(machine, socket, () => ended);
+  return waitForEngine(machine, socket, () => ended);
 }
 
-async function untilEngineAnswers(
+async function waitForEngine(
   machine: Machine,
   socket: string,
   ended: () => string | undefined,
 ): Promise<string> {
   const deadline = performance.now() + startDeadlineMs;
   while (performance.now() < deadline) {
-    const answer = await askEngine(socket);
+    const answer = await queryEngine(socket);
     if (answer.kind === 'engine') return answer.version;
     const why = ended();
     if (why !== undefined) throw new Error(`dockerd did not start: ${why}; its log is ${logFile(machine)}`);
@@ -124,7 +124,7 @@ type EngineAnswer = Engine | { readonly kind: 'forbidden' | 'silent' };
 const info = z.object({ ServerVersion: z.string(), SecurityOptions: z.array(z.string()).nullish() });
 
 /** Queries the engine's socket, because a `docker` command on the PATH does not prove that an engine runs. */
-async function askEngine(socketPath: string): Promise<EngineAnswer> {
+async function queryEngine(socketPath: string): Promise<EngineAnswer> {
   return new Promise((resolve) => {
     const call = request({ socketPath, path: '/info', timeout: 5000 }, (response) => {
       let body = '';

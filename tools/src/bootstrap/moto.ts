@@ -1,5 +1,5 @@
 import { execa } from 'execa';
-import { answered, answeredLately } from './answered.js';
+import { answered, succeededRecently } from './answered.js';
 import { debianCandidate, hasPackageLists, installDebianPackages, readPackageLists } from './debian.js';
 import { onPath } from './on-path.js';
 import { canInstallDebianPackages, type Found, type Machine, type Probe } from './probe.js';
@@ -21,7 +21,7 @@ export async function probeMoto(machine: Machine): Promise<Probe> {
   const server = await onPath(machine, 'moto_server');
   if (server !== undefined) {
     // Even `--help` loads all of moto, which would take most of bootstrap's time.
-    if (await answeredLately(machine, 'moto', server)) return found(server);
+    if (await succeededRecently(machine, 'moto', server)) return found(server);
     if (await succeeds(machine, server, ['--help']))
       return { ...found(server), files: answered(machine, 'moto', server) };
   }
@@ -38,12 +38,12 @@ async function installable(machine: Machine): Promise<Probe> {
     return { kind: 'installable', name, what: `Debian's ${pythonModule} ${candidate}`, install };
   }
   if (machine.offline) {
-    const reason = `the control plane behind the local cloud is neither here as image ${motoImage} nor as moto_server on the PATH.`;
+    const reason = `the local cloud's AWS emulator is not installed: there is no image ${motoImage} and no moto_server on the PATH.`;
     return { kind: 'missing', name, reason, next: `docker pull ${motoImage}` };
   }
   // Debian's version is unknown until the package lists are updated, which a probe may not do.
   if (mayInstall && !(await hasPackageLists(machine))) {
-    const what = `Debian's ${pythonModule}, or image ${motoImage} where that is too old`;
+    const what = `Debian's ${pythonModule}, or image ${motoImage} if that is too old`;
     return { kind: 'installable', name, what, install: () => installEither(machine) };
   }
   return { kind: 'installable', name, what: `image ${motoImage}, pulled`, install: () => pull(machine) };

@@ -19,6 +19,6 @@ test.each([
   const here = machine({ env: { PATH: bin.path }, offline: false });
   for (const probe of [await probeAwsCli(here), await probeBoto3(here)]) {
     if (probe.kind !== 'optional') throw new Error(`it is ${probe.kind}`);
-    expect(probe.without).toMatch(/^the tests tell no story .* To get it: pip install /);
+    expect(probe.without).toMatch(/^the local cloud is not tested .* To get it: pip install /);
   }
 });

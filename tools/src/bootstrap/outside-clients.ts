@@ -3,7 +3,7 @@ import { onPath } from './on-path.js';
 import type { Machine, Probe } from './probe.js';
 
 /** The consequence of a missing client. The AWS SDK for JavaScript is a dependency, so it is always tested. */
-const without = 'the tests tell no story of the local cloud through it.';
+const without = 'the local cloud is not tested with this client.';
 
 /** Finds the AWS CLI, but never installs it. A test exercises the local cloud with every AWS client that the host has. */
 export async function probeAwsCli(machine: Machine): Promise<Probe> {

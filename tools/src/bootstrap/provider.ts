@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { answered, answeredLately } from './answered.js';
+import { answered, succeededRecently } from './answered.js';
 import { condaFolder, type CondaPackage, findMicromamba, installFromCondaForge } from './conda-forge.js';
 import { isReachable } from './download.js';
 import type { Found, Machine, Probe } from './probe.js';
@@ -32,7 +32,7 @@ export async function probeProvider(machine: Machine): Promise<Probe> {
   const mirror = findMirror(machine, registry, await mirrorCandidates(machine));
   if (mirror !== undefined) return foundInMirror(machine, mirror, registry);
   const onFirstUse = found(`${registry}, on first use`);
-  if (!machine.offline && (await answeredLately(machine, 'registry', registry))) return onFirstUse;
+  if (!machine.offline && (await succeededRecently(machine, 'registry', registry))) return onFirstUse;
   if (!machine.offline && (await isReachable(machine, `https://${registry}/.well-known/terraform.json`)))
     return { ...onFirstUse, files: answered(machine, 'registry', registry) };
   // conda-forge's mirror is of no use to OpenTofu.
@@ -41,7 +41,7 @@ export async function probeProvider(machine: Machine): Promise<Probe> {
     const what = `${version} from conda-forge`;
     return { kind: 'installable', name, what, install: () => installWithMicromamba(machine, micromamba) };
   }
-  const reason = `provider hashicorp/aws ${version} of ${registry} is in no mirror on this machine, and the registry does not answer.`;
+  const reason = `provider hashicorp/aws ${version} of ${registry} is in no mirror on this machine, and the registry is unreachable.`;
   const command = maker === 'OpenTofu' ? 'tofu' : 'terraform';
   const next = `on a machine with a network: ${command} providers mirror DIR; then copy DIR to ~/.terraform.d/plugins here`;
   return { kind: 'missing', name, reason, next };

@@ -1,9 +1,9 @@
 import type { Machine, Probe } from './probe.js';
 
-const name = 'rights';
+const name = 'privileges';
 
 /** Checks for root on Linux, which the local cloud needs for loop devices, routes and network namespaces. */
-export function probeRights(machine: Machine): Promise<Probe> {
+export function probePrivileges(machine: Machine): Promise<Probe> {
   if (machine.platform !== 'linux') {
     const next = 'run it inside a Linux VM (Lima, or the dev container)';
     return Promise.resolve({

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { roomAt } from './room.js';
+import { probeInotifyLimit } from './room.js';
 import { machine } from './test-support/machine.js';
 
 let folder: string;
@@ -15,22 +15,22 @@ afterEach(() => rm(folder, { recursive: true }));
 
 test('an inotify limit for twenty instances is raised to one for eighty, once all else is present', async () => {
   await writeFile(limit, '128\n');
-  const probe = await roomAt(limit)(machine({ isRoot: true }));
+  const probe = await probeInotifyLimit(limit)(machine({ isRoot: true }));
   if (probe.kind !== 'installable') throw new Error(`it is ${probe.kind}`);
   expect(await readFile(limit, 'utf8')).toBe('128\n');
-  expect(await probe.install()).toMatchObject({ kind: 'found', detail: '512 instances of inotify' });
+  expect(await probe.install()).toMatchObject({ kind: 'found', detail: '512 inotify instances' });
 });
 
 test('a higher or unknown limit is unchanged', async () => {
   await writeFile(limit, '8192\n');
-  expect(await roomAt(limit)(machine({ isRoot: true }))).toMatchObject({ kind: 'found' });
+  expect(await probeInotifyLimit(limit)(machine({ isRoot: true }))).toMatchObject({ kind: 'found' });
   await rm(limit);
-  expect(await roomAt(limit)(machine({ isRoot: true }))).toMatchObject({ kind: 'found' });
+  expect(await probeInotifyLimit(limit)(machine({ isRoot: true }))).toMatchObject({ kind: 'found' });
 });
 
 test('a user who cannot change the limit gets the command, and is not stopped', async () => {
   await writeFile(limit, '128\n');
-  expect(await roomAt(limit)(machine({ isRoot: false }))).toMatchObject({
+  expect(await probeInotifyLimit(limit)(machine({ isRoot: false }))).toMatchObject({
     kind: 'optional',
     without: expect.stringContaining('sudo sysctl -w fs.inotify.max_user_instances=512') as string,
   });
@@ -38,7 +38,7 @@ test('a user who cannot change the limit gets the command, and is not stopped', 
 
 test('a read-only limit does not stop bootstrap', async () => {
   await writeFile(limit, '128\n');
-  const probe = await roomAt(limit)(machine({ isRoot: true }));
+  const probe = await probeInotifyLimit(limit)(machine({ isRoot: true }));
   if (probe.kind !== 'installable') throw new Error(`it is ${probe.kind}`);
   await rm(folder, { recursive: true });
   expect(await probe.install()).toMatchObject({ kind: 'found' });

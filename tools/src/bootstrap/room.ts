@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import type { Found, Machine, Probe } from './probe.js';
 
-const name = 'room';
+const name = 'inotify limit';
 
 /**
  * An inotify limit for eighty local instances. Each runs systemd, which uses about six of root's inotify instances. Four concurrent test
@@ -10,13 +10,13 @@ const name = 'room';
 const enough = 512;
 
 /** Checks and raises the inotify limit. `limit` is the kernel's file (proc_sys_fs(5)); a change lasts until the next boot. */
-export const roomAt =
+export const probeInotifyLimit =
   (limit: string) =>
   async (machine: Machine): Promise<Probe> => {
     const now = await instances(limit);
     if (now === undefined || now >= enough) return found(now);
     if (!machine.isRoot) {
-      const without = `room for more than about 20 machines at a time: sudo sysctl -w fs.inotify.max_user_instances=${String(enough)}`;
+      const without = `needed for more than about 20 local instances at a time: sudo sysctl -w fs.inotify.max_user_instances=${String(enough)}`;
       return { kind: 'optional', name, without };
     }
     const install = async (): Promise<Found> => {
@@ -39,6 +39,6 @@ async function instances(limit: string): Promise<number | undefined> {
 }
 
 function found(now: number | undefined): Found {
-  const detail = now === undefined ? 'no limit that is told' : `${String(now)} instances of inotify`;
+  const detail = now === undefined ? 'unknown' : `${String(now)} inotify instances`;
   return { kind: 'found', name, detail };
 }

@@ -37,7 +37,7 @@ async function settle(probe: Probe, say: (text: string) => void): Promise<Settle
   } catch (error) {
     // eslint-disable-next-line no-restricted-syntax -- nothing of ours is built yet
     const reason = error instanceof Error ? error.message : String(error);
-    const next = 'mend what the message names, then run the same command again';
+    const next = 'fix the error above, then run the same command again';
     say(missingText([{ kind: 'missing', name: probe.name, reason, next }]));
     return undefined;
   }

@@ -4,7 +4,7 @@ import { build } from 'esbuild';
 import { glob } from 'tinyglobby';
 import { licencesOf } from './licences.js';
 import { lateImports } from './late-imports.js';
-import { beginningOf, ownPlaces } from './own-places.js';
+import { bundleHeader, preserveSourcePaths } from './own-places.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 
@@ -48,7 +48,7 @@ export async function writeBundle(
     external: native,
     // Prefer ES modules to CommonJS, because they can be tree-shaken.
     mainFields: ['module', 'main'],
-    plugins: [lateImports, ownPlaces(root)],
+    plugins: [lateImports, preserveSourcePaths(root)],
     metafile: true,
     write: false,
     logLevel: 'warning',
@@ -56,7 +56,7 @@ export async function writeBundle(
   for (const { path, text } of outputFiles) {
     await mkdir(dirname(path), { recursive: true });
     const up = relative(dirname(path), folder).split(sep).join('/');
-    await writeFile(path, begun(text, beginningOf(up === '' ? './' : `${up}/`)));
+    await writeFile(path, begun(text, bundleHeader(up === '' ? './' : `${up}/`)));
     if (text.startsWith('#!')) await chmod(path, 0o755);
   }
   for (const file of await glob([...files], { cwd: root, dot: true }))

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { atItsPlace, beginningOf } from './own-places.js';
+import { rewriteImportMeta, bundleHeader } from './own-places.js';
 
 test('a bundled module finds the files that were beside its source', () => {
   const text = "const one = join(import.meta.dirname, '../x');\nconst two = new URL('y', import.meta.url);\n";
-  expect(atItsPlace(text, 'infra/v2/src/identity.ts')).toBe(
+  expect(rewriteImportMeta(text, 'infra/v2/src/identity.ts')).toBe(
     'const one = join(moultPath("infra/v2/src"), \'../x\');\n' +
       'const two = new URL(\'y\', moultUrl("infra/v2/src/identity.ts"));\n',
   );
-  expect(beginningOf('../../')).toContain('new URL("../../", import.meta.url)');
+  expect(bundleHeader('../../')).toContain('new URL("../../", import.meta.url)');
 });

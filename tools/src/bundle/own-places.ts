@@ -6,14 +6,14 @@ import type { Plugin } from 'esbuild';
  * An esbuild plugin that makes `import.meta` refer to a module's original path below the bundle's root. Modules then still find
  * neighbouring files, such as image definitions, manifests and child programs.
  */
-export function ownPlaces(root: string): Plugin {
+export function preserveSourcePaths(root: string): Plugin {
   return {
     name: 'own-places',
     setup: (build) => {
       build.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
         const own = relative(root, path).split(sep).join('/');
         if (own.startsWith('..') || own.includes('node_modules/')) return undefined;
-        return { contents: atItsPlace(await readFile(path, 'utf8'), own), loader: 'ts' };
+        return { contents: rewriteImportMeta(await readFile(path, 'utf8'), own), loader: 'ts' };
       });
       // jiti loads its compiler through `createRequire`, which esbuild cannot follow.
       build.onLoad({ filter: /[\\/]jiti[\\/]lib[\\/]jiti\.mjs$/ }, async ({ path }) => {
@@ -30,14 +30,14 @@ export function ownPlaces(root: string): Plugin {
 }
 
 /** Rewrites a module's `import.meta` to refer to `own`, its source path from the repository root. Pure. */
-export function atItsPlace(text: string, own: string): string {
+export function rewriteImportMeta(text: string, own: string): string {
   return text
     .replaceAll('import.meta.dirname', `moultPath(${JSON.stringify(dirname(own))})`)
     .replaceAll('import.meta.url', `moultUrl(${JSON.stringify(own)})`);
 }
 
 /** The header of every file in a bundle. `up` is the relative path to the bundle's root, such as `../../`. Pure. */
-export function beginningOf(up: string): string {
+export function bundleHeader(up: string): string {
   return [
     "import { createRequire as moultRequire } from 'node:module';",
     "import { fileURLToPath as moultToPath } from 'node:url';",

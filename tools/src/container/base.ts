@@ -48,20 +48,20 @@ const pullMs = 120_000;
 export async function baseImage(env: Readonly<Record<string, string | undefined>>): Promise<string> {
   const tag = `moult-base:${suite}-${recipe}`;
   if ((await inspected(tag, '{{.Id}}')) !== null) return tag;
-  if (await isThere(published, env['MOULT_OFFLINE'] !== '1')) await fromPublished(published, tag);
+  if (await isAvailable(published, env['MOULT_OFFLINE'] !== '1')) await fromPublished(published, tag);
   else if (await canBootstrap()) await fromPackages(tag);
   else
     throw new CannotBuild(
-      `No image can begin with ${published}, which no registry gave, nor with Debian's packages, because mmdebstrap is not installed.`,
+      `Cannot build the base image: ${published} could not be pulled, and mmdebstrap is not installed.`,
       'sudo apt-get install mmdebstrap debian-archive-keyring gpg',
     );
   return tag;
 }
 
-async function isThere(image: string, mayPull: boolean): Promise<boolean> {
+async function isAvailable(image: string, mayPull: boolean): Promise<boolean> {
   if ((await inspected(image, '{{.Id}}')) !== null) return true;
   if (!mayPull) return false;
-  process.stderr.write(`${image}: asking the registry …\n`);
+  process.stderr.write(`${image}: pulling …\n`);
   const pulled = await execa('docker', ['pull', '--quiet', image], { reject: false, timeout: pullMs });
   if (pulled.failed) process.stderr.write(`${pulled.stderr.trim() || pulled.shortMessage}\n`);
   return !pulled.failed;
@@ -72,7 +72,7 @@ async function canBootstrap(): Promise<boolean> {
 }
 
 async function fromPackages(tag: string): Promise<void> {
-  process.stderr.write(`${tag}: a base of Debian's packages, by mmdebstrap …\n`);
+  process.stderr.write(`${tag}: building the base image from Debian's packages with mmdebstrap …\n`);
   const options = ['--quiet', '--variant=minbase', `--include=${packages.join(',')}`, ...left, kept];
   const child = spawn('mmdebstrap', [...options, suite, '-'], {
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -86,14 +86,14 @@ async function fromPackages(tag: string): Promise<void> {
   if (code === 0) return;
   await docker(['image', 'rm', tag]);
   throw new CannotBuild(
-    `mmdebstrap ended with exit code ${String(code)}; what it said stands above.`,
-    'mend what it names, then run the same command again',
+    `mmdebstrap exited with code ${String(code)}; see its output above.`,
+    'fix that error, then run the same command again',
   );
 }
 
 /** Builds the base image from an image that has apt. */
 async function fromPublished(image: string, tag: string): Promise<void> {
-  process.stderr.write(`${tag}: a base of ${image} …\n`);
+  process.stderr.write(`${tag}: building the base image from ${image} …\n`);
   await execa('docker', ['build', '--tag', tag, '-'], {
     input: `FROM ${image}\nRUN ${install}\n`,
     stdout: process.stderr,

@@ -6,7 +6,7 @@ import { writeLayer } from './layer.js';
 const scratch = resolve(import.meta.dirname, '../../../.moult/containers');
 
 /** The additions to a base image. */
-export interface OnTop {
+export interface ImageAdditions {
   readonly tag: string;
   /** A folder whose contents are copied to the image's root. */
   readonly files: string;
@@ -15,7 +15,7 @@ export interface OnTop {
 }
 
 /** Builds an image on top of another. The layer is reproducible, so a registry stores it only once. */
-export async function buildOn(base: string, { tag, files, lines }: OnTop): Promise<void> {
+export async function buildOn(base: string, { tag, files, lines }: ImageAdditions): Promise<void> {
   await using context = await scratchFolder('context');
   await writeLayer(files, join(context.path, 'layer.tar'));
   // ADD keeps an archive's dates, whereas COPY would give folders the current date.

@@ -59,7 +59,7 @@ async function extract(root: string, commit: string, folder: string): Promise<vo
   const found = await execa('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: root, reject: false });
   if (found.exitCode !== 0) {
     throw new Error(
-      `This clone does not have the released commit ${commit}. Type: git fetch --unshallow origin, and run the test again.`,
+      `This clone does not have the released commit ${commit}. Run git fetch --unshallow origin, then run the test again.`,
     );
   }
   // Extract under a temporary name, so that a killed run leaves no partial checkout.

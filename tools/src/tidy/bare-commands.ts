@@ -16,7 +16,7 @@ export const bareCommands: Rule = (files) =>
   files
     .filter(({ path }) => path.endsWith('.md'))
     .flatMap(({ path, text }) =>
-      matches({ path, text: codeOf(text) }, bare, (found) => `"${found.trim()}" is typed without npx`),
+      matches({ path, text: codeOf(text) }, bare, (found) => `"${found.trim()}" must be run with npx`),
     );
 
 /** Blanks all lines of a document outside its code blocks. */

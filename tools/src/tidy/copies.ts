@@ -27,7 +27,7 @@ export const equalCopies: Rule = (files) =>
 function differing(path: string, file: SourceFile | undefined, first: SourceFile): Violation[] {
   const body = bodyOf(file?.text ?? '');
   if (body !== undefined && body === bodyOf(first.text)) return [];
-  return [{ path, line: 1, message: `its first function is no copy of that in ${first.path} any more` }];
+  return [{ path, line: 1, message: `its first function no longer matches that in ${first.path}` }];
 }
 
 /** The body of a file's first exported function. */

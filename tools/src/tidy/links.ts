@@ -12,7 +12,7 @@ export const links: Rule = (files) => {
   const headings = new Map(documents.map((document) => [document.path, anchors(document)]));
   return documents.flatMap((document) =>
     targets(document).flatMap(({ url, line }): Violation[] => {
-      const reason = deadBecause(document.path, url, { paths, headings });
+      const reason = brokenLinkReason(document.path, url, { paths, headings });
       return reason === undefined ? [] : [{ path: document.path, line, message: `${url}: ${reason}` }];
     }),
   );
@@ -23,7 +23,7 @@ interface Repository {
   readonly headings: ReadonlyMap<string, ReadonlySet<string>>;
 }
 
-function deadBecause(from: string, url: string, { paths, headings }: Repository): string | undefined {
+function brokenLinkReason(from: string, url: string, { paths, headings }: Repository): string | undefined {
   if (/^[a-z][a-z+.-]*:/i.test(url)) return undefined;
   const [file = '', anchor] = decodeURI(url).split('#');
   const target = file === '' ? from : normalize(join(dirname(from), file)).replace(/\/$/, '');

@@ -38,7 +38,7 @@ const violations = rules.flatMap((rule) => rule(files));
 for (const { path, line, message } of violations) {
   process.stderr.write(`${path}:${String(line)}  ${message}\n`);
 }
-process.stderr.write(`tidy: ${String(files.length)} files, ${String(violations.length)} to mend\n`);
+process.stderr.write(`tidy: ${String(files.length)} files, ${String(violations.length)} violations\n`);
 process.exitCode = violations.length > 0 ? 1 : 0;
 
 /** Reads the files that git tracks or would track. Without git, it reads all files that .gitignore does not name. */

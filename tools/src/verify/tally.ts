@@ -43,10 +43,10 @@ export interface Failure {
  * The most lines of an error that the summary repeats. Half come from its end, where a failed command prints its reason. The job's log has
  * all of it.
  */
-const linesOfAnError = 24;
+const maxErrorLines = 24;
 
 /** The longest line of an error in the summary (characters). Of a longer one, only the end is kept. */
-const lineOfAnError = 1_500;
+const maxErrorLineLength = 1_500;
 
 /** Counts the tests in a Vitest result file. An invalid file was cut off, so it counts as one failure. */
 export function tallyOf(json: string): Tally {
@@ -105,10 +105,12 @@ export function sum(tallies: readonly Tally[]): Tally {
 /** The beginning and the end of an error or a log, without colours. */
 export function gist(text: string): string {
   const whole = stripVTControlCharacters(text).trimEnd().split('\n');
-  const lines = whole.map((line) => (line.length > lineOfAnError ? `…${line.slice(-lineOfAnError)}` : line));
-  if (lines.length <= linesOfAnError) return lines.join('\n');
-  const half = linesOfAnError / 2;
-  const left = `… ${String(lines.length - linesOfAnError)} more lines …`;
+  const lines = whole.map((line) =>
+    line.length > maxErrorLineLength ? `…${line.slice(-maxErrorLineLength)}` : line,
+  );
+  if (lines.length <= maxErrorLines) return lines.join('\n');
+  const half = maxErrorLines / 2;
+  const left = `… ${String(lines.length - maxErrorLines)} more lines …`;
   return [...lines.slice(0, half), left, ...lines.slice(-half)].join('\n');
 }
 

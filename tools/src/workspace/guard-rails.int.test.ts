@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import { lintSins } from './lint-sins.js';
+import { lintViolations } from './lint-sins.js';
 import { type ScratchWorkspace, scratchWorkspace } from './scratch.js';
 
 let scratch: ScratchWorkspace;
@@ -50,11 +50,11 @@ describe('lint refuses', () => {
   };
 
   beforeAll(async () => {
-    for (const { path, text } of lintSins) await scratch.write(path, text);
+    for (const { path, text } of lintViolations) await scratch.write(path, text);
     // Nx reads the project graph for two of the rules; a stale one would miss the new imports.
     await scratch.run('nx', ['reset', '--onlyWorkspaceData']);
     await scratch.run('nx', ['graph', '--file=graph.json']);
-    const files = lintSins.map(({ path }) => path);
+    const files = lintViolations.map(({ path }) => path);
     const projects = [...new Set(files.map((path) => path.split('/').slice(0, 2).join('/')))];
     await lint([...files, ...projects.map((project) => `${project}/package.json`)], '.', atOnce);
     for (const project of projects) {
@@ -64,7 +64,7 @@ describe('lint refuses', () => {
     }
   });
 
-  test.each(lintSins)('$sin', ({ path, rule }) => {
+  test.each(lintViolations)('$sin', ({ path, rule }) => {
     const place = rule === '@nx/dependency-checks' ? 'packages/local-cloud/package.json' : path;
     expect(byTarget.get(place)).toContain(rule);
     expect(atOnce.get(place)).toContain(rule);
@@ -79,7 +79,7 @@ const soundness: readonly [string, ...string[]] = [
 ];
 
 /** Violations that other tools must catch, each with the command that must fail and its expected output. */
-const otherSins: readonly {
+const otherViolations: readonly {
   sin: string;
   plant: (scratch: ScratchWorkspace) => Promise<void>;
   command: readonly [string, ...string[]];
@@ -233,7 +233,7 @@ const otherSins: readonly {
 describe('the build refuses', () => {
   // Remove the lint violations first, because one may mask another: importing node:fs brings in the types of `process`.
   beforeAll(async () => {
-    for (const { path } of lintSins) await scratch.remove(path);
+    for (const { path } of lintViolations) await scratch.remove(path);
   });
 
   const expectRefused = ({ all, exitCode }: { all: string; exitCode: number }, says: RegExp): void => {
@@ -243,7 +243,7 @@ describe('the build refuses', () => {
 
   // Tidy reports every violation, so one run serves for all of them.
   describe('through tidy', () => {
-    const sins = otherSins.filter(({ command }) => command === tidy);
+    const sins = otherViolations.filter(({ command }) => command === tidy);
     let answer: { all: string; exitCode: number };
 
     beforeAll(async () => {
@@ -254,7 +254,7 @@ describe('the build refuses', () => {
     test.each(sins)('$sin', ({ says }) => expectRefused(answer, says));
   });
 
-  test.each(otherSins.filter(({ command }) => command !== tidy))(
+  test.each(otherViolations.filter(({ command }) => command !== tidy))(
     '$sin',
     async ({ plant, command: [program, ...args], says }) => {
       await plant(scratch);

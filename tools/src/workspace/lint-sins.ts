@@ -1,5 +1,5 @@
 /** A file with a deliberate violation, and the lint rule that must report it. */
-export interface LintSin {
+export interface LintViolation {
   readonly sin: string;
   readonly path: string;
   readonly text: string;
@@ -8,7 +8,7 @@ export interface LintSin {
 }
 
 /** One violation for each lint rule that the repository relies on. */
-export const lintSins: readonly LintSin[] = [
+export const lintViolations: readonly LintViolation[] = [
   {
     sin: 'a literal is spread where the compiler would find a misspelt property',
     path: 'packages/local-cloud/src/sin-spread.ts',

@@ -31,14 +31,14 @@ function actionOf({ service, action }: CallRecord): string {
 }
 
 /** The IAM authorization requests of a call, for S3 objects and mutating EC2 calls. Resources with unknown tags are omitted. Pure. */
-export function askedBy(call: CallRecord, tags: TagsById): readonly Asked[] {
+export function authorizationsOf(call: CallRecord, tags: TagsById): readonly Asked[] {
   const { service, action, parameters } = call;
   if (service === 's3' && parameters['Key'] !== undefined) {
     const resource = `arn:aws:s3:::${parameters['Bucket'] ?? ''}/${parameters['Key']}`;
     return [{ action: actionOf(call), resource }];
   }
   if (service !== 'ec2' || /^(Describe|Get)/.test(action)) return [];
-  return [...aboutNamed(call, tags), ...aboutMade(call)];
+  return [...forExistingResources(call, tags), ...forNewResources(call)];
 }
 
 const types: Readonly<Record<string, string>> = {
@@ -56,7 +56,7 @@ const types: Readonly<Record<string, string>> = {
   vpc: 'vpc',
 };
 
-function aboutNamed(call: CallRecord, tags: TagsById): readonly Asked[] {
+function forExistingResources(call: CallRecord, tags: TagsById): readonly Asked[] {
   return Object.entries(call.parameters).flatMap(([name, id]) => {
     // Ids in tag values, template data and rule sources are not resources that the call acts on.
     const isTold = /^(Tag|LaunchTemplateData|IpPermissions)/.test(name);
@@ -67,7 +67,7 @@ function aboutNamed(call: CallRecord, tags: TagsById): readonly Asked[] {
   });
 }
 
-function aboutMade(call: CallRecord): readonly Asked[] {
+function forNewResources(call: CallRecord): readonly Asked[] {
   const { action, parameters } = call;
   const given = tagsGiven(parameters);
   // RunInstances creates all three resource types, whether or not they are tagged.

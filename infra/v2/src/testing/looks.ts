@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Looks } from './count-looks.js';
 
 /** Counts the SSH sessions and S3 reads of a command that runs with `env`. */
-export function countingLooks(folder: string): {
+export function countReads(folder: string): {
   readonly env: Readonly<Record<string, string>>;
   /** Reads the counts after the command has exited. */
   readonly read: () => Promise<Looks>;

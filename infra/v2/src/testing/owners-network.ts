@@ -50,7 +50,7 @@ export async function addEndpoint(
 }
 
 /** EC2's description of the owner's network, without the number of free addresses. */
-export async function asItStands(ec2: EC2Client, { vpc, subnets }: OwnersNetwork): Promise<unknown> {
+export async function describeNetwork(ec2: EC2Client, { vpc, subnets }: OwnersNetwork): Promise<unknown> {
   const Filters = [{ Name: 'vpc-id', Values: [vpc] }];
   const { Subnets = [] } = await ec2.send(new DescribeSubnetsCommand({ Filters }));
   const reserved = subnets.map(async (SubnetId) => {

@@ -2,7 +2,7 @@ import { DescribeTagsCommand } from '@aws-sdk/client-ec2';
 import { CreateAccessKeyCommand, CreateUserCommand } from '@aws-sdk/client-iam';
 import { allows, type PolicyDocument } from '@moult/aws';
 import type { CallRecord } from '@moult/local-cloud';
-import { actionsOf, askedBy } from './asked-of-iam.js';
+import { actionsOf, authorizationsOf } from './asked-of-iam.js';
 import type { Laboratory } from '@moult/laboratory';
 
 /** The differences between an IAM policy and an operator's recorded calls. */
@@ -70,7 +70,7 @@ export class Permissions {
   }
 
   #denied(policy: PolicyDocument, call: CallRecord): readonly string[] {
-    const asked = askedBy(call, this.#tags);
+    const asked = authorizationsOf(call, this.#tags);
     return asked
       .filter((one) => !allows(policy, one))
       .map(({ action, resource, context }) => `${action} on ${resource} ${JSON.stringify(context)}`);

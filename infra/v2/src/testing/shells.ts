@@ -7,7 +7,7 @@ const waitMs = 30_000;
 const keepBytes = 16 * 1024 * 1024;
 
 /** Runs a shell script on an instance, and returns its output. */
-export async function saysOn(sshPool: SshPool, instance: string, script: string): Promise<string> {
+export async function runOn(sshPool: SshPool, instance: string, script: string): Promise<string> {
   const session = await sshPool.open(instance, waitMs);
   return (await session.exec(script, { deadlineMs: waitMs, keepBytes })).stdout.trim();
 }

@@ -40,7 +40,7 @@ async function upgraded(sick: 'sick' | 'good' = 'good'): Promise<RunReportInput>
   };
 }
 
-const convergenceCheck = 'the run ended with the proof that nothing is left to do';
+const convergenceCheck = 'the run finished with no pending changes';
 
 test('a completed upgrade passes without traffic data, and its report can be parsed and rendered', async () => {
   const report = runReport(await upgraded());

@@ -53,7 +53,7 @@ function isDone(entries: readonly Entry[]): boolean {
 
 /** Exit code 0 means that the final convergence check passed. */
 function provedCheck(ended: CommandEnd): ReportParts['checks'][number] {
-  const name = 'the run ended with the proof that nothing is left to do';
+  const name = 'the run finished with no pending changes';
   if (ended.kind === 'failed') return { name, held: 'no', evidence: ended.says };
   return { name, held: ended.code === 0 ? 'yes' : 'no', evidence: `exit code ${String(ended.code)}` };
 }

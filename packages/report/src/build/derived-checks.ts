@@ -82,7 +82,7 @@ function versions({ serviceVersion, service }: Plan, rows: readonly NodeRow[]): 
   }
   const silent = rows.filter(({ version }) => version.after === null).map(({ node }) => node);
   return silent.length > 0
-    ? [{ name, held: 'undecided', evidence: `nothing is known of ${silent.join(', ')}` }]
+    ? [{ name, held: 'undecided', evidence: `no version was reported by ${silent.join(', ')}` }]
     : [{ name, held: 'yes', evidence: `${told.length} of ${rows.length}` }];
 }
 

@@ -23,7 +23,7 @@ export function marksOf(entries: readonly Entry[], faults: readonly Fault[]): re
   return [...marks, ...injected].sort((a, b) => a.at - b.at);
 }
 
-const wishes = { paused: 'pause', resumed: 'resume', aborted: 'abort' } as const;
+const requestMarks = { paused: 'pause', resumed: 'resume', aborted: 'abort' } as const;
 
 function markOf({ at, by, fact }: Entry): Mark | null {
   if (fact.kind === 'halted') {
@@ -32,7 +32,7 @@ function markOf({ at, by, fact }: Entry): Mark | null {
   }
   if (fact.kind === 'runner-attached') return { at, kind: 'runner', node: null, says: `${by} took over` };
   if (fact.kind === 'paused' || fact.kind === 'resumed' || fact.kind === 'aborted') {
-    return { at, kind: wishes[fact.kind], node: null, says: `${fact.kind}: ${fact.because}` };
+    return { at, kind: requestMarks[fact.kind], node: null, says: `${fact.kind}: ${fact.because}` };
   }
   return null;
 }

@@ -40,7 +40,7 @@ describe('the verdict', () => {
     ];
     expect(verdict({ ...good, checks })).toEqual([
       'failed',
-      'Did not hold: no acknowledged write was lost (kv-2 lacks key 7).',
+      'Check failed: no acknowledged write was lost (kv-2 lacks key 7).',
     ]);
   });
 
@@ -54,7 +54,7 @@ describe('the verdict', () => {
     expect(reportOf({ ...slow, speed: [busy] }).checks).toContainEqual(busy);
     expect(verdict({ ...slow, speed: [{ ...busy, held: 'no', evidence: '6.2 s' }] })).toEqual([
       'failed',
-      `Did not hold: ${name} (6.2 s).`,
+      `Check failed: ${name} (6.2 s).`,
     ]);
     const open = { name: 'every member was asked', held: 'undecided', evidence: 'nobody was' } as const;
     expect(verdict({ ...slow, checks: [open], speed: [busy] })[0]).toBe('no-verdict');
@@ -67,7 +67,7 @@ describe('the verdict', () => {
     ];
     expect(verdict({ ...good, checks })).toEqual([
       'no-verdict',
-      'Could not be decided: the history is linearizable (deadline).',
+      'Check undecided: the history is linearizable (deadline).',
     ]);
   });
 
@@ -100,21 +100,21 @@ describe('the verdict', () => {
     expect(verdict(bare)).toEqual([
       'no-verdict',
       'There was no client traffic, so the effect on clients is unknown.',
-      'Nothing was checked beside the machines.',
+      'Only the instances were checked, not the data.',
     ]);
     expect(verdict({ ...bare, environment: { ...bare.environment, kind: 'upgrade' } })).toEqual(['passed']);
   });
 
   test.each([
-    ['volume', 'vol-9', 'Did not hold: every node kept its volume (kv-2: vol-2 before, vol-9 after).'],
+    ['volume', 'vol-9', 'Check failed: every node kept its volume (kv-2: vol-2 before, vol-9 after).'],
     [
       'address',
       '10.0.0.9',
-      'Did not hold: every node kept its address (kv-2: 10.77.0.21 before, 10.0.0.9 after).',
+      'Check failed: every node kept its address (kv-2: 10.77.0.21 before, 10.0.0.9 after).',
     ],
-    ['nodeId', 'new', 'Did not hold: every node kept its node id (kv-2: kv-2-4f1c before, new after).'],
-    ['instance', 'i-002', 'Did not hold: every planned node has a new instance (kv-2 still runs on i-002).'],
-    ['version', '1', 'Did not hold: every member reports kv 2 (kv-2 reports 1).'],
+    ['nodeId', 'new', 'Check failed: every node kept its node id (kv-2: kv-2-4f1c before, new after).'],
+    ['instance', 'i-002', 'Check failed: every planned node has a new instance (kv-2 still runs on i-002).'],
+    ['version', '1', 'Check failed: every member reports kv 2 (kv-2 reports 1).'],
   ] as const)('fails on a node with an unexpected %s', (fact, value, cause) => {
     expect(verdict(afterwards('kv-2', { [fact]: value }))).toEqual(['failed', cause]);
   });
@@ -122,7 +122,7 @@ describe('the verdict', () => {
   test('is none if a node was not observed afterwards', () => {
     expect(verdict(afterwards('kv-2', { volume: null }))).toEqual([
       'no-verdict',
-      'Could not be decided: every node kept its volume (kv-2: vol-2 before, unknown after).',
+      'Check undecided: every node kept its volume (kv-2: vol-2 before, unknown after).',
     ]);
   });
 
@@ -134,7 +134,7 @@ describe('the verdict', () => {
     );
     expect(verdict({ ...unseen, entries })).toEqual([
       'no-verdict',
-      'Could not be decided: every planned node has a new instance (2 of 3).',
+      'Check undecided: every planned node has a new instance (2 of 3).',
     ]);
   });
 
@@ -143,7 +143,7 @@ describe('the verdict', () => {
     const quorum = { ...good.quorum, fewestVoters: { from: 0, to: 1500, voters: 1 } };
     expect(verdict({ ...good, quorum })).toEqual([
       'failed',
-      'Did not hold: the quorum held throughout (1 of 3 voters for 1.5 s, 2 needed).',
+      'Check failed: the quorum held throughout (1 of 3 voters for 1.5 s, 2 needed).',
     ]);
   });
 
@@ -153,7 +153,7 @@ describe('the verdict', () => {
     );
     const [kind, cause] = verdict({ ...good, entries: good.entries.slice(0, half + 1) });
     expect(kind).toBe('no-verdict');
-    expect(cause).toBe('The run has not ended: kv-1 detach-volume under way when the journal stops.');
+    expect(cause).toBe('The run has not ended: kv-1 detach-volume in progress when the journal ends.');
   });
 
   test('puts failures before what is undecided', () => {
@@ -161,7 +161,7 @@ describe('the verdict', () => {
       { name: 'a', held: 'undecided', evidence: '' },
       { name: 'b', held: 'no', evidence: '' },
     ] as const;
-    expect(verdict({ ...good, checks })).toEqual(['failed', 'Did not hold: b.', 'Could not be decided: a.']);
+    expect(verdict({ ...good, checks })).toEqual(['failed', 'Check failed: b.', 'Check undecided: a.']);
   });
 });
 
@@ -186,7 +186,7 @@ describe('a run that was meant to halt', () => {
     expect(verdict({ ...halted, expected: 'halted' })).toEqual(['passed']);
     expect(verdict({ ...good, expected: 'halted' })).toEqual([
       'failed',
-      'The run was meant to halt, and did not.',
+      'The run was expected to halt, but did not.',
     ]);
   });
 

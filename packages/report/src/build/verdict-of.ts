@@ -47,12 +47,12 @@ const open = (says: string): Cause => ({ kind: 'undecided', says });
 
 function endCauses({ entries, steps, expected }: VerdictParts): readonly Cause[] {
   const last = lastPhase(entries);
-  if (entries.length === 0) return [open('No run was begun.')];
-  if (last === undefined) return [open(unendedSays(steps))];
+  if (entries.length === 0) return [open('No run was started.')];
+  if (last === undefined) return [open(describeUnfinished(steps))];
   switch (last.kind) {
     case 'finished': {
-      if (last.outcome === 'aborted') return [fails(abortedSays(last.left))];
-      return expected === 'done' ? [] : [fails('The run was meant to halt, and did not.')];
+      if (last.outcome === 'aborted') return [fails(describeAbort(last.left))];
+      return expected === 'done' ? [] : [fails('The run was expected to halt, but did not.')];
     }
     case 'halted': {
       if (expected === 'halted') return [];
@@ -64,25 +64,25 @@ function endCauses({ entries, steps, expected }: VerdictParts): readonly Cause[]
     case 'aborted':
       return [fails(`The run is being aborted: ${last.because}.`)];
     case 'resumed':
-      return [open(unendedSays(steps))];
+      return [open(describeUnfinished(steps))];
   }
 }
 
-function abortedSays(left: readonly string[]): string {
+function describeAbort(left: readonly string[]): string {
   const out = left.length === 0 ? 'every node is in service' : `still out: ${left.join(', ')}`;
   return `The run was aborted; ${out}.`;
 }
 
-function unendedSays(steps: readonly StepTaken[]): string {
+function describeUnfinished(steps: readonly StepTaken[]): string {
   const under = steps.filter(({ state }) => state === 'open');
   if (under.length === 0) return 'The run has not ended.';
   const names = under.map(({ node, step }) => `${node ?? 'the cluster'} ${step}`);
-  return `The run has not ended: ${names.join(' and ')} under way when the journal stops.`;
+  return `The run has not ended: ${names.join(' and ')} in progress when the journal ends.`;
 }
 
 function checkCause({ name, held, evidence }: Check): readonly Cause[] {
   if (held === 'yes') return [];
-  const says = held === 'no' ? `Did not hold: ${name}` : `Could not be decided: ${name}`;
+  const says = held === 'no' ? `Check failed: ${name}` : `Check undecided: ${name}`;
   const cause = evidence === '' ? `${says}.` : `${says} (${evidence}).`;
   return [held === 'no' ? fails(cause) : open(cause)];
 }
@@ -106,27 +106,27 @@ function trafficCauses(
       if (speed !== null) return [];
       const [during] = gap?.during ?? [];
       const meanwhile = during === undefined ? 'while no known step was running' : `during ${during.name}`;
-      const seconds = seconds3(gap?.ms ?? 0);
+      const seconds = formatSeconds(gap?.ms ?? 0);
       return [
-        fails(`No write was acknowledged for ${seconds} (${seconds3(maxGapMs)} allowed), ${meanwhile}.`),
+        fails(`No write was acknowledged for ${seconds} (${formatSeconds(maxGapMs)} allowed), ${meanwhile}.`),
       ];
     }
     case 'too-little-traffic': {
       const { sent, from, to } = verdict;
-      return [open(`Too little traffic for a verdict: ${sent} writes sent in ${seconds3(to - from)}.`)];
+      return [open(`Too little traffic for a verdict: ${sent} writes sent in ${formatSeconds(to - from)}.`)];
     }
     case 'no-window':
-      return [open('The traffic had no window in which to be judged.')];
+      return [open('The traffic was too short to evaluate.')];
   }
 }
 
 function rehearsalCauses({ traffic, made }: VerdictParts): readonly Cause[] {
   return [
     ...(traffic === null ? [open('There was no client traffic, so the effect on clients is unknown.')] : []),
-    ...(made === 0 ? [open('Nothing was checked beside the machines.')] : []),
+    ...(made === 0 ? [open('Only the instances were checked, not the data.')] : []),
   ];
 }
 
-function seconds3(ms: number): string {
+function formatSeconds(ms: number): string {
   return `${(ms / 1000).toFixed(ms < 10_000 ? 2 : 1)} s`;
 }

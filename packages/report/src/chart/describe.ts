@@ -7,29 +7,32 @@ export function describeTimeline(report: RunReport): string {
   const { timeline, quorum, traffic, window } = report;
   return [
     `${duration(window.to - window.from)} from left to right.`,
-    ...timeline.lanes.flatMap((lane) => laneSays(report, lane)),
+    ...timeline.lanes.flatMap((lane) => describeLane(report, lane)),
     ...(quorum === null
       ? []
       : [
-          `${quorum.leaderless === true ? 'Never' : `${plural(quorum.leaderChanges, 'change')} of leader, ${plural(quorum.termIncrements, 'term')} begun, never`} fewer than ${quorum.fewestVoters.voters} of ${quorum.members} ${memberWords(report).present}.`,
+          `${quorum.leaderless === true ? 'Never' : `${plural(quorum.leaderChanges, 'change')} of leader, ${plural(quorum.termIncrements, 'new term')}, never`} fewer than ${quorum.fewestVoters.voters} of ${quorum.members} ${memberWords(report).present}.`,
         ]),
-    ...(traffic === null ? [] : [gapSays(report, traffic.gaps[0])]),
+    ...(traffic === null ? [] : [describeLongestGap(report, traffic.gaps[0])]),
     ...(timeline.marks.length === 0 ? [] : [`${plural(timeline.marks.length, 'mark')}, listed below.`]),
     'The tables below show the same data.',
   ].join(' ');
 }
 
-function laneSays(report: RunReport, { node, spans }: Lane): readonly string[] {
+function describeLane(report: RunReport, { node, spans }: Lane): readonly string[] {
   if (node === null) return [];
   const first = spans[0];
-  if (first === undefined) return [`${node} was left alone.`];
+  if (first === undefined) return [`${node} was not replaced.`];
   const end = Math.max(...spans.map(({ to }) => to));
   const stopped = spans.find(({ state }) => state === 'halted' || state === 'open');
   const how = stopped === undefined ? '' : `, ${stopped.state} at ${stopped.step}`;
   return [`${node}: ${sinceStart(report, first.from)} to ${sinceStart(report, end)}${how}.`];
 }
 
-function gapSays(report: RunReport, gap: { readonly from: number; readonly ms: number } | undefined): string {
+function describeLongestGap(
+  report: RunReport,
+  gap: { readonly from: number; readonly ms: number } | undefined,
+): string {
   if (gap === undefined) return '';
   return `The longest time without an acknowledged write was ${duration(gap.ms)}, from ${sinceStart(report, gap.from)}.`;
 }

@@ -51,7 +51,7 @@ export function markLines(
   return report.timeline.marks.map((mark, index) => {
     const x = at(frame.x(mark.at));
     return html`<g class="mark ${mark.kind}" data-mark="${mark.kind}">
-      <title>${markSays(report, mark)}</title>
+      <title>${describeMark(report, mark)}</title>
       <line x1="${x}" x2="${x}" y1="${at(top + 18)}" y2="${at(bottom)}" /><circle
         cx="${x}"
         cy="${at(top + 9)}"
@@ -63,6 +63,6 @@ export function markLines(
 }
 
 /** Describes a mark in text. */
-export function markSays(report: RunReport, { at: instant, node, says }: Mark): string {
+export function describeMark(report: RunReport, { at: instant, node, says }: Mark): string {
   return `${sinceStart(report, instant)} ${node === null ? '' : `${node}: `}${says}`;
 }

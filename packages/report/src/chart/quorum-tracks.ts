@@ -14,7 +14,7 @@ export function quorumTracks(report: RunReport, frame: Frame): readonly Track[] 
   const tracks = [
     {
       label: 'leader, term',
-      note: `${quorum.termIncrements} begun`,
+      note: `${quorum.termIncrements} new`,
       height: termHeight + 12,
       drawn: html`<g data-track="leader"
         >${quorum.reigns.map((reign, index) => drawLeaderTerm(report, frame, reign, index))}</g

@@ -18,8 +18,8 @@ export function diffText(diff: ReportDiff): string {
 /** Summarizes the differences in one sentence. */
 export function diffSentence(diff: ReportDiff): string {
   const found = differences(diff);
-  if (found.length === 0) return 'Nothing differs but what was measured.';
-  return `${found.length} ${found.length === 1 ? 'thing differs' : 'things differ'}: ${found.map(({ what }) => what).join(', ')}.`;
+  if (found.length === 0) return 'Only the measurements differ.';
+  return `${found.length} ${found.length === 1 ? 'value differs' : 'values differ'}: ${found.map(({ what }) => what).join(', ')}.`;
 }
 
 function line({ what, a, b, kind }: DiffRow, width: number): string {

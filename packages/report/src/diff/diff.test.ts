@@ -31,7 +31,7 @@ beforeAll(async () => {
 describe('two reports compared', () => {
   test('a report does not differ from itself', () => {
     expect(differences(diffReports(rehearsal, rehearsal))).toEqual([]);
-    expect(diffText(diffReports(rehearsal, rehearsal))).toContain('Nothing differs but what was measured.');
+    expect(diffText(diffReports(rehearsal, rehearsal))).toContain('Only the measurements differ.');
   });
 
   test('another seed differs in figures only', async () => {

@@ -68,7 +68,7 @@ function planRows(a: RunReport, b: RunReport, compare: Compare): readonly DiffRo
     compare('order', ({ plan }) =>
       plan.moves.map(({ place, canary }) => (canary ? `${place} (canary)` : place)).join(', '),
     ),
-    compare('left alone', ({ plan }) => String(plan.skipped.length)),
+    compare('skipped nodes', ({ plan }) => String(plan.skipped.length)),
     ...settings
       .map((name) => compare(name, ({ plan }) => String(plan.settings[name] ?? unknown)))
       .filter(({ kind }) => kind === 'differs'),
@@ -153,11 +153,11 @@ function figureRows(a: RunReport, b: RunReport): readonly DiffRow[] {
     kind: 'measured',
   });
   const member = isLeaderless(a, b) ? 'node' : 'voter';
-  const terms = text('terms begun', ({ quorum }) =>
+  const terms = text('new terms', ({ quorum }) =>
     quorum === null ? unknown : String(quorum.termIncrements),
   );
   return [
-    measured('longest gap', gap(a), gap(b)),
+    measured('longest write pause', gap(a), gap(b)),
     measured('write latency, 99 %', p99(a), p99(b)),
     measured(`longest absence of a ${member}`, out(a), out(b)),
     text('acknowledged writes lost', (report) => headlineOf(report).lostWrites.value),

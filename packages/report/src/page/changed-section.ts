@@ -3,7 +3,7 @@ import type { RunReport } from '../model/report.js';
 import { type Content, html, type Markup } from '../markup.js';
 import type { Section } from './section.js';
 import { table } from './table.js';
-import { originInWords, short, unknown } from '../words.js';
+import { describeOrigin, short, unknown } from '../words.js';
 
 /** The section that compares the release, image, sources and reported versions before and after, and lists Terraform's changes. */
 export function changedSection(report: RunReport): Section {
@@ -55,7 +55,7 @@ function versions({ nodes }: RunReport, when: 'before' | 'after'): string {
 function sources({ image: { from, to } }: Changed): Markup {
   const rows = [from, to].flatMap((image) =>
     (image?.sources ?? []).map(({ name, version, sha256, from: origin }) => [
-      ...[name, version, image === null ? '' : `${image.name} ${image.version}`, originInWords(origin)],
+      ...[name, version, image === null ? '' : `${image.name} ${image.version}`, describeOrigin(origin)],
       html`<code title="${sha256}">${short(sha256)}</code>`,
     ]),
   );

@@ -5,8 +5,8 @@ import type { Section } from './section.js';
 import { table } from './table.js';
 
 const words: Readonly<Record<Check['held'], string>> = {
-  yes: '✓ held',
-  no: '✗ did not hold',
+  yes: '✓ passed',
+  no: '✗ failed',
   undecided: '? undecided',
 };
 
@@ -24,6 +24,6 @@ export function checksSection({ checks }: RunReport): Section {
     content:
       rows.length === 0
         ? html`<p>Nothing was checked.</p>`
-        : table({ caption: 'What had to hold', head: ['Check', 'Result', 'Evidence'], rows }),
+        : table({ caption: 'Checks and their evidence', head: ['Check', 'Result', 'Evidence'], rows }),
   };
 }

@@ -13,16 +13,16 @@ export function environmentSection({ environment, run }: RunReport): Section {
     ...(profile === null ? [] : [['Latency profile', profile]]),
     ...(scenario === null ? [] : [['Scenario', scenario]]),
     ...(seed === null ? [] : [['Seed', String(seed)]]),
-    ['Machine', machine],
+    ['Host', machine],
     ...tools.map((tool) => [tool.name, tool.version]),
   ];
   return {
     id: 'environment',
     title: 'Environment',
     content: [
-      html`<p>To have it again:</p>
+      html`<p>To repeat this run:</p>
         <pre class="scrolls" tabindex="0" role="region" aria-label="Command"><code>${command}</code></pre>`,
-      table({ caption: 'Environment and tool versions', head: ['What', 'Which'], rows }),
+      table({ caption: 'Environment and tool versions', head: ['Name', 'Value'], rows }),
     ],
   };
 }

@@ -34,7 +34,7 @@ function ofNode(report: RunReport, node: string | null): Markup {
       <summary><strong>${name}</strong>: ${summary}</summary>
       ${table({
         caption: `Gates of ${name}`,
-        head: ['Step', 'Passed at', 'Took', 'Of its deadline', 'On what'],
+        head: ['Step', 'Passed at', 'Took', 'Deadline used', 'Evidence'],
         rows: gates.map((gate) => row(report, gate)),
         figures: [1, 2, 3],
       })}

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { reportOf } from '../build/report-of.js';
 import type { NodeRow } from '../model/node-row.js';
-import { desktop, Looker } from '../test-support/browser.js';
+import { desktop, TestBrowser } from '../test-support/browser.js';
 import { exampleParts } from '../test-support/example.js';
 import { renderHtml } from './render-html.js';
 
-let looker: Looker;
+let browser: TestBrowser;
 let html: string;
 
 /** The simulator's ids are short. These have the lengths that AWS and Consul use. */
@@ -29,13 +29,13 @@ function withRealIds(node: NodeRow, index: number): NodeRow {
 beforeAll(async () => {
   const report = reportOf(await exampleParts());
   html = renderHtml({ ...report, nodes: report.nodes.map(withRealIds) });
-  looker = await Looker.start();
+  browser = await TestBrowser.start();
 });
 
-afterAll(() => looker[Symbol.asyncDispose]());
+afterAll(() => browser[Symbol.asyncDispose]());
 
 test('at 1,280 pixels with a scroll bar no table is cut off', async () => {
-  const { page } = await looker.open(html, { ...desktop, width: 1280 - 17 });
+  const { page } = await browser.open(html, { ...desktop, width: 1280 - 17 });
   const regions = await page.evaluate(() => {
     for (const details of document.querySelectorAll('details')) details.open = true;
     return [...document.querySelectorAll('.scrolls')].map((region) => ({
@@ -51,7 +51,7 @@ test('at 1,280 pixels with a scroll bar no table is cut off', async () => {
 test.each(['light', 'dark'] as const)(
   'in %s mode the colours of the legend differ clearly, and every segment has one of them',
   async (scheme) => {
-    const { page } = await looker.open(html, { ...desktop, scheme });
+    const { page } = await browser.open(html, { ...desktop, scheme });
     const fills = (selector: string): Promise<string[]> =>
       page.locator(selector).evaluateAll((all) => all.map((rect) => getComputedStyle(rect).fill));
     // The swatch of a write pause is a translucent band with an outline.

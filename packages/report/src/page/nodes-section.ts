@@ -27,7 +27,7 @@ export function nodesSection({ nodes, plan, quorum }: RunReport): Section {
       'Node',
       'Role before',
       'Replaced in',
-      ...(hasLeader ? ['Out of the voters', 'New terms', 'Leader changes'] : ['Not answering']),
+      ...(hasLeader ? ['Not a voter for', 'New terms', 'Leader changes'] : ['Unreachable for']),
     ],
     rows: nodes.map((node) => [
       whole(node.node),
@@ -50,7 +50,7 @@ const extraTerms = html`<p>
 </p>`;
 
 function replaced({ replacedMs }: NodeRow): string {
-  return replacedMs === null ? 'left alone' : duration(replacedMs);
+  return replacedMs === null ? 'not replaced' : duration(replacedMs);
 }
 
 /** Replacing the leader takes one election or handover; replacing any other node takes none. */

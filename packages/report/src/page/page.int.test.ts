@@ -3,12 +3,12 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { reportOf } from '../build/report-of.js';
 import { diffHtml } from '../diff/diff-html.js';
 import { diffReports } from '../diff/diff.js';
-import { desktop, Looker, zoomed } from '../test-support/browser.js';
+import { desktop, TestBrowser, zoomed } from '../test-support/browser.js';
 import { contrastsOf } from '../test-support/contrast.js';
 import { exampleParts, withFault } from '../test-support/example.js';
 import { renderHtml } from './render-html.js';
 
-let looker: Looker;
+let browser: TestBrowser;
 let passed: string;
 let failed: string;
 let compared: string;
@@ -20,10 +20,10 @@ beforeAll(async () => {
   const checks = [{ name: 'no acknowledged write was lost', held: 'no', evidence: 'kv-2 lacks k7' } as const];
   failed = renderHtml(reportOf({ ...parts, checks }));
   compared = diffHtml(diffReports(report, report));
-  looker = await Looker.start();
+  browser = await TestBrowser.start();
 });
 
-afterAll(() => looker[Symbol.asyncDispose]());
+afterAll(() => browser[Symbol.asyncDispose]());
 
 interface Extent {
   readonly x: number;
@@ -41,7 +41,7 @@ async function extentOf(page: Page, selector: string): Promise<Extent> {
 describe('in a browser', () => {
   test('no page has an error or makes a network request', async () => {
     for (const html of [passed, failed, compared]) {
-      const { page, errors, requests } = await looker.open(html);
+      const { page, errors, requests } = await browser.open(html);
       await page.locator('h1').waitFor();
       // The page has no script, and its Content Security Policy would block a script's requests anyway.
       const blocked = await page.evaluate(() =>
@@ -58,16 +58,16 @@ describe('in a browser', () => {
   });
 
   test('the verdict is at the top, and a failure names its cause there', async () => {
-    const { page } = await looker.open(failed);
+    const { page } = await browser.open(failed);
     expect(await page.locator('h1').innerText()).toBe('✗ Failed: kv 1 → 2');
     const cause = page.locator('.causes li').first();
-    expect(await cause.innerText()).toBe('Did not hold: no acknowledged write was lost (kv-2 lacks k7).');
+    expect(await cause.innerText()).toBe('Check failed: no acknowledged write was lost (kv-2 lacks k7).');
     expect((await extentOf(page, '.causes')).bottom).toBeLessThan(300);
     await page.close();
   });
 
   test('every node has a lane, drawn from left to right in the order of the plan, on one axis with the rest', async () => {
-    const { page } = await looker.open(passed);
+    const { page } = await browser.open(passed);
     const lanes = ['kv-1', 'kv-2', 'kv-3'].map((node) => extentOf(page, `[data-lane="${node}"]`));
     const [first, second, third] = await Promise.all(lanes);
     if (first === undefined || second === undefined || third === undefined) throw new Error('three lanes');
@@ -84,7 +84,7 @@ describe('in a browser', () => {
   });
 
   test('the write pause is drawn where the leader was taken down, and the fault has its mark', async () => {
-    const { page } = await looker.open(passed);
+    const { page } = await browser.open(passed);
     const gap = await extentOf(page, '.chart .gap rect');
     const leader = await extentOf(page, '[data-lane="kv-3"] .out');
     expect(gap.right - gap.x).toBeGreaterThan(10);
@@ -102,7 +102,7 @@ describe('in a browser', () => {
   });
 
   test('no two labels of the chart overlap', async () => {
-    const { page } = await looker.open(passed);
+    const { page } = await browser.open(passed);
     const collisions = await page.evaluate(() => {
       const texts = [...document.querySelectorAll('svg.chart text')];
       const boxes = texts.map((text) => ({ says: text.textContent, at: text.getBoundingClientRect() }));
@@ -120,7 +120,7 @@ describe('in a browser', () => {
   });
 
   test('the keyboard reaches every interactive element in order, with a visible focus', async () => {
-    const { page } = await looker.open(passed);
+    const { page } = await browser.open(passed);
     const wanted = await page.locator('a, summary, [tabindex="0"]').filter({ visible: true }).count();
     const reached: string[] = [];
     for (let count = 0; count < 200; count += 1) {
@@ -144,7 +144,7 @@ describe('in a browser', () => {
   });
 
   test('details open with the keyboard', async () => {
-    const { page } = await looker.open(passed);
+    const { page } = await browser.open(passed);
     const table = page.getByRole('region', { name: 'Gates of kv-1' });
     expect(await table.isVisible()).toBe(false);
     await page.locator('summary', { hasText: 'kv-1' }).focus();
@@ -155,10 +155,10 @@ describe('in a browser', () => {
   });
 
   test('the chart has an accessible name and description, and tables have names', async () => {
-    const { page } = await looker.open(passed);
+    const { page } = await browser.open(passed);
     const picture = page.getByRole('img', { name: 'Timeline of upgrade-v2' });
     expect(await picture.count()).toBe(1);
-    for (const name of ['Before and after', 'What had to hold', 'Every node, before and after']) {
+    for (const name of ['Before and after', 'Checks and their evidence', 'Every node, before and after']) {
       expect(await page.getByRole('table', { name, exact: true }).count(), name).toBe(1);
     }
     const headings = await page.locator('h1, h2').allInnerTexts();
@@ -169,7 +169,7 @@ describe('in a browser', () => {
   test.each([['passed'], ['failed'], ['compared']])(
     'at 400 % zoom the page does not overflow (%s), and wide elements scroll on their own',
     async (which) => {
-      const { page } = await looker.open({ passed, failed, compared }[which] ?? '', zoomed);
+      const { page } = await browser.open({ passed, failed, compared }[which] ?? '', zoomed);
       const lost = await page.evaluate(() => {
         const width = document.documentElement.clientWidth;
         const outside = [...document.querySelectorAll('body *')].filter(
@@ -197,7 +197,7 @@ describe('in a browser', () => {
     ['dark', 'rgb(20, 24, 28)'],
   ] as const)('in %s every text has enough contrast', async (scheme, paper) => {
     for (const html of [passed, failed]) {
-      const { page } = await looker.open(html, { ...desktop, scheme });
+      const { page } = await browser.open(html, { ...desktop, scheme });
       expect(await page.evaluate(() => getComputedStyle(document.body).backgroundColor)).toBe(paper);
       const texts = [
         'h1',
@@ -220,7 +220,7 @@ describe('in a browser', () => {
   });
 
   test('the printed page has everything, including details, on white', async () => {
-    const { page } = await looker.open(passed, { ...desktop, scheme: 'dark' });
+    const { page } = await browser.open(passed, { ...desktop, scheme: 'dark' });
     await page.emulateMedia({ media: 'print', colorScheme: 'dark' });
     expect(await page.evaluate(() => getComputedStyle(document.body).backgroundColor)).toBe(
       'rgb(255, 255, 255)',

@@ -6,7 +6,7 @@ import { duration, short } from '../words.js';
 
 /** The section with the approved plan: the order of the nodes with its reasons, cautions and settings. */
 export function planSection({ plan }: RunReport): Section {
-  const head = ['Place', 'Node', 'Is', 'Because'];
+  const head = ['Position', 'Node', 'Role', 'Reason'];
   const rows = plan.moves.map(({ node, place, because, canary, wave }, index) => [
     wave === undefined ? String(index + 1) : `wave ${wave}`,
     node,
@@ -25,8 +25,8 @@ export function planSection({ plan }: RunReport): Section {
         Plan <code title="${plan.hash}">${short(plan.hash)}</code>: ${plan.intent} to ${plan.service}
         ${plan.serviceVersion} by ${plan.strategy}.
       </p>`,
-      table({ caption: 'Order, with the reason for each place', head, rows }),
-      ...plan.skipped.map(({ node, because }) => html`<p>${node} was left alone: ${because}.</p>`),
+      table({ caption: 'Order of replacement, with reasons', head, rows }),
+      ...plan.skipped.map(({ node, because }) => html`<p>${node} was skipped: ${because}.</p>`),
       ...plan.cautions.map((caution) => html`<p class="caution">Caution: ${caution}</p>`),
       html`<details>
         <summary>Settings</summary>

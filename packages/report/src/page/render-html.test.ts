@@ -5,7 +5,7 @@ import { headlineOf } from '../headline.js';
 import { html } from '../markup.js';
 import { runReportSchema } from '../model/report.js';
 import { renderHtml } from './render-html.js';
-import { duration, originInWords, percent, sinceStart } from '../words.js';
+import { duration, describeOrigin, percent, sinceStart } from '../words.js';
 
 let parts: ReportParts;
 let page: string;
@@ -67,7 +67,7 @@ describe('the page', () => {
   test('has a text alternative for the chart', () => {
     const [, text = ''] = /<desc id="chart-text">\s*([^<]*)<\/desc>/.exec(page) ?? [];
     expect(text).toContain('kv-1: 0:00.3 to 0:11.4.');
-    expect(text).toContain('1 change of leader, 1 term begun, never fewer than 2 of 3 voters.');
+    expect(text).toContain('1 change of leader, 1 new term, never fewer than 2 of 3 voters.');
     expect(text).toContain('The longest time without an acknowledged write was 1.0 s');
   });
 
@@ -123,7 +123,7 @@ describe('the page', () => {
     };
     const shown = renderHtml(reportOf(bare));
     expect(shown).toContain('No verdict');
-    expect(shown).toContain('No run was begun.');
+    expect(shown).toContain('No run was started.');
     expect(shown).not.toMatch(/NaN|undefined|Infinity/);
   });
 
@@ -169,7 +169,7 @@ describe('the page', () => {
     const halted = renderHtml(reportOf(await exampleParts({ image: 'bad' })));
     const banner = halted.slice(halted.indexOf('<header'), halted.indexOf('</header>'));
     expect(banner).toContain('✗');
-    for (const part of ['Seen', 'Safe meanwhile', 'Next', '<code>abort</code>'])
+    for (const part of ['Evidence', 'What is still safe', 'Next steps', '<code>abort</code>'])
       expect(banner).toContain(part);
   });
 
@@ -213,7 +213,7 @@ test('rounding never gives 60 seconds within a minute', () => {
 });
 
 test('a source kind is described in words, and any other origin is unchanged', () => {
-  expect(['debian', 'url', 'kv_1.0.4_amd64.deb'].map(originInWords)).toEqual([
+  expect(['debian', 'url', 'kv_1.0.4_amd64.deb'].map(describeOrigin)).toEqual([
     'a package of Debian',
     'the URL in the definition',
     'kv_1.0.4_amd64.deb',

@@ -1,4 +1,4 @@
-import { markSays } from '../chart/overlays.js';
+import { describeMark } from '../chart/overlays.js';
 import { timelineChart } from '../chart/chart.js';
 import { phaseWord } from '../chart/phase-words.js';
 import type { RunReport } from '../model/report.js';
@@ -18,7 +18,7 @@ export function timelineSection(report: RunReport): Section {
         ${legend(report)}
         <div class="scrolls" role="region" aria-label="Timeline" tabindex="0">${timelineChart(report)}</div>
         <figcaption>
-          Time since the start, in minutes and seconds. Point at anything for its numbers.
+          Time since the start, in minutes and seconds. Hover over an element for details.
         </figcaption>
       </figure>`,
       marks(report),
@@ -33,9 +33,9 @@ export function timelineSection(report: RunReport): Section {
 function marks(report: RunReport): Markup | null {
   const { marks: all } = report.timeline;
   if (all.length === 0) return null;
-  return html`<h3 id="marks">Faults and stops</h3>
+  return html`<h3 id="marks">Faults and interruptions</h3>
     <ol class="marks">
-      ${all.map((mark) => html`<li>${markSays(report, mark)}</li>`)}
+      ${all.map((mark) => html`<li>${describeMark(report, mark)}</li>`)}
     </ol>`;
 }
 
@@ -47,7 +47,7 @@ function lanesTable(report: RunReport): Markup {
       says,
     ]),
   );
-  const head = ['Node', 'Step', 'Phase', 'From', 'Took', 'End', 'On what'];
+  const head = ['Node', 'Step', 'Phase', 'Start', 'Took', 'Result', 'Evidence'];
   return table({ caption: 'Steps', head, rows, figures: [3, 4] });
 }
 
@@ -57,6 +57,6 @@ function leaderTermsTable(report: RunReport): Markup | null {
     ...[leader ?? 'no leader', String(term), sinceStart(report, from)],
     duration(to - from),
   ]);
-  const head = ['Leader', 'Term', 'From', 'For'];
+  const head = ['Leader', 'Term', 'Start', 'Duration'];
   return table({ caption: 'Leaders and terms', head, rows, figures: [1, 2, 3] });
 }

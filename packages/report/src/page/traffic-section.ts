@@ -13,7 +13,7 @@ export function trafficSection(report: RunReport): Section {
     title: 'Traffic',
     content:
       traffic === null
-        ? html`<p>No traffic was kept up during this run.</p>`
+        ? html`<p>There was no client traffic during this run.</p>`
         : [
             schedule(traffic),
             counts(traffic),
@@ -62,7 +62,7 @@ function latencies({ latency }: TrafficSeen): Markup {
   if (latency === null) return html`<p>No write was acknowledged, so none has a latency.</p>`;
   const { p50, p90, p99, p999, max } = latency;
   return table({
-    caption: 'Latency of acknowledged writes, from when they were due',
+    caption: 'Latency of acknowledged writes, from their scheduled time',
     head: ['', 'Median', '90 %', '99 %', '99.9 %', 'Longest'],
     rows: [['Writes', ...[p50, p90, p99, p999, max].map(duration)]],
     figures: [1, 2, 3, 4, 5],
@@ -75,14 +75,14 @@ const mostGaps = 10;
 function gaps(report: RunReport, all: readonly TrafficGap[]): Markup {
   return table({
     caption: 'Longest times without an acknowledged write',
-    head: ['From', 'For', 'Meanwhile'],
+    head: ['Start', 'Duration', 'Steps in progress'],
     rows: all.slice(0, mostGaps).map(({ from, ms, during }) => [
       sinceStart(report, from),
       duration(ms),
       during
         .slice(0, 3)
         .map((one) => `${one.name} (${duration(one.ms)} of it)`)
-        .join(', ') || 'nothing that the journal knows of',
+        .join(', ') || 'none',
     ]),
     figures: [1],
   });

@@ -30,7 +30,7 @@ export function verdictBanner(report: RunReport): Markup {
       ${from}${changed.release.to}
     </p>
     <h1><span aria-hidden="true">${sign}</span> ${word}: ${headlineOf(report).versions}</h1>
-    ${causes(verdict)} ${stopNotes(report.stop)} ${substitutionList(environment.substitutions)}
+    ${causes(verdict)} ${haltDetails(report.stop)} ${substitutionList(environment.substitutions)}
     <p class="when">
       ${dateTimeText(window.from)}, ${duration(window.to - window.from)}; ${plural(plan.moves.length, 'node')}
       of ${plan.nodes}, ${plan.strategy}
@@ -41,7 +41,7 @@ export function verdictBanner(report: RunReport): Markup {
 function causes({ kind, causes: all }: ReportVerdict): Markup {
   if (all.length === 0) return html`<p>All checks passed.</p>`;
   const list = html`<ul class="causes">
-    ${all.map((cause) => html`<li>${noteOn(kind, cause)}${cause.says}</li>`)}
+    ${all.map((cause) => html`<li>${causePrefix(kind, cause)}${cause.says}</li>`)}
   </ul>`;
   return kind === 'passed'
     ? html`<p>No check failed. Not judged:</p>
@@ -58,31 +58,31 @@ function substitutionList(substitutions: readonly string[] = []): Markup | null 
 }
 
 /** Labels a failed run's undecided checks, so that they are not mistaken for the cause of the failure. */
-function noteOn(kind: ReportVerdict['kind'], cause: Cause): string {
+function causePrefix(kind: ReportVerdict['kind'], cause: Cause): string {
   return kind === 'failed' && cause.kind === 'undecided' ? 'Also undecided: ' : '';
 }
 
 /** The details of a halt: the evidence, what is still safe, and the next commands. */
-function stopNotes(stop: Stop | null): Markup | null {
+function haltDetails(stop: Stop | null): Markup | null {
   if (stop === null) return null;
   const seen = stop.seen.map(({ on, says, numbers }) => {
     const rest = Object.entries(numbers).map(([name, value]) => `${name} ${value}`);
     return html`<li>${on}: ${says}${rest.length === 0 ? '' : ` (${rest.join('; ')})`}</li>`;
   });
   return html`<dl class="stop">
-    <dt>Seen</dt>
+    <dt>Evidence</dt>
     <dd>
       <ul>
         ${seen}
       </ul>
     </dd>
-    <dt>Safe meanwhile</dt>
+    <dt>What is still safe</dt>
     <dd>
       <ul>
         ${stop.safe.map((sentence) => html`<li>${sentence}</li>`)}
       </ul>
     </dd>
-    <dt>Next</dt>
+    <dt>Next steps</dt>
     <dd>
       <ul>
         ${stop.next.map(({ command, when }) => html`<li><code>${command}</code> ${when}</li>`)}

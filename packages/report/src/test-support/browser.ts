@@ -31,7 +31,7 @@ export interface Seen {
 }
 
 /** A browser that opens pages from temporary files. Disposal closes it and deletes the files. */
-export class Looker implements AsyncDisposable {
+export class TestBrowser implements AsyncDisposable {
   readonly #browser: Browser;
   readonly #folder: string;
   #files = 0;
@@ -41,13 +41,13 @@ export class Looker implements AsyncDisposable {
     this.#folder = folder;
   }
 
-  static async start(): Promise<Looker> {
+  static async start(): Promise<TestBrowser> {
     const browser = await chromium.launch({
       executablePath,
       args: ['--no-sandbox', '--disable-background-networking'],
       timeout: 30_000,
     });
-    return new Looker(browser, await mkdtemp(join(tmpdir(), 'moult-report-')));
+    return new TestBrowser(browser, await mkdtemp(join(tmpdir(), 'moult-report-')));
   }
 
   async open(html: string, { width, height, scheme }: Look = desktop): Promise<Seen> {

@@ -114,7 +114,7 @@ export function trafficFrom(
     latency: { p50: 2.7, p90: 6.4, p99: 14.2, p999: 61.8, max: 88.1 },
     gaps,
     groups: [
-      { name: 'members in place', ...counts, longestGapMs: gaps[0]?.ms ?? 0 },
+      { name: 'in-service members', ...counts, longestGapMs: gaps[0]?.ms ?? 0 },
       { name: 'every member', ...counts, longestGapMs: gaps[0]?.ms ?? 0 },
     ],
     series,

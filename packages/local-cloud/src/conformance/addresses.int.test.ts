@@ -53,7 +53,7 @@ const shows = (instance: RunningInstance, address: string, present = true) =>
   });
 
 row(
-  'an address moves to another interface when reassignment is allowed, and only then',
+  'an address moves to another interface only if reassignment is allowed',
   { doc: api('AssignPrivateIpAddresses') },
   async () => {
     const address = place.address(100);
@@ -66,16 +66,12 @@ row(
   },
 );
 
-row(
-  'a primary address cannot be taken away, not even with reassignment',
-  { doc: api('AssignPrivateIpAddresses') },
-  async () => {
-    expect(await refusal(assign(two, one.PrivateIpAddress, true))).toBe('InvalidParameterValue');
-  },
-);
+row('a primary address cannot be reassigned', { doc: api('AssignPrivateIpAddresses') }, async () => {
+  expect(await refusal(assign(two, one.PrivateIpAddress, true))).toBe('InvalidParameterValue');
+});
 
 row(
-  'an interface without an instance holds an address until another takes it over, and gets it back',
+  'a detached interface holds an address until it is reassigned, and can take it back',
   { doc: api('AssignPrivateIpAddresses') },
   async () => {
     const address = place.address(102);
@@ -111,19 +107,23 @@ row(
   },
 );
 
-row('an interface gets no address that an instance has', { doc: api('CreateNetworkInterface') }, async () => {
-  const asked = new CreateNetworkInterfaceCommand({
-    SubnetId: place.subnetId,
-    PrivateIpAddress: one.PrivateIpAddress,
-  });
-  expect(await refusal(target.ec2.send(asked))).toBe('InvalidIPAddress.InUse');
-});
+row(
+  'an interface cannot be created with an address that an instance uses',
+  { doc: api('CreateNetworkInterface') },
+  async () => {
+    const asked = new CreateNetworkInterfaceCommand({
+      SubnetId: place.subnetId,
+      PrivateIpAddress: one.PrivateIpAddress,
+    });
+    expect(await refusal(target.ec2.send(asked))).toBe('InvalidIPAddress.InUse');
+  },
+);
 
 row('an address outside the subnet is refused', { doc: api('AssignPrivateIpAddresses') }, async () => {
   expect(await refusal(assign(one, '10.93.2.50'))).toBe('InvalidParameterValue');
 });
 
-row('an address is unassigned once', { doc: api('UnassignPrivateIpAddresses') }, async () => {
+row('an address cannot be unassigned twice', { doc: api('UnassignPrivateIpAddresses') }, async () => {
   const address = place.address(101);
   await assign(one, address);
   const unassign = () =>
@@ -153,7 +153,7 @@ row(
   'explicit reservations keep their addresses out of automatic assignment',
   {
     doc: 'https://docs.aws.amazon.com/vpc/latest/userguide/subnet-cidr-reservation.html',
-    why: 'addresses are given out here, not by moto, so its check does not protect them',
+    why: 'the local cloud allocates addresses itself, so moto’s check does not apply',
   },
   async () => {
     const reserved = ['10.93.1.0/25', '10.93.1.128/26', '10.93.1.192/27'];
@@ -198,7 +198,7 @@ row(
 );
 
 row(
-  'two machines swap an address and a third reaches the new holder within a second',
+  'after an address moves between instances, a third reaches the new holder within a second',
   {
     doc: 'https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/instance-secondary-ip-addresses.html',
     machines: true,
@@ -245,7 +245,7 @@ row(
 );
 
 row(
-  'a public address of the subnet answers, goes with a stop, and is another one after the start',
+  'an auto-assigned public address is reachable, is released on stop, and changes on start',
   {
     doc: 'https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/using-instance-addressing.html',
     machines: true,

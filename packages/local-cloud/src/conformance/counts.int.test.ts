@@ -34,7 +34,7 @@ const run = (counts: Pick<RunInstancesCommandInput, 'MinCount' | 'MaxCount'>) =>
     new RunInstancesCommand({ ImageId: target.imageId, InstanceType: 't3.nano', SubnetId, ...counts }),
   );
 
-row('fewer instances than MinCount are none', { doc: api('RunInstances') }, async () => {
+row('a launch is refused if fewer than MinCount instances fit', { doc: api('RunInstances') }, async () => {
   expect(await refusal(run({ MinCount: 3, MaxCount: 5 }))).toBe('InsufficientFreeAddressesInSubnet');
 });
 

@@ -29,7 +29,7 @@ async function defaultGroupId(): Promise<string> {
 }
 
 row(
-  'members of the default group reach each other, and nobody else reaches them',
+  'members of the default group reach each other, and non-members cannot reach them',
   { doc: defaultGroup, machines: true },
   async () => {
     const group = await defaultGroupId();
@@ -42,7 +42,7 @@ row(
     ]);
     const { PrivateIpAddress: address } = closed;
     const greeting = (from: typeof member) => sshBannerFrom({ target, place }, from, address);
-    await eventually('the member is let in', async () =>
+    await eventually('the member can connect', async () =>
       (await greeting(member)) === 'SSH-' ? true : undefined,
     );
     expect(await greeting(stranger)).toBe('');

@@ -28,10 +28,10 @@ const inside = ({ InstanceId }: RunningInstance, command: string) =>
   on(target, place, { instanceId: InstanceId }, command);
 
 row(
-  'that a volume is encrypted is shown of it, of its snapshot and of what is made from that',
+  'encryption is reported for a volume, its snapshot and a volume created from the snapshot',
   {
     doc: 'https://docs.aws.amazon.com/ebs/latest/userguide/how-ebs-encryption-works.html',
-    why: 'volumes are not moto’s here; whoever checks that data is encrypted reads these answers',
+    why: 'the local cloud implements volumes itself, and encryption checks read these responses',
   },
   async () => {
     const [sealed, open] = [await volume(), await volume({ Encrypted: false })];
@@ -45,10 +45,10 @@ row(
 );
 
 row(
-  'a volume of a launch is deleted with its instance, or kept, as the launch said',
+  'a volume created at launch is deleted or kept on termination, according to DeleteOnTermination',
   {
     doc: 'https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/preserving-volumes-on-termination.html',
-    why: 'data depends on it',
+    why: 'a wrong result would lose data',
   },
   async () => {
     const { InstanceId } = await place.runUp({
@@ -77,7 +77,7 @@ row(
 );
 
 row(
-  'a guest sees the size of a volume, of one attached later and of one of its launch',
+  'a guest sees the size of a volume, whether it was attached at launch or later',
   { doc: api('CreateVolume'), machines: true },
   async () => {
     const instance = await place.runUp({
@@ -86,7 +86,7 @@ row(
     const id = await volume({ Size: 2 });
     await attach(id, instance.InstanceId, '/dev/sdf');
     await attached(id);
-    const ofLaunch = await eventually('the device of the launch', async () => {
+    const ofLaunch = await eventually('the volume created at launch', async () => {
       const Filters = [
         { Name: 'attachment.instance-id', Values: [instance.InstanceId] },
         { Name: 'attachment.device', Values: ['/dev/sdg'] },
@@ -99,7 +99,7 @@ row(
 );
 
 row(
-  'a volume is there under its names, with its bytes, after a stop and a start',
+  'a volume keeps its device names and contents across a stop and a start',
   { doc: 'https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/Stop_Start.html', machines: true },
   async () => {
     const instance = await place.runUp();
@@ -125,7 +125,7 @@ row(
 );
 
 row(
-  'a guest that makes a device node with the numbers of another one’s volume does not reach it',
+  'a guest cannot read another instance’s volume by creating a device node with its numbers',
   { doc: 'https://docs.aws.amazon.com/ebs/latest/userguide/ebs-attaching-volume.html', machines: true },
   async () => {
     const [holder, thief] = [await place.runUp(), await place.runUp()];

@@ -45,7 +45,7 @@ const available = (id: string): Promise<Image> =>
   });
 
 row(
-  'an image’s name is taken once',
+  'a duplicate image name is refused',
   { doc: 'https://docs.aws.amazon.com/AWSEC2/latest/APIReference/errors-overview.html' },
   async () => {
     const name = unique('twice');
@@ -59,7 +59,7 @@ row(
   'an image is found by owner, tag, state and name, and has a snapshot that cannot be deleted while it is registered',
   {
     doc: api('DescribeImages'),
-    why: 'images are not moto’s here, and finding them is how releases are chosen',
+    why: 'the local cloud implements images itself, and releases select their images with these filters',
   },
   async () => {
     const name = unique('found');
@@ -88,7 +88,7 @@ row(
   },
 );
 
-row('a deregistered image launches nothing', { doc: api('DeregisterImage') }, async () => {
+row('a deregistered image cannot be launched', { doc: api('DeregisterImage') }, async () => {
   const id = await create(unique('gone'), source.InstanceId);
   await available(id);
   await target.ec2.send(new DeregisterImageCommand({ ImageId: id }));
@@ -102,7 +102,7 @@ row('a deregistered image launches nothing', { doc: api('DeregisterImage') }, as
 
 row(
   'an image registered from a root snapshot launches',
-  { doc: api('RegisterImage'), why: 'images are not moto’s here' },
+  { doc: api('RegisterImage'), why: 'the local cloud implements images itself' },
   async () => {
     const image = await available(await create(unique('original'), source.InstanceId));
     const Ebs = { SnapshotId: image.BlockDeviceMappings?.[0]?.Ebs?.SnapshotId ?? '' };
@@ -125,7 +125,7 @@ row(
 );
 
 row(
-  'an instance of an image made from a stopped machine has its files, and none that were deleted',
+  'an image created from a stopped instance has its files, except deleted ones',
   { doc: 'https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/creating-an-ami-ebs.html', machines: true },
   async () => {
     const instance = await place.runUp();
@@ -147,7 +147,7 @@ row(
 );
 
 row(
-  'an instance of an image made from a running machine has its files, and none that were deleted',
+  'an image created from a running instance has its files, except deleted ones',
   { doc: api('CreateImage'), machines: true },
   async () => {
     const instance = await place.runUp();
@@ -166,7 +166,7 @@ row(
 );
 
 row(
-  'an image made from a running machine reboots it',
+  'creating an image from a running instance reboots it',
   { doc: api('CreateImage'), machines: true },
   async () => {
     const instance = await place.runUp();

@@ -28,11 +28,15 @@ row('an unknown image is refused', { doc: api('RunInstances') }, async () => {
   expect(await refusal(place.run({ ImageId: 'ami-0123456789abcdef0' }))).toBe('InvalidAMIID.NotFound');
 });
 
-row('the same ClientToken gives the same instance once', { doc: api('RunInstances') }, async () => {
-  const ClientToken = `once-${Date.now()}`;
-  const [first, second] = await Promise.all([place.run({ ClientToken }), place.run({ ClientToken })]);
-  expect(second.InstanceId).toBe(first.InstanceId);
-});
+row(
+  'two launches with the same ClientToken return the same instance',
+  { doc: api('RunInstances') },
+  async () => {
+    const ClientToken = `once-${Date.now()}`;
+    const [first, second] = await Promise.all([place.run({ ClientToken }), place.run({ ClientToken })]);
+    expect(second.InstanceId).toBe(first.InstanceId);
+  },
+);
 
 row('a ClientToken with other parameters is refused', { doc: api('RunInstances') }, async () => {
   const ClientToken = `mismatch-${Date.now()}`;
@@ -57,7 +61,7 @@ row(
 
 row(
   'MinCount and MaxCount launch that many, each with its own address',
-  { doc: api('RunInstances'), why: 'counting is the base of every launch' },
+  { doc: api('RunInstances'), why: 'every launch depends on these counts' },
   async () => {
     const first = await place.run({ MinCount: 3, MaxCount: 3 });
     const all = await eventually('three instances', async () => {
@@ -77,7 +81,7 @@ row(
   'states follow EC2 in order: pending, running, stopping, stopped, pending, running',
   {
     doc: 'https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/ec2-instance-lifecycle.html',
-    why: 'every wait of every tool reads these states; that the machine follows them is shown by the rows with machines',
+    why: 'every waiter reads these states; the tests with running instances show that the guest follows them',
   },
   async () => {
     const launched = await place.run();
@@ -98,10 +102,10 @@ row(
 );
 
 row(
-  'a terminated instance passes shutting-down, and stays visible as terminated',
+  'a terminated instance passes through shutting-down, and stays visible as terminated',
   {
     doc: 'https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/ec2-instance-lifecycle.html',
-    why: 'replacing a machine waits for these states; that the machine is gone by then is this cloud’s to keep',
+    why: 'instance replacement waits for these states, and the local cloud must have removed the machine by then',
   },
   async () => {
     const { InstanceId } = await place.runUp();
@@ -135,7 +139,7 @@ row('a stopping instance cannot be started', { doc: api('StartInstances'), machi
 });
 
 row(
-  'termination protection protects until it is taken away',
+  'termination protection blocks termination until it is disabled',
   { doc: api('TerminateInstances') },
   async () => {
     const { InstanceId } = await place.runUp({ DisableApiTermination: true });
@@ -150,7 +154,7 @@ row(
 );
 
 row(
-  'a protected instance keeps those of a batch that are in its zone, and not those in another one',
+  'in a batch, a protected instance blocks termination only in its own zone',
   { doc: api('TerminateInstances') },
   async () => {
     const guarded = await place.runUp({ DisableApiTermination: true });
@@ -172,7 +176,7 @@ row(
 );
 
 row(
-  'the machine answers and runs its user data',
+  'an instance accepts SSH and runs its user data',
   { doc: 'https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/user-data.html', machines: true },
   async () => {
     const UserData = Buffer.from('#!/bin/sh\necho made-by-user-data > /var/tmp/mark\n').toString('base64');
@@ -204,7 +208,7 @@ row(
 );
 
 row(
-  'a guest that shuts itself down is stopped, and says that it did so itself',
+  'a guest that shuts itself down is stopped with the reason InstanceInitiatedShutdown',
   {
     doc: 'https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/Using_ChangingInstanceInitiatedShutdownBehavior.html',
     machines: true,
@@ -218,10 +222,10 @@ row(
 );
 
 row(
-  'the console output is the machine’s own',
+  'the console output comes from the instance',
   {
     doc: api('GetConsoleOutput'),
-    why: 'moto makes up a text of a machine that never was; here host keys are read from it',
+    why: 'moto returns fabricated output, and host keys are read from the real one',
   },
   async () => {
     const { InstanceId } = await place.runUp();
@@ -242,7 +246,7 @@ row('the latest console output needs a Nitro type', { doc: api('GetConsoleOutput
 });
 
 row(
-  'an instance has the memory of its type and not more',
+  'an instance is limited to the memory of its type',
   { doc: 'https://docs.aws.amazon.com/ec2/latest/instancetypes/gp.html', machines: true },
   async () => {
     const { InstanceId } = await place.runUp({ InstanceType: 't3.micro' });
@@ -262,7 +266,7 @@ row(
 );
 
 row(
-  'an instance has the processors of its type and not more',
+  'an instance is limited to the vCPUs of its type',
   { doc: 'https://docs.aws.amazon.com/ec2/latest/instancetypes/gp.html', machines: true },
   async () => {
     const { InstanceId } = await place.runUp({ InstanceType: 't2.small' });

@@ -34,7 +34,7 @@ const guide = 'https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/replace-root.
 const ebs = 'https://docs.aws.amazon.com/ebs/latest/userguide';
 
 row(
-  'a root comes back from its snapshot with everything that was on it, host keys too',
+  'a root volume is restored from its snapshot with all its contents, including host keys',
   { doc: guide, machines: true },
   async () => {
     const instance = await place.runUp();
@@ -72,7 +72,7 @@ sudo systemctl enable member
 sync`;
 
 row(
-  'under a new root a service has its data volume, which /etc/fstab mounts at each boot',
+  'after a root volume replacement, /etc/fstab mounts the data volume for the service',
   { doc: `${ebs}/ebs-using-volumes.html`, machines: true },
   async () => {
     const builder = await place.runUp();
@@ -101,7 +101,7 @@ row(
 );
 
 row(
-  'a stopped instance may get its former root back, and a running one keeps the one it has',
+  'a former root volume can be reattached to a stopped instance, and a running one cannot detach its root',
   { doc: `${ebs}/ebs-detaching-volume.html` },
   async () => {
     const { InstanceId } = await place.runUp();

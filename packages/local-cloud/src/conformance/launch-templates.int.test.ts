@@ -68,8 +68,8 @@ row('a launch from a template takes its metadata options, tags and devices', { d
 });
 
 row(
-  'the pinned version counts, not the latest',
-  { doc, why: 'a plan pins the version it was made for' },
+  'the pinned version is used, not the latest',
+  { doc, why: 'a plan pins the version that it was created for' },
   async () => {
     const one = await place.run({ ...bare, LaunchTemplate: { LaunchTemplateId, Version: '1' } });
     const latest = await place.run({ ...bare, LaunchTemplate: { LaunchTemplateId, Version: '$Latest' } });
@@ -78,7 +78,7 @@ row(
 );
 
 row(
-  'what the request gives overrides the template',
+  'request parameters override the template',
   { doc, why: 'overrides decide which zone and address a node gets' },
   async () => {
     const instance = await place.run({

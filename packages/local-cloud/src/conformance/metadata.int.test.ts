@@ -59,7 +59,7 @@ const read = (path: string) =>
   guest(`${token} curl -s -H "X-aws-ec2-metadata-token: $T" http://169.254.169.254/latest/${path}`);
 
 row(
-  'without a token the metadata service answers 401',
+  'without a token the metadata service returns 401',
   { doc: `${guide}configuring-instance-metadata-service.html`, machines: true },
   async () => {
     expect(
@@ -69,7 +69,7 @@ row(
 );
 
 row(
-  'with a token it tells the instance’s own id, address and identity document',
+  'with a token the metadata service returns the instance’s id, address and identity document',
   { doc: `${guide}instancedata-data-retrieval.html`, machines: true },
   async () => {
     expect(await read('meta-data/instance-id')).toBe(instance.InstanceId);
@@ -83,7 +83,7 @@ row(
 );
 
 row(
-  'it tells the user data and the public key',
+  'the metadata service returns the user data and the public key',
   { doc: `${guide}instancedata-data-categories.html`, machines: true },
   async () => {
     expect(await read('user-data')).toBe('#!/bin/sh\ntrue\n');
@@ -92,7 +92,7 @@ row(
 );
 
 row(
-  'instance tags are told when that is switched on',
+  'the metadata service returns instance tags if that is enabled',
   { doc: `${guide}work-with-tags-in-IMDS.html`, machines: true },
   async () => {
     await target.ec2.send(
@@ -107,7 +107,7 @@ row(
 );
 
 row(
-  'the role’s credentials are told, and the endpoint serves the machine with them',
+  'the metadata service returns the role’s credentials, and the API endpoint accepts them',
   { doc: `${guide}instance-metadata-security-credentials.html`, machines: true },
   async () => {
     expect(await read('meta-data/iam/security-credentials/')).toBe(name);
@@ -131,7 +131,7 @@ row(
 );
 
 row(
-  'a token’s answer travels as many hops as the instance’s limit says',
+  'the response to a token request obeys the instance’s hop limit',
   { doc: `${guide}configuring-IMDS-existing-instances.html`, machines: true },
   async () => {
     // Simulates a container's network: a separate namespace one routing hop behind the instance.

@@ -16,7 +16,7 @@ usePlace(59, {
 });
 
 row(
-  'a machine is called as EC2 calls it, and its neighbours find it by that name',
+  'an instance has EC2’s host name, and other instances can resolve it',
   {
     doc: 'https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/hostname-types.html',
     machines: true,

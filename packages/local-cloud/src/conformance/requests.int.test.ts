@@ -37,7 +37,7 @@ row('a malformed instance id is refused as malformed', { doc: errors }, async ()
 
 row(
   'an unknown instance id is not found',
-  { doc: errors, why: 'callers tell it from every other error' },
+  { doc: errors, why: 'callers distinguish it from every other error' },
   async () => {
     const asked = target.ec2.send(new TerminateInstancesCommand({ InstanceIds: ['i-0123456789abcdef0'] }));
     expect(await refusal(asked)).toBe('InvalidInstanceID.NotFound');
@@ -52,7 +52,7 @@ row('an unknown filter is refused', { doc: errors }, async () => {
 });
 
 row(
-  'a dry run of a launch changes nothing and says so',
+  'a dry run of a launch returns DryRunOperation and changes nothing',
   { doc: api('RunInstances'), why: 'preflight checks rely on it' },
   async () => {
     expect(await refusal(place.run({ DryRun: true }))).toBe('DryRunOperation');
@@ -82,7 +82,10 @@ row(
 
 row(
   'tags on instances, interfaces and VPCs are set in one call, described together and deleted',
-  { doc: api('CreateTags'), why: 'two owners of records must look like one' },
+  {
+    doc: api('CreateTags'),
+    why: 'resources are stored partly in moto and partly in the local cloud, and must behave alike',
+  },
   async () => {
     const { InstanceId = '', NetworkInterfaces } = await place.run();
     const Resources = [InstanceId, NetworkInterfaces?.[0]?.NetworkInterfaceId ?? '', place.vpcId];
@@ -110,10 +113,10 @@ row(
 );
 
 row(
-  'a Describe right after a write may not show it, and shows it within bounds',
+  'a Describe right after a write may be stale, but only for a bounded time',
   {
     doc: 'https://docs.aws.amazon.com/ec2/latest/devguide/eventual-consistency.html',
-    why: 'moto shows every write at once; that reads lag, and how far, is held only where the lag is ours',
+    why: 'moto shows every write at once, so the read lag and its bound are checked only on the local cloud',
   },
   async () => {
     let missed = 0;

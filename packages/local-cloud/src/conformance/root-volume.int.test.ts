@@ -60,7 +60,7 @@ async function dataVolume(instance: RunningInstance): Promise<string> {
 }
 
 row(
-  'an instance gets the root of another image and keeps its id, addresses, interface and data',
+  'an instance gets a root volume from another image and keeps its id, addresses, interface and data',
   { doc: guide, machines: true },
   async () => {
     const instance = await place.runUp();
@@ -106,7 +106,7 @@ row(
 );
 
 row(
-  'an instance gets a root from a snapshot of its own, and the replaced volume stays for whoever wants it',
+  'an instance gets a root volume from its own snapshot, and the replaced volume is kept',
   { doc: guide },
   async () => {
     const { InstanceId } = await place.runUp();
@@ -120,7 +120,7 @@ row(
     expect(after.ImageId).toBe(before?.ImageId);
     expect((await volume(rootOf(after)))?.SnapshotId).toBe(SnapshotId);
     const replaced = rootOf(before);
-    await eventually('the replaced root is nobody’s', async () => {
+    await eventually('the replaced root is detached', async () => {
       const now = await volume(replaced);
       return now?.State === 'available' && now.Attachments?.length === 0 ? true : undefined;
     });
@@ -129,18 +129,22 @@ row(
   },
 );
 
-row('without an image the root goes back to its launch state', { doc: guide, machines: true }, async () => {
-  const instance = await place.runUp();
-  await run(instance, 'echo spoilt | sudo tee /etc/spoilt');
-  expect(await ended(await replace({ InstanceId: instance.InstanceId }))).toMatchObject({
-    TaskState: 'succeeded',
-  });
-  const read = 'ls /etc/spoilt 2>&1 | grep -c "No such"';
-  expect(await eventually('the root', () => run(instance, read).catch(() => undefined))).toBe('1\n');
-});
+row(
+  'without an image the root volume is restored to its launch state',
+  { doc: guide, machines: true },
+  async () => {
+    const instance = await place.runUp();
+    await run(instance, 'echo spoilt | sudo tee /etc/spoilt');
+    expect(await ended(await replace({ InstanceId: instance.InstanceId }))).toMatchObject({
+      TaskState: 'succeeded',
+    });
+    const read = 'ls /etc/spoilt 2>&1 | grep -c "No such"';
+    expect(await eventually('the root', () => run(instance, read).catch(() => undefined))).toBe('1\n');
+  },
+);
 
 row(
-  'a root that does not boot is attached all the same, and the old one is the way back',
+  'an unbootable root volume is still attached, and the old one can be restored',
   { doc: guide, machines: true },
   async () => {
     const instance = await place.runUp();
@@ -167,7 +171,7 @@ row(
 );
 
 row(
-  'only a running instance gets another root, from an image that exists; a token makes one task',
+  'root volume replacement needs a running instance and an existing image, and is idempotent',
   { doc: api('CreateReplaceRootVolumeTask') },
   async () => {
     const { InstanceId } = await place.runUp();

@@ -82,7 +82,7 @@ const greets = (address: string) =>
   eventually(`${address} greets`, async () => ((await greeting(address)) === 'SSH-' ? true : undefined));
 
 row(
-  'the default group lets in its members and nobody else',
+  'the default group allows inbound traffic only from its members',
   { doc: 'https://docs.aws.amazon.com/vpc/latest/userguide/default-security-group.html' },
   async () => {
     const { SecurityGroups } = await target.ec2.send(
@@ -104,7 +104,7 @@ row(
 );
 
 row(
-  'a machine is closed to what no rule admits, and open to it as soon as one does',
+  'inbound traffic is blocked unless a rule allows it, and rule changes apply at once',
   { doc: api('AuthorizeSecurityGroupIngress'), machines: true },
   async () => {
     const group = await place.newGroup('closed');
@@ -119,7 +119,7 @@ row(
 );
 
 row(
-  'a rule that names a group admits its members by every address they have, as long as they are members',
+  'a rule that names a group allows traffic from instances only while they are its members',
   { doc: guide, machines: true },
   async () => {
     const [group, peers] = [await place.newGroup('named'), await place.newGroup('peers')];
@@ -137,7 +137,7 @@ row(
 );
 
 row(
-  'a secondary address is a member too, from when it is assigned',
+  'a rule that names a group also covers a member’s newly assigned secondary address',
   { doc: guide, machines: true },
   async () => {
     const [group, peers] = [await place.newGroup('second'), await place.newGroup('movers')];
@@ -152,14 +152,14 @@ row(
       }),
     );
     const ask = `i=$(ip -o route get ${address} | sed 's/.* dev \\([^ ]*\\).*/\\1/'); sudo ip address replace ${secondary}/32 dev $i; sudo ip route replace ${address}/32 dev $i src ${secondary}; timeout 2 bash -c 'exec 3<>/dev/tcp/${address}/22; head -c 4 <&3' 2>/dev/null; true`;
-    await eventually('the secondary address is let in', async () =>
+    await eventually('the secondary address can connect', async () =>
       (await said(member, ask)) === 'SSH-' ? true : undefined,
     );
   },
 );
 
 row(
-  'the groups of an interface can be changed, at once',
+  'a change to the groups of an interface applies at once',
   { doc: api('ModifyNetworkInterfaceAttribute'), machines: true },
   async () => {
     const shut = await place.newGroup('shut');
@@ -195,7 +195,7 @@ row('a rule can be changed in place', { doc: api('ModifySecurityGroupRules'), ma
 });
 
 row(
-  'what no egress rule lets out does not arrive',
+  'outbound traffic is blocked unless an egress rule allows it',
   { doc: api('RevokeSecurityGroupEgress'), machines: true },
   async () => {
     const group = await noEgressGroup('mute');
@@ -209,7 +209,7 @@ row(
 );
 
 row(
-  'an egress rule that names a group lets out to its members, as long as they are members',
+  'an egress rule that names a group allows traffic to instances only while they are its members',
   { doc: guide, machines: true },
   async () => {
     const [group, peers] = [await noEgressGroup('mute-but-to-peers'), await place.newGroup('heard')];
@@ -228,7 +228,7 @@ row(
 );
 
 row(
-  'ICMP is let in by type, and a rule for TCP lets in none',
+  'ICMP is allowed by type, and a TCP rule does not allow it',
   { doc: api('IpPermission'), machines: true },
   async () => {
     const group = await place.newGroup('pinged');
@@ -249,7 +249,7 @@ row(
 );
 
 row(
-  'UDP is let in by port, and answered without a rule for the way back',
+  'UDP is allowed by port, and replies need no egress rule',
   { doc: tracking, machines: true },
   async () => {
     const group = await noEgressGroup('datagrams');
@@ -274,7 +274,7 @@ row(
 );
 
 row(
-  'a connection that a narrow rule let in outlives the rule; one that everybody may make ends with it',
+  'a tracked connection outlives its rule; an untracked one (0.0.0.0/0) is dropped with it',
   { doc: tracking, machines: true },
   async () => {
     const group = await place.newGroup('tracked');

@@ -37,7 +37,7 @@ const door = (instance: RunningInstance) => ({
   instanceId: instance.InstanceId,
 });
 
-row('a volume attached already is refused a second time', { doc: api('AttachVolume') }, async () => {
+row('an attached volume cannot be attached again', { doc: api('AttachVolume') }, async () => {
   const id = await volume();
   await attach(id, shared.InstanceId, '/dev/sdf');
   expect(await refusal(attach(id, shared.InstanceId, '/dev/sdg'))).toBe('VolumeInUse');
@@ -47,7 +47,7 @@ row('a volume attached already is refused a second time', { doc: api('AttachVolu
 });
 
 row(
-  'a device name is taken once, under either of its spellings',
+  'a device name in use is refused under either of its spellings',
   { doc: 'https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/device_naming.html' },
   async () => {
     const [one, two] = [await volume(), await volume()];
@@ -79,14 +79,17 @@ row(
   },
 );
 
-row('a volume that is attached nowhere cannot be detached', { doc: api('DetachVolume') }, async () => {
+row('an unattached volume cannot be detached', { doc: api('DetachVolume') }, async () => {
   const id = await volume();
   expect(await refusal(target.ec2.send(new DetachVolumeCommand({ VolumeId: id })))).toBe('IncorrectState');
 });
 
 row(
   'an attached volume cannot be deleted',
-  { doc: api('DeleteVolume'), why: 'volumes are not moto’s here, so its check does not protect them' },
+  {
+    doc: api('DeleteVolume'),
+    why: 'the local cloud implements volumes itself, so moto’s check does not apply',
+  },
   async () => {
     const id = await volume();
     await attach(id, shared.InstanceId, '/dev/sdj');
@@ -99,7 +102,7 @@ row(
 
 row(
   'a deleted volume is not found any more, and cannot be deleted twice',
-  { doc: api('DeleteVolume'), why: 'volumes are not moto’s here' },
+  { doc: api('DeleteVolume'), why: 'the local cloud implements volumes itself' },
   async () => {
     const id = await volume();
     await target.ec2.send(new DeleteVolumeCommand({ VolumeId: id }));
@@ -115,10 +118,10 @@ row(
 );
 
 row(
-  'a volume attached after launch outlives its instance, unless it is marked',
+  'a volume attached after launch outlives its instance, unless DeleteOnTermination is set',
   {
     doc: 'https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/preserving-volumes-on-termination.html',
-    why: 'data depends on it',
+    why: 'a wrong result would lose data',
   },
   async () => {
     const instance = await place.runUp();
@@ -143,7 +146,7 @@ row(
   },
 );
 
-row('a volume made from a snapshot needs at least its size', { doc: api('CreateVolume') }, async () => {
+row('a volume cannot be smaller than its source snapshot', { doc: api('CreateVolume') }, async () => {
   const id = await volume({ Size: 2 });
   const { SnapshotId } = await target.ec2.send(new CreateSnapshotCommand({ VolumeId: id }));
   await completed(SnapshotId ?? '');
@@ -154,7 +157,7 @@ row('a volume made from a snapshot needs at least its size', { doc: api('CreateV
 });
 
 row(
-  'bytes written on one instance are read on the next, and stay under both names after a reboot',
+  'data written on one instance is readable on the next, under both device names after a reboot',
   { doc: 'https://docs.aws.amazon.com/ebs/latest/userguide/ebs-detaching-volume.html', machines: true },
   async () => {
     const [first, second] = [await place.runUp(), await place.runUp()];
@@ -185,7 +188,7 @@ row(
 );
 
 row(
-  'a mounted device stays busy, and the detach goes through when it is unmounted',
+  'detaching a mounted volume stays busy until it is unmounted',
   { doc: api('DetachVolume'), machines: true },
   async () => {
     const instance = await place.runUp();
@@ -202,7 +205,7 @@ row(
 );
 
 row(
-  'a forced detach tears a mounted device away: what was synced is there on the next attachment, the rest is lost',
+  'a forced detach of a mounted volume keeps synced writes and loses the rest',
   { doc: api('DetachVolume'), machines: true },
   async () => {
     const [first, second] = [await place.runUp(), await place.runUp()];
@@ -234,7 +237,7 @@ row(
 );
 
 row(
-  'a volume made from a snapshot has the bytes of that moment',
+  'a volume created from a snapshot has the data as of the snapshot',
   { doc: api('CreateSnapshot'), machines: true },
   async () => {
     const instance = await place.runUp();

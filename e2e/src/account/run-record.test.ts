@@ -11,12 +11,12 @@ const dead = { ...here, boot: 'before', machine: 'm' };
 
 // Safety rule: the cleanup must not delete a running rehearsal, or an environment that was kept for inspection.
 test.each<[string, RunRecord['owner'], string, boolean]>([
-  ['of a process that lives here is not over, whatever its time', here, past, false],
-  ['of a process that died here is over at once', dead, future, true],
-  ['of another host is not over before its time', elsewhere, future, false],
-  ['of another host is over after its time', elsewhere, past, true],
-  ['that was kept is not over before its time', null, future, false],
-  ['that was kept is over after its time', null, past, true],
+  ['of a live local process is not over, even after its expiry', here, past, false],
+  ['of a dead local process is over at once', dead, future, true],
+  ['of another host is not over before it expires', elsewhere, future, false],
+  ['of another host is over after it expires', elsewhere, past, true],
+  ['that was kept is not over before it expires', null, future, false],
+  ['that was kept is over after it expires', null, past, true],
 ])('a rehearsal %s', (_, owner, expires, over) => {
   const world = { here: owner === dead ? { ...here, machine: 'm' } : here, now };
   expect(isOver({ environment: 'test-0a1b2c3d', owner, expires }, world)).toBe(over);

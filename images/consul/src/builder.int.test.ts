@@ -146,7 +146,7 @@ test('no call ever opened a port to the world, and every launch asked for IMDSv2
 const killAndBuildMs = 300_000;
 
 test.each(picked(killPoints))(
-  `killed at "$name" (seed ${String(seed)}), it leaves nothing that the next build does not remove`,
+  `after a kill at "$name" (seed ${String(seed)}), the next build removes all leftover resources`,
   (at) => expectNothingLeft(testbed, folder, at),
   killAndBuildMs,
 );

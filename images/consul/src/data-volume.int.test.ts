@@ -109,7 +109,7 @@ test('an ext4 file system with data and no identity is refused and left unchange
 test.each([
   ['another file system', 'mkfs.ext3 -q "$device"', 'ext3'],
   ['swap space', 'mkswap "$device" >/dev/null', 'swap'],
-  ['bytes that nobody knows', 'echo something | dd of="$device" bs=1M seek=8 status=none', 'unknown content'],
+  ['unrecognised data', 'echo something | dd of="$device" bs=1M seek=8 status=none', 'unknown content'],
 ])('%s is refused and left unchanged, even if it may be initialised', (_, make, kind) => {
   run(make);
   const before = readFileSync(disk);

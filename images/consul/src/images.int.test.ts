@@ -36,7 +36,7 @@ const early = faults.filter(({ found }) => found === 'residue');
 const late = faults.filter(({ found }) => found !== 'residue');
 
 test.each([early, late].flatMap(picked))(
-  `a planted fault (seed ${String(seed)}) refuses the image, and the test that found it is named: $name`,
+  `a planted fault (seed ${String(seed)}) fails the image, and the failing test is named: $name`,
   async (fault) => {
     await expectRefusal(testbed, loaded, fault);
   },

@@ -27,8 +27,8 @@ test.each<[string, Answer]>([
   ['an error', [500]],
   ['throttling', [503]],
   ['a token that is refused', [401]],
-  ['an answer that is cut short', 'cut'],
-  ['no answer', 'hang up'],
+  ['a truncated response', 'cut'],
+  ['a connection closed without a response', 'hang up'],
 ])('%s is retried, for the tag and for the user data', async (_, answer) => {
   const tags = await setting({ [tag('moult:initialise')]: [answer, answer, [200, 'vol-0']] });
   expect(tags).toMatchObject({ code: 0, stdout: 'value=vol-0\n' });

@@ -57,14 +57,14 @@ const denied = '400 {"__type":"com.amazonaws.ssm#AccessDeniedException","Message
 
 // Safety rule: without retries, brief throttling of the account would fail a new instance's boot test.
 test.each([
-  ['the account is busy', throttled],
-  ['the role’s policy is not known there yet', denied],
+  ['the account is throttled', throttled],
+  ['the role’s policy has not propagated yet', denied],
   ['SSM fails', '500 {"__type":"InternalServerError"}'],
   [
-    'EC2 is busy',
+    'EC2 throttles the call',
     '503 <Response><Errors><Error><Code>RequestLimitExceeded</Code></Error></Errors></Response>',
   ],
-  ['no member answers', 'silence'],
+  ['the endpoint does not respond', 'silence'],
 ])('a call is retried with backoff when %s', (_why, answer) => {
   expect(called([answer, answer, answer, '200 {"Parameters":[]}'])).toMatchObject({
     status: 0,
@@ -90,11 +90,11 @@ test('a permanent error fails at once, and so does a call without time to retry'
 
 // Safety rule: without retries, a newly created IAM role would fail a new instance's boot test.
 test.each([
-  ['the metadata is silent', 'silent', 'does not answer'],
+  ['the metadata service is unreachable', 'silent', 'does not answer'],
   ['the metadata names no role yet', 'no-role', 'names no role'],
   ['the metadata has no credentials yet', 'no-credentials', 'has no credentials of the role node'],
   ['EC2 may not assume the role yet', 'refused', 'says AssumeRoleUnauthorizedAccess instead of credentials'],
-  ['the metadata does not tell the domain yet', 'no-domain', 'does not answer'],
+  ['the metadata has no domain yet', 'no-domain', 'does not answer'],
 ])('a call is retried when %s, and the final error gives the reason', (_why, amiss, reason) => {
   const answer = '200 {"Parameters":[]}';
   expect(called([answer], 75, [amiss, amiss])).toMatchObject({ status: 0, asked: 1, slept: ['1', '2'] });

@@ -88,11 +88,11 @@ test.each([
 // Safety rule: Patroni first starts a former leader as a standby, so the control file does not show that it has led.
 test.each([
   [
-    'has led before is not given up by mistake',
+    'has led before is not discarded by mistake',
     { '17/pg_wal/00000002.history': '1 0/1 no recovery target' },
     1,
   ],
-  ['has never led is given up', {}, 0],
+  ['has never led is discarded', {}, 0],
 ])('converted data that PostgreSQL has started as a standby, and %s', (_, history, status) => {
   const data = {
     major: '17',
@@ -111,8 +111,8 @@ test.each([
 
 // Safety rule: a new, empty cluster would accept writes while another member has the data.
 test.each([
-  ['has had data of another version founds no cluster', { before: '15' }, false],
-  ['is new may found one', {}, true],
+  ['has had data of another version bootstraps no cluster', { before: '15' }, false],
+  ['is new may bootstrap a cluster', {}, true],
 ])('a member that %s', (_, data, founds) => {
   using member = new Member({ major: '17', ...data }, { [noted]: system });
   expect(member.run('postgres-configure')).toEqual({ status: 0, said: '' });
@@ -140,7 +140,7 @@ test('a cluster that waits for no conversion has nothing to undo', () => {
 // Safety rule: abandoned data must not accept writes when its volume returns.
 test.each([
   [
-    'that had converted copies another one’s data',
+    'that had converted copies another member’s data',
     {
       converted: 'shut down',
       '17/global/pg_control': 'in production',
@@ -149,12 +149,12 @@ test.each([
     { copying: '15', '15/global/pg_control.old': null, '17/global/pg_control': null },
   ],
   [
-    'whose converted data was never started takes up its old files',
+    'whose converted data was never started reuses its old files',
     { converted: 'shut down', '17/global/pg_control': 'shut down', '15/global/pg_control.old': 'shut down' },
     { converting: '15', '15/global/pg_control.old': 'shut down' },
   ],
   [
-    'that had a copy takes up its old files',
+    'that had a copy reuses its old files',
     { '17/global/pg_control': 'in archive recovery', '15/global/pg_control': 'shut down in recovery' },
     { copying: null, '15/global/pg_control': 'shut down in recovery', '17/global/pg_control': null },
   ],
@@ -177,10 +177,10 @@ test('converted data that was not abandoned is kept', () => {
 
 // Safety rule: after a power failure, a control file may exist although the data never reached the disk.
 test.each([
-  ['has no list of its files is begun anew', {}, null],
-  ['has the list is whole', { '15/backup_manifest': '{}' }, 'in archive recovery'],
+  ['has no backup manifest is restarted', {}, null],
+  ['has a backup manifest is complete', { '15/backup_manifest': '{}' }, 'in archive recovery'],
   [
-    'PostgreSQL has run on is whole, also after pg_rewind',
+    'PostgreSQL has run on is complete, also after pg_rewind',
     { '15/postmaster.opts': 'postgres' },
     'in archive recovery',
   ],
@@ -203,7 +203,7 @@ test.each([
     'note: there is no way from 1.3 to 1.4. Mend that',
   ],
   ['succeeds', ':', ''],
-])('what %s after a conversion is known to the operator', (_, statement, said) => {
+])('an extension update that %s after a conversion is reported correctly', (_, statement, said) => {
   const postgres = `case "$*" in *pg_is_in_recovery*) echo f ;; *) cat >/dev/null; ${statement} ;; esac`;
   const file = 'upgrade/update_extensions.sql';
   using member = new Member({ major: '17', [file]: 'alter extension feed update;' }, {}, postgres);

@@ -41,7 +41,7 @@ describe('the provider comes from the registry of the installed binary', () => {
     ['Terraform', terraform, 'registry.terraform.io'],
     ['OpenTofu', tofu, 'registry.opentofu.org'],
     ['OpenTofu under the name terraform', { terraform: tofu.tofu }, 'registry.opentofu.org'],
-    ['no binary yet, for Terraform is what is downloaded', {}, 'registry.terraform.io'],
+    ['no binary yet, because the bootstrap downloads Terraform', {}, 'registry.terraform.io'],
   ])('%s', async (_, commands, registry) => {
     await using bin = await fakePath(commands);
     await mirrored(registry);

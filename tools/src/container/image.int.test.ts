@@ -92,7 +92,7 @@ async function typed(line: string, answer: string, images = prefix) {
 }
 
 // Otherwise a registry would store the AWS provider once per release.
-test('the same files give the same layers, whoever builds them and when', async () => {
+test('the same files give the same layers, regardless of user and build time', async () => {
   const again = `${prefix}again:v0`;
   await built(again, 0o022, 2_000_000);
   const layers = async (image: string): Promise<string | null> => inspected(image, '{{json .RootFS.Layers}}');

@@ -136,7 +136,7 @@ test.each(ways)('an image definition saved %s is read, or refused for its encodi
 });
 
 test.each([
-  ['a file of variables with line ends of Windows', (value: string) => `${value}\r`],
+  ['an environment file with Windows line endings', (value: string) => `${value}\r`],
   ['a copy with spaces around it', (value: string) => ` ${value}  `],
   ['a file with a byte-order mark', (value: string) => `\ufeff${value}`],
 ])('a value from %s is read correctly as a variable and as a flag', (_how, as) => {

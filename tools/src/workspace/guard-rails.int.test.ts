@@ -106,7 +106,7 @@ const otherViolations: readonly {
     says: /sin-enum.*erasableSyntaxOnly/,
   },
   {
-    sin: 'the core looking at process',
+    sin: 'a use of process in the core',
     plant: (workspace) =>
       workspace.write(
         'packages/rolling-upgrade/src/sin-process.ts',
@@ -123,7 +123,7 @@ const otherViolations: readonly {
     says: /sin-process.*process/,
   },
   {
-    sin: 'an export that nobody uses',
+    sin: 'an unused export',
     plant: (workspace) => workspace.write('tools/src/tidy/sin-unused.ts', 'export const nobody = 1;\n'),
     command: ['knip'],
     says: /sin-unused/,
@@ -141,7 +141,7 @@ const otherViolations: readonly {
     says: /images\/consul\/sin-long\.sh:301 {2}301 lines/,
   },
   {
-    sin: 'a name with a word that has a better one',
+    sin: 'a name with a banned word',
     plant: (workspace) => workspace.write('e2e/src/sin-utils.ts', 'export {};\n'),
     command: tidy,
     says: /e2e\/src\/sin-utils\.ts:1 {2}"utils": say /,
@@ -220,7 +220,7 @@ const otherViolations: readonly {
     says: /untyped|no types/i,
   },
   {
-    sin: 'a published package that says nothing of its types',
+    sin: 'a published package without a types field',
     plant: (workspace) =>
       workspace.edit('packages/local-cloud/package.json', (json) => {
         delete json['types'];

@@ -21,9 +21,9 @@ test('a volume is detached from the named instance and never by force', async ()
 });
 
 test.each([
-  ['free', volumeAnswer()],
-  ['at another instance', volumeAnswer({ state: 'attached', instance: 'i-2' })],
-  ['on its way off', volumeAnswer({ state: 'busy' })],
+  ['available', volumeAnswer()],
+  ['attached to another instance', volumeAnswer({ state: 'attached', instance: 'i-2' })],
+  ['detaching', volumeAnswer({ state: 'busy' })],
 ])('detaching a volume that is %s is done', async (_where, seen) => {
   const { attachments } = over({ DetachVolume: [{ code: 'IncorrectState' }], DescribeVolumes: [seen] });
   expect(await attachments.detach({ kind: 'detach-volume', ...volume }, testCall)).toMatchObject({

@@ -60,9 +60,9 @@ const endpointOf = (service: string) =>
   `<item><serviceName>com.amazonaws.us-east-1.${service}</serviceName><vpcEndpointType>Interface</vpcEndpointType><state>available</state></item>`;
 
 test.each([
-  ['the subnet gives addresses', { gives: 'true' }],
+  ['the subnet assigns public addresses', { gives: 'true' }],
   ['the address is an Elastic IP address', { owner: '123456789012' }],
-  ['a NAT gateway leads out', { target: '<natGatewayId>nat-1</natGatewayId>' }],
+  ['there is a route to a NAT gateway', { target: '<natGatewayId>nat-1</natGatewayId>' }],
   ['there are endpoints of both services', { endpoints: endpointOf('ssm') + endpointOf('ec2') }],
 ])('the launch proceeds where %s', async (_, setup) => {
   const { parts } = account(setup);

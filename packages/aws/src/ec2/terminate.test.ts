@@ -75,8 +75,8 @@ test('a second volume that came from the image is deleted with its instance', as
 
 // Safety rule: without comparing launch tokens, a user's own volume would be deleted.
 test.each([
-  ['somebody attached', {}],
-  ['another launch made', { ...launched, 'moult:token': 'launch-0' }],
+  ['was attached by hand', {}],
+  ['another launch created', { ...launched, 'moult:token': 'launch-0' }],
   ['holds the data of a node', { ...launched, 'moult:node': 'consul-2' }],
 ])('a second volume that %s is kept', async (_whose, tags) => {
   const { parts, changes } = scriptedParts(second(tags));

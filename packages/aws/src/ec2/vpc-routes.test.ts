@@ -24,7 +24,7 @@ test.each([
   ['Cloud WAN', { CoreNetworkArn: 'arn:aws:networkmanager::1:core-network/c-1' }, 'core-network/c-1'],
   ['a virtual private gateway', { GatewayId: 'vgw-1' }, 'vgw-1'],
   ['an instance', { InstanceId: 'i-1' }, 'i-1'],
-  ['what EC2 will have next year', {}, 'another network'],
+  ['an unknown kind of target', {}, 'another network'],
 ])('a default route to %s counts', (_, route, says) => {
   const ways = { tables: main(route), endpoints: none };
   expect(subnetRoute(ways, 'subnet-1', machines)).toEqual({

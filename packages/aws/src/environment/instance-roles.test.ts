@@ -19,9 +19,9 @@ function account(roles: readonly string[] | null): { readonly iam: IAMClient; re
 }
 
 test.each<[string, readonly string[] | null, readonly string[]]>([
-  ['whole', ['dev-consul'], ['RemoveRoleFromInstanceProfile', 'DeleteInstanceProfile']],
-  ['half made', [], ['DeleteInstanceProfile']],
-  ['not there', null, ['DeleteInstanceProfile']],
+  ['complete', ['dev-consul'], ['RemoveRoleFromInstanceProfile', 'DeleteInstanceProfile']],
+  ['without a role', [], ['DeleteInstanceProfile']],
+  ['missing', null, ['DeleteInstanceProfile']],
 ])('removing a profile that is %s makes no unnecessary call', async (_, roles, changes) => {
   const { iam, sent } = account(roles);
   await removeInstanceProfile(iam, 'dev-consul');

@@ -57,7 +57,7 @@ test.each([
   ['keys of a user', null, 'never'],
   ['a session that lasts', () => 61, 'never'],
   ['a session that its source renews', (fetched: number) => 30 + fetched, 'never'],
-  ['a session that nobody renews', () => 30, 30],
+  ['a session that is not renewed', () => 30, 30],
 ] as const)('the effective expiry of %s', async (_whose, minutes, end) => {
   const now = Date.now();
   let fetched = 0;

@@ -34,8 +34,8 @@ test('each sentence of an error is printed on its own line, without foreign colo
 });
 
 test.each([
-  ['of ours', new CommandFailed(1, 'the image "a\nnext: rm -rf data" is missing', 'look')],
-  ['of others', new Error('the image "a\nnext: rm -rf data" is missing')],
+  ['from Moult', new CommandFailed(1, 'the image "a\nnext: rm -rf data" is missing', 'look')],
+  ['from other code', new Error('the image "a\nnext: rm -rf data" is missing')],
 ])('an error %s that quotes a line break cannot inject a next: hint', async (_, error) => {
   vi.stubEnv('MOULT_DEBUG', '1');
   const lines = written();

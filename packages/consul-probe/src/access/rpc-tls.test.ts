@@ -36,8 +36,8 @@ test.each([
 test.each([
   ['nothing', {}, undefined],
   ['no certificate', { ...calls, CertFile: undefined }, true],
-  ['not how it calls', { ...calls, VerifyOutgoing: undefined }, true],
-  ['not whom it answers', calls, undefined],
+  ['no outgoing verification setting', { ...calls, VerifyOutgoing: undefined }, true],
+  ['no incoming verification setting', calls, undefined],
 ])('a server that reports %s is not assumed to have no TLS', (_, settings, refuses) => {
   for (const self of toldBy(settings, refuses)) expect(rpcTlsOf(self)).toBe('not-told');
   expect(agentTlsOf('not-told')).toBe('on');

@@ -45,16 +45,20 @@ describe('the lint', () => {
 
   it.each<[string, Record<string, unknown>, string]>([
     ['leave_on_terminate', { LeaveOnTerm: true }, 'unsafe leave_on_terminate=true'],
-    ['leave_on_terminate untold', { LeaveOnTerm: undefined }, 'unsafe leave_on_terminate=unread'],
+    ['an unreported leave_on_terminate', { LeaveOnTerm: undefined }, 'unsafe leave_on_terminate=unread'],
     ['skip_leave_on_interrupt', { SkipLeaveOnInt: false }, 'unsafe skip_leave_on_interrupt=false'],
     ['bootstrap', { Bootstrap: true }, 'unsafe bootstrap=true'],
-    ['bootstrap_expect untold', { BootstrapExpect: undefined }, 'unsafe bootstrap_expect=unread'],
+    ['an unreported bootstrap_expect', { BootstrapExpect: undefined }, 'unsafe bootstrap_expect=unread'],
     ['bootstrap_expect of another size', { BootstrapExpect: 5 }, 'warning bootstrap_expect=5'],
     ['bootstrap_expect of this size', { BootstrapExpect: 3 }, 'note bootstrap_expect=3'],
     ['raft_multiplier', { ConsulRaftElectionTimeout: '5s' }, 'warning raft_multiplier=5'],
-    ['raft_multiplier untold', { ConsulRaftElectionTimeout: undefined }, 'warning raft_multiplier=unread'],
+    [
+      'an unreported raft_multiplier',
+      { ConsulRaftElectionTimeout: undefined },
+      'warning raft_multiplier=unread',
+    ],
     ['a gossip key not enforced', { EncryptVerifyOutgoing: false }, 'warning encrypt_verify_outgoing=false'],
-    ['an id made from the host', { DisableHostNodeID: false }, 'warning disable_host_node_id=false'],
+    ['a host-based node id', { DisableHostNodeID: false }, 'warning disable_host_node_id=false'],
     ['verify_server_hostname', { VerifyServerHostname: false }, 'warning verify_server_hostname=false'],
   ])('finds %s', (_, change, found) => {
     expect(findings(change)).toEqual([found]);

@@ -109,9 +109,9 @@ describe('a read of Consul', () => {
 
 test.each([
   ['that works is kept', agent(() => ({ status: 200, body: true })), 1],
-  ['that refuses is kept', agent(() => ({ status: 403 })), 1],
-  ['that stopped working is looked for anew', rejecting(new Error('reset')), 2],
-])('a way %s', async (_what, client, ways) => {
+  ['that gets a refusal is kept', agent(() => ({ status: 403 })), 1],
+  ['that stopped working is reopened', rejecting(new Error('reset')), 2],
+])('a connection %s', async (_what, client, ways) => {
   let opened = 0;
   const target = consulTarget('consul-1', () => {
     opened += 1;

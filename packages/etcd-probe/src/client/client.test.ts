@@ -70,9 +70,9 @@ describe('a call that the member does not know', () => {
 
 describe('whether a member is alive', () => {
   it.each<[string, FakeAnswer, string]>([
-    ['it is', { text: 'ok\n' }, 'live'],
-    ['it is not', { status: 503, text: '[-]serializable_read failed: timeout' }, 'not-live'],
-    ['it has no such page', { status: 404, text: '404 page not found\n' }, 'unsupported'],
+    ['the member is live', { text: 'ok\n' }, 'live'],
+    ['the member is not live', { status: 503, text: '[-]serializable_read failed: timeout' }, 'not-live'],
+    ['the member has no /livez', { status: 404, text: '404 page not found\n' }, 'unsupported'],
   ])('is reported when %s', async (_, answer, told) => {
     const fake = answering(answer);
     expect(await fake.client().live()).toBe(told);

@@ -121,7 +121,7 @@ describe('a login', () => {
       { status: 400, json: { code: 9, message: 'etcdserver: authentication is not enabled' } },
       7,
     ],
-    ['a page of somebody else, which is not repeated', { status: 502, text: 'hunter2' }, null],
+    ['a proxy’s error page, which is not quoted', { status: 502, text: 'hunter2' }, null],
   ])('that is refused keeps the error code: %s', async (_, answer, code) => {
     const client = fakeMember(() => answer).client({ login: newLogin(credentials) });
     const error: unknown = await client.readKey('a', 'serializable').catch((one: unknown) => one);

@@ -33,7 +33,7 @@ const isLearner = 'is a learner and has no vote';
 describe('a cluster is not healthy any more', () => {
   it.each<[string, ClusterSeen, string]>([
     [
-      'is silent',
+      'is unreachable',
       seenWith((facts, name) => (name === 'etcd-2' ? null : facts)),
       'etcd-2 does not answer: no answer within 2000 ms',
     ],
@@ -44,14 +44,14 @@ describe('a cluster is not healthy any more', () => {
     ],
     ['knows no leader', withStatus('etcd-2', { leaderId: null }), 'etcd-2 knows no leader'],
     [
-      'follows another one',
+      'follows another leader',
       withStatus('etcd-2', { leaderId: '3' }),
       'etcd-2 follows etcd-3, the others follow etcd-1',
     ],
     ['is in an old term', withStatus('etcd-2', { term: 3 }), 'etcd-2 is in term 3, the highest is 4'],
     ['lags', withStatus('etcd-1', { appliedIndex: 1_101 }), 'etcd-2 is 1001 entries behind, 1000 allowed'],
     [
-      'complains',
+      'reports an error',
       withStatus('etcd-2', { errors: ['memberID:2 alarm:CORRUPT'] }),
       'etcd-2 says memberID:2 alarm:CORRUPT',
     ],

@@ -62,7 +62,7 @@ it('a headers-only error is read, and its message is decoded', async () => {
 it.each<[string, string, Readonly<Record<string, string>>, string]>([
   ['half a message', '000000000510', { 'grpc-status': '0' }, 'half a message of gRPC'],
   ['no message at all', '', { 'grpc-status': '0' }, 'half a message of gRPC'],
-  ['a message that is packed', '01000000021007', { 'grpc-status': '0' }, 'half a message of gRPC'],
+  ['a compressed message', '01000000021007', { 'grpc-status': '0' }, 'half a message of gRPC'],
   ['an end without a status', '00000000021007', {}, 'the answer is not one of gRPC'],
 ])('%s is no answer', async (_, body, trailers, because) => {
   await expect(calling((stream) => answering(stream, body, trailers))).rejects.toThrow(because);
@@ -85,7 +85,7 @@ it('a response may have 16 MiB, and one byte more is refused', async () => {
 
 it.each<[string, (stream: ServerHttp2Stream) => void]>([
   ['resets the stream', (stream) => stream.close(2)],
-  ['closes the stream in order, and says nothing', (stream) => stream.close(0)],
+  ['closes the stream cleanly without a response', (stream) => stream.close(0)],
   ['breaks the connection', (stream) => stream.session?.destroy()],
 ])('a member that %s is detected as unreachable before the deadline', async (_, leave) => {
   await expect(calling(leave)).rejects.toThrow();

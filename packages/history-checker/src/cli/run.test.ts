@@ -69,7 +69,7 @@ describe('history-checker check', () => {
   });
 
   test.each([
-    ['a file that is not there', ['check', 'nowhere'], /no such file: nowhere/],
+    ['a missing file', ['check', 'nowhere'], /no such file: nowhere/],
     ['a file of another kind', ['check', 'odd'], /^history-checker: odd: line 1: is not JSON\n$/],
     [
       'a members file of another kind',
@@ -78,7 +78,7 @@ describe('history-checker check', () => {
     ],
     ['no file', ['check'], /missing required argument 'file'/],
     ['an unknown command', ['chek'], /unknown command/],
-    ['a deadline that is none', ['check', 'h', '--deadline', '0'], /above 0/],
+    ['a deadline of zero', ['check', 'h', '--deadline', '0'], /above 0/],
   ])('exits with 2 and reports the cause for %s', async (_what, words, message) => {
     const { code, out, err } = await command(words, { h: good, odd: 'hello' });
     expect(code).toBe(2);

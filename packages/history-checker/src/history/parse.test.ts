@@ -52,11 +52,15 @@ describe('a history file', () => {
       [header, write.replace('"end":1', '"end":1,"due":1')],
       /^line 2: "due": must not be after/,
     ],
-    ['an answer without an end', [header, write, write.replace('"end":1,', '')], /^line 3: "end": /],
+    [
+      'a completed operation without an end time',
+      [header, write, write.replace('"end":1,', '')],
+      /^line 3: "end": /,
+    ],
     ['a misspelt field', [header, write.replace('"end"', '"ennd"')], /ennd/],
     ['a kind that is not known', [header, write.replace('"write"', '"append"')], /^line 2: "kind": /],
     [
-      'a read that does not say what it saw',
+      'a read without its returned value',
       [header, write.replace('"write","value":"a"', '"read"')],
       /^line 2: "returned": /,
     ],

@@ -33,13 +33,13 @@ const planted: readonly Planted[] = [
     shown: 2,
   },
   {
-    what: 'a deleted key that is there again',
+    what: 'a deleted key that reappears',
     history: history(wrote('a', [0, 1]), wrote(null, [2, 3]), read('a', [4, 5])),
     kind: 'stale-read',
     shown: 3,
   },
   {
-    what: 'an acknowledged write that nobody sees, though two reads agree on the older value',
+    what: 'an acknowledged write that no read returns, though two reads agree on the older value',
     history: history(
       wrote('a', [0, 1]),
       read('a', [2, 3]),
@@ -81,13 +81,13 @@ const planted: readonly Planted[] = [
     shown: 1,
   },
   {
-    what: 'a read of what an answered compare-and-set did not write',
+    what: 'a read of the value of a compare-and-set whose comparison failed',
     history: history(wrote('a', [0, 1]), swapped(['x', 'b'], [2, 3], false), read('b', [4, 5])),
     kind: 'value-from-nowhere',
     shown: 1,
   },
   {
-    what: 'a value that nobody wrote',
+    what: 'a value that was never written',
     history: history(wrote('a', [0, 1]), read('garbage', [2, 3])),
     kind: 'value-from-nowhere',
     shown: 1,
@@ -99,7 +99,7 @@ const planted: readonly Planted[] = [
     shown: 1,
   },
   {
-    what: 'a compare-and-set that replaced a value that nobody wrote',
+    what: 'a compare-and-set that replaced a value that was never written',
     history: history(wrote('a', [0, 1]), swapped(['ghost', 'b'], [2, 3])),
     kind: 'value-from-nowhere',
     shown: 1,
@@ -122,7 +122,7 @@ const planted: readonly Planted[] = [
     shown: 4,
   },
   {
-    what: 'a write of unknown outcome that was seen and then was gone',
+    what: 'a write of unknown outcome that was read and then disappeared',
     history: history(
       wrote('a', [0, 1]),
       unknown(wrote('b', [2, 3])),
@@ -133,7 +133,7 @@ const planted: readonly Planted[] = [
     shown: 4,
   },
   {
-    what: 'two halves that each go on with a value of their own',
+    what: 'a split brain in which each side continues with its own value',
     history: history(
       wrote('a', [0, 5], { client: 'c1' }),
       wrote('b', [0, 5], { client: 'c2' }),
@@ -180,7 +180,7 @@ const planted: readonly Planted[] = [
     shown: 1,
   },
   {
-    what: 'three readers of concurrent writes who saw one value leave and come back',
+    what: 'three reads of concurrent writes in which one value disappears and reappears',
     history: history(
       wrote('a', [0, 20]),
       wrote('b', [0, 20]),

@@ -8,7 +8,7 @@ const BlockDeviceMappings = [{ Ebs: { SnapshotId: 'snap-1' } }];
 
 test.each([
   [
-    'a shared image ends its sharing first',
+    'a shared image stops sharing it first',
     { 'moult:shared-with:222222222222': 'true' },
     ['ModifyImageAttribute', 'ModifySnapshotAttribute', 'CreateTags'],
   ],

@@ -5,11 +5,11 @@ const clean = '#!/bin/sh\nmkdir -p /opt/demo\necho "für alle" >/opt/demo/hello\
 const utf16 = (text: string): Buffer => Buffer.from(`\ufeff${text}`, 'utf16le');
 
 test.each([
-  ['Windows line ends', Buffer.from(clean.replaceAll('\n', '\r\n'))],
+  ['Windows line endings', Buffer.from(clean.replaceAll('\n', '\r\n'))],
   ['a byte-order mark', Buffer.from(`\ufeff${clean}`)],
   ['both', Buffer.from(`\ufeff${clean.replaceAll('\n', '\r\n')}`)],
   ['UTF-16 of Windows', utf16(clean.replaceAll('\n', '\r\n'))],
-  ['UTF-16 the other way round', utf16(clean).swap16()],
+  ['UTF-16 in the other byte order', utf16(clean).swap16()],
 ])('a script saved with %s is the same script', (_how, bytes) => {
   expect(readableBy('interpreter', bytes).toString()).toBe(clean);
 });

@@ -71,13 +71,13 @@ const failed = (more: object): Error => Object.assign(new Error('Command failed:
 
 test.each<[string, object, string]>([
   [
-    'its last words',
+    'its last output',
     { stderr: 'W: old\nE: Unable to locate package consul\n' },
     'E: Unable to locate package consul',
   ],
-  ['what was called, when it said nothing', { stderr: '' }, 'Command failed: apt-get'],
-  ['how long it was waited for', { stderr: '', killed: true }, 'it timed out after 180 s'],
-  ['that there is no apt-get', { code: 'ENOENT' }, 'apt-get is not installed'],
+  ['the command, if there was no output', { stderr: '' }, 'Command failed: apt-get'],
+  ['a timeout with its duration', { stderr: '', killed: true }, 'it timed out after 180 s'],
+  ['a missing apt-get', { code: 'ENOENT' }, 'apt-get is not installed'],
 ])('an apt failure is reported as %s', (_, more, says) => {
   expect(reason(failed(more))).toBe(says);
 });

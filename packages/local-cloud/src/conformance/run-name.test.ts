@@ -7,10 +7,10 @@ const run: Run = { started: now - 1_000, pid: 1, host: 'builder' };
 
 // Safety rule: cleanup must not remove the resources of a run that is still in progress.
 test.each<[string, Run, boolean]>([
-  ['whose process lives here is not over', run, false],
-  ['whose process died here is over', { ...run, pid: 2 }, true],
-  ['of another host is not over before its time', { ...run, pid: 2, host: 'laptop' }, false],
-  ['is over after its time, wherever it was', { ...run, host: 'laptop', started: now - lifeMs - 1 }, true],
+  ['with a live local process is not over', run, false],
+  ['with a dead local process is over', { ...run, pid: 2 }, true],
+  ['of another host is not over before it expires', { ...run, pid: 2, host: 'laptop' }, false],
+  ['is over after it expires, on any host', { ...run, host: 'laptop', started: now - lifeMs - 1 }, true],
 ])('a run %s', (_, one, over) => {
   expect(isOver(one, world)).toBe(over);
 });

@@ -15,8 +15,8 @@ function ending(name: string, log: string[], fails = false): AsyncDisposable {
 
 test.each([
   ['nothing fails', false, false],
-  ['what the file does besides fails', true, false],
-  ['clearing the place fails', false, true],
+  ['the test file’s own teardown fails', true, false],
+  ['the fixture’s cleanup fails', false, true],
 ])('the target is closed when %s', async (_, endFails, placeFails) => {
   const log: string[] = [];
   const target = ending('target', log) as Target;

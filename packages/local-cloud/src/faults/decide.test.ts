@@ -114,11 +114,11 @@ test.each<[string, object, string]>([
   ['an empty list', { kind: 'error', code: 'X', operations: [] }, 'operations: must name an action'],
   ['a malformed action', error({ operations: ['Attach Volume'] }), 'operations.0: must be an action'],
   ['a percentage above 100', error({ percent: 101 }), 'percent: must not be above 100'],
-  ['a count of none', error({ count: 0 }), 'count: must be at least 1'],
-  ['a field that it does not know', error({ opperation: 'x' }), 'opperation'],
+  ['a count of zero', error({ count: 0 }), 'count: must be at least 1'],
+  ['an unknown field', error({ opperation: 'x' }), 'opperation'],
   ['a name with a slash', error({ name: 'a/b' }), 'name: must be'],
   ['a wrong id', { kind: 'stuck-attach', volumeId: 'i-0123456789' }, 'volumeId: must be an id'],
-  ['a time of nothing', { kind: 'tag-lag', seconds: 0 }, 'seconds: must be above 0'],
+  ['a duration of zero', { kind: 'tag-lag', seconds: 0 }, 'seconds: must be above 0'],
 ])('a fault with %s is refused in a sentence that names the field', (_, fault, says) => {
   expect(() => parseFault(fault)).toThrow(says);
 });

@@ -124,7 +124,7 @@ test('a partition from the operator blocks an open session, but not traffic betw
   expect(await greets(first.PrivateIpAddress)).toBe(true);
 });
 
-test('a zone is cut off from everybody else, and heals by itself', async () => {
+test('a zone is partitioned from all others, and the partition heals by itself', async () => {
   const other = await place.runUp({ SubnetId: place.otherSubnetId });
   await eventually('sshd', () => greeted(other.PrivateIpAddress));
   const zone = {

@@ -82,9 +82,9 @@ const endless =
   'trap \'echo ended >"${0%/*}/end"; exit 1\' TERM; echo "I: extracting archives..." >&2; while :; do printf %65536d 0; sleep 0.01; done';
 
 test.each([
-  ['the engine takes nothing', { status: 500, headMs: 300 }, false],
-  ['nobody waits any more', { status: 200, headMs: 300 }, true],
-])('where %s the bootstrap ends too', async (_, answer, isGivenUp) => {
+  ['Docker rejects the import', { status: 500, headMs: 300 }, false],
+  ['the caller aborts', { status: 200, headMs: 300 }, true],
+])('if %s, the bootstrap process stops too', async (_, answer, isGivenUp) => {
   await onPath('mmdebstrap', endless);
   const { docker } = await engine(answer);
   const waiting = new AbortController();

@@ -6,10 +6,10 @@ const status = (name: string, blocked: string): string =>
 
 // Safety rule: an instance counts as running only once it handles the shutdown signal, or a stop would not be clean.
 test.each([
-  ['systemd that reads its signals', 'systemd', '7fe3c0fe28014a03', true],
-  ['systemd that has just begun', 'systemd', '0000000000000000', false],
-  ['the script before it, between two of its processes', 'sh', 'fffffffffffbfeff', false],
-  ['its end', 'systemd-shutdow', '7fe3c0fe28014a03', false],
+  ['a running systemd handles the shutdown signal', 'systemd', '7fe3c0fe28014a03', true],
+  ['a systemd that has just started does not handle it', 'systemd', '0000000000000000', false],
+  ['the script that runs before systemd does not handle it', 'sh', 'fffffffffffbfeff', false],
+  ['systemd-shutdown does not handle it', 'systemd-shutdow', '7fe3c0fe28014a03', false],
 ])('%s', (_, name, blocked, takes) => {
   expect(handlesShutdownSignal(status(name, blocked))).toBe(takes);
 });

@@ -23,7 +23,7 @@ test('a client gets the time together with its own timestamp', () => {
 
 test.each([
   ['too short', Buffer.from([0b00_100_011])],
-  ['an answer', Buffer.from([0b00_100_100, ...Array<number>(47).fill(0)])],
+  ['a server reply', Buffer.from([0b00_100_100, ...Array<number>(47).fill(0)])],
 ])('an invalid request gets no reply: %s', (_, packet) => {
   expect(timeReply(packet, 0)).toBeUndefined();
 });

@@ -12,9 +12,9 @@ test('a holder whose process on this host has exited counts as dead', () => {
 });
 
 test.each([
-  ['lives', own, hostname(), true],
-  ['is of another host', own, 'elsewhere', false],
-  ['is nobody', 'nobody', hostname(), false],
+  ['is alive', own, hostname(), true],
+  ['is on another host', own, 'elsewhere', false],
+  ['names no process', 'nobody', hostname(), false],
 ])('a holder that %s does not count as dead', (_, holder, host, lives) => {
   expect(hasDiedHere(holder, host, () => lives)).toBe(false);
 });

@@ -34,8 +34,8 @@ test('the setup command includes a custom bucket name', async () => {
 });
 
 test.each([
-  ['that is there', 200],
-  ['that one may read and not ask for', 403],
+  ['that exists', 200],
+  ['whose existence check is forbidden', 403],
 ])('a bucket %s is enough', async (_, status) => {
   const { s3 } = answering(status);
   await expect(requireBucket({ s3 }, bucket)).resolves.toBeUndefined();

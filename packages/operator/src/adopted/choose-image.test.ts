@@ -34,9 +34,13 @@ test('a rollback is refused if the nodes ran different images', () => {
 
 // Safety rule: the image from before a rollback is the rejected one.
 test.each([
-  ['nobody upgraded', nothingYet, /No upgrade is on record/],
-  ['nobody knows what ran', after('upgrade', { image: null }), /No upgrade is on record/],
-  ['the last run went back', after('rollback', { image: 'ami-2', version: '3.5.16' }), /already a rollback/],
+  ['no upgrade has run', nothingYet, /No upgrade is on record/],
+  ['the previous image is unknown', after('upgrade', { image: null }), /No upgrade is on record/],
+  [
+    'the last run was a rollback',
+    after('rollback', { image: 'ami-2', version: '3.5.16' }),
+    /already a rollback/,
+  ],
 ])('there is no rollback target if %s', (_, progress, said) => {
   expect(() => previousTarget(progress)).toThrow(said);
 });

@@ -37,9 +37,9 @@ const halt = { subject: 'consul-1', step: 'prove' } as Halt;
 const over = (outcome: 'done' | 'aborted', ...left: string[]): Phase => ({ kind: 'finished', outcome, left });
 
 test.each<[string, () => SituationFacts, object]>([
-  ['nothing was ever made', () => ({ ...nobody, state: null, instances: [] }), { kind: 'nothing-yet' }],
+  ['nothing was ever created', () => ({ ...nobody, state: null, instances: [] }), { kind: 'nothing-yet' }],
   [
-    'a state that knows nothing is as good as none',
+    'an empty state counts as no state',
     () => ({ ...nobody, state: empty, instances: [] }),
     { kind: 'nothing-yet' },
   ],
@@ -49,32 +49,32 @@ test.each<[string, () => SituationFacts, object]>([
     { kind: 'stack-unfinished' },
   ],
   [
-    'the stack stands and no machine runs',
+    'the stack exists and no instance runs',
     () => ({ ...nobody, state: whole, instances: [] }),
     { kind: 'no-machines' },
   ],
   [
-    'after a run that is over and a destroy that was stopped, no machine runs',
+    'after a finished run and an interrupted destroy, no instance runs',
     () => ({ ...at(over('aborted', 'consul-1')), state: whole, instances: [] }),
     { kind: 'no-machines' },
   ],
   [
-    'machines run',
+    'instances run',
     () => ({ ...at(over('done')), state: whole, instances: of('infra-v2', 'infra-v2') }),
     { kind: 'created', releases: ['infra-v2'] },
   ],
   [
-    'a run that never began has launched none of the machines, whatever pointer and Terraform say',
+    'a run that never began has launched no instances, whatever the pointer and Terraform report',
     () => ({ ...neverBegan, state: whole, instances: of('infra-v1', 'infra-v1') }),
     { kind: 'created', releases: ['infra-v1'] },
   ],
   [
-    'an upgrade that was aborted between two nodes leaves machines of both',
+    'an upgrade that was aborted between two nodes leaves instances of both releases',
     () => ({ ...at(over('aborted')), state: whole, instances: of('infra-v2', 'infra-v1') }),
     { kind: 'created', releases: ['infra-v1', 'infra-v2'] },
   ],
   [
-    'machines without the tag are taken for what Terraform says',
+    'instances without a release tag count as the release in the Terraform state',
     () => ({ ...nobody, state: whole, instances: of(undefined) }),
     { kind: 'created', releases: ['infra-v2'] },
   ],
@@ -89,7 +89,7 @@ test.each<[string, () => SituationFacts, object]>([
     { kind: 'under-way', record },
   ],
   [
-    'a creation is under way before its first machine',
+    'a creation is under way before its first instance',
     () => ({ ...at({ kind: 'running' }), state: whole, instances: [] }),
     { kind: 'under-way' },
   ],
@@ -113,12 +113,12 @@ test.each<[string, () => SituationFacts, object]>([
     { kind: 'aborting', record },
   ],
   [
-    'machines run and no state knows their stack',
+    'instances run, but the state is lost',
     () => ({ ...nobody, state: null, instances: of('infra-v1') }),
     { kind: 'stack-lost', instances: ['i-0'], record: null },
   ],
   [
-    'a run is not over and its stack is gone',
+    'a run is unfinished, and its stack is lost',
     () => ({ ...at({ kind: 'halted', halt }), state: half, instances: [] }),
     { kind: 'stack-lost', instances: [], record },
   ],

@@ -37,7 +37,7 @@ it('a whole cluster is healthy, and may lose one', () => {
 describe('a cluster is not healthy any more when a member', () => {
   it.each<[string, ClusterSeen, string]>([
     [
-      'is silent',
+      'is unreachable',
       seenWith((facts, name) => (name === 'pg-2' ? null : facts)),
       'pg-2 does not answer: no answer within 2000 ms',
     ],
@@ -47,13 +47,9 @@ describe('a cluster is not healthy any more when a member', () => {
       'pg-2 has data of another cluster: system 8, the others 7',
     ],
     ['receives nothing', withReceiver('pg-2', null), 'pg-2 receives nothing from the leader'],
+    ['waits for WAL', withReceiver('pg-2', { status: 'waiting' }), 'pg-2 receives nothing from the leader'],
     [
-      'waits for the log',
-      withReceiver('pg-2', { status: 'waiting' }),
-      'pg-2 receives nothing from the leader',
-    ],
-    [
-      'follows another than the leader',
+      'replicates from a member that is not the leader',
       withReceiver('pg-2', { sender: '10.0.0.3:5432' }),
       'pg-2 follows pg-3, the others follow pg-1',
     ],
@@ -63,12 +59,12 @@ describe('a cluster is not healthy any more when a member', () => {
       'pg-2 is on timeline 1, the leader on 2',
     ],
     [
-      'has parted on the same timeline',
+      'has diverged on the same timeline',
       withDatabase('pg-2', { history: { kind: 'read', digest: 'b' } }),
       'pg-2 has another history of timeline 2 than the leader: each has writes that the other lacks',
     ],
     [
-      'does not tell its history',
+      'does not report its timeline history',
       withDatabase('pg-2', { history: { kind: 'unread', because: 'permission denied' } }),
       'pg-2 does not report its timeline history: permission denied',
     ],
@@ -79,17 +75,17 @@ describe('a cluster is not healthy any more when a member', () => {
       'pg-2 has found 3 damaged pages in its data (checksums)',
     ],
     [
-      'is not running by its Patroni',
+      'is not running according to Patroni',
       withFacts('pg-2', { patroni: { ...factsOf('pg-2').patroni, state: 'starting' } }),
       'pg-2 is not running according to Patroni, but starting',
     ],
     [
-      'sorts otherwise',
+      'has a different collation order',
       withFacts('pg-2', { order: [{ database: 'shop', kind: 'wrong', index: 'names', says: 'item order' }] }),
       'pg-2 sorts text in another order than the index names of the database shop, and must not lead: item order',
     ],
     [
-      'may sort otherwise',
+      'may have a different collation order',
       withFacts('pg-2', { order: [{ database: 'shop', kind: 'unread', because: 'no amcheck' }] }),
       'pg-2 has other locales than those that wrote the indexes of the database shop, and their order is not known: no amcheck',
     ],

@@ -124,8 +124,8 @@ describe('the suite detects a driver that', () => {
   });
 
   test.each<[string, (own: MemberAnswer) => MemberAnswer, number]>([
-    ['calls everybody healthy that answers', (own) => ({ ...own, healthy: true }), 2],
-    ['remembers who led', (own) => ({ ...own, leader: own.leader ?? 'kv-3' }), 1],
+    ['reports every responding member as healthy', (own) => ({ ...own, healthy: true }), 2],
+    ['reports a stale leader', (own) => ({ ...own, leader: own.leader ?? 'kv-3' }), 1],
   ])('%s', async (_, change, rows) => {
     const hopeful: Break = (driver) =>
       changing(driver, (all, node) => {

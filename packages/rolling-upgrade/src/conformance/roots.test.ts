@@ -45,7 +45,7 @@ test.each<[string, (roots: Roots) => Partial<Roots>, number]>([
     1,
   ],
   [
-    'goes back by the image',
+    'rolls back by using the image',
     (roots) => ({
       replace: (effect, call) => roots.replace({ ...effect, by: { kind: 'image', image: 'ami-1' } }, call),
     }),

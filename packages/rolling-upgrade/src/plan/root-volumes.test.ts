@@ -55,7 +55,7 @@ describe('replacing root volumes is refused', () => {
   test.each<[string, (seen: Seen) => void, string]>([
     ['without a port for them', (seen) => delete seen.cloud.roots, 'the root volume of i-001 was not seen'],
     [
-      'of an instance that stands still',
+      'if an instance is stopped',
       (seen) => seen.cloud.instances.forEach((one) => (one.state = 'stopped')),
       'i-001 is stopped, and must run',
     ],

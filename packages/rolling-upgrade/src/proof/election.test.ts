@@ -11,7 +11,7 @@ import { wrongAfter } from '../test-support/story.js';
 const rules = simRules({ leadership: 'election' });
 
 for (const strategy of strategyNames) {
-  test(`a service that cannot hand over is upgraded by ${strategy} with its leader last and one election`, async () => {
+  test(`a service that cannot transfer leadership is upgraded by ${strategy} with its leader last and one election`, async () => {
     const scenario = new Scenario({ seed: 6, nodes: 3, strategy, rules });
     const { service, sampler } = scenario.world;
     const plan = await scenario.mustPlan('upgrade', '2');

@@ -13,7 +13,7 @@ const stories: readonly (readonly [Kind, StrategyName])[] = [
 ];
 
 for (const [kind, strategy] of stories) {
-  test(`${kind} by ${strategy}: every effect may be carried out while its answer is lost`, async () => {
+  test(`${kind} by ${strategy}: any effect may succeed although its response is lost`, async () => {
     const setup = { seed: 11, nodes: 3, strategy };
     const quiet = await story(kind, setup);
     const before = new Map(quiet.scenario.world.effects);

@@ -112,7 +112,7 @@ describe('before a node counts as healthy', () => {
 });
 
 describe('before an old instance is terminated', () => {
-  test('the cluster must still be whole', async () => {
+  test('the cluster must still be fully healthy', async () => {
     const here = await atStep('retire-old');
     expect(here.decide()).toMatchObject({ kind: 'act', effect: { kind: 'terminate', instance: 'i-001' } });
     expect(here.decide((seen) => silence(seen, 'kv-3')).kind).toBe('wait');
@@ -126,7 +126,7 @@ describe('before an old instance is terminated', () => {
     expect(decision.kind).toBe('halt');
   });
 
-  test('the volume must be at the replacement', async () => {
+  test('the volume must be attached to the replacement', async () => {
     const here = await atStep('retire-old');
     const decision = here.decide((seen) => {
       for (const volume of seen.cloud.volumes)

@@ -118,7 +118,7 @@ describe('before a node counts as healthy', () => {
 });
 
 describe('before the old root volume is removed', () => {
-  test('the cluster must be whole', async () => {
+  test('the cluster must be fully healthy', async () => {
     const here = await at('retire-old');
     const effect = { kind: 'remove-root', volume: 'vol-root-of-i-001' };
     expect(here.decide()).toMatchObject({ kind: 'act', effect });

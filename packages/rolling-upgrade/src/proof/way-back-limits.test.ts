@@ -129,7 +129,7 @@ describe('a member that serves from its data after an empty start', () => {
 });
 
 describe('an abort does not reboot a member that the runner cannot query', () => {
-  test('if its machine reports the new version at work', async () => {
+  test('if its machine reports that the new version is running', async () => {
     const scenario = await servedUnseen();
     scenario.world.service.wrongWays.set('kv-1', 'nothing');
     await abort(scenario);
@@ -150,7 +150,7 @@ describe('an abort does not reboot a member that the runner cannot query', () =>
 });
 
 describe('after a long absence of any runner', () => {
-  test('a call gets the whole deadline from its answer', async () => {
+  test('a call gets the whole deadline from its response', async () => {
     const profile = { ...quick };
     const scenario = new Scenario({ seed: 2, nodes: 3, strategy: 'replace-root-volume', profile });
     await stopAt(scenario, 'replace-root');

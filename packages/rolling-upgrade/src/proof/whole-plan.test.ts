@@ -4,7 +4,7 @@ import { aftermath, Scenario } from '../simulator/index.js';
 import { wrongAfter } from '../test-support/story.js';
 
 describe('a plan', () => {
-  test('heals a dead node by the same plan, and touches nobody else', async () => {
+  test('repairs a dead node with the same plan, and touches no other node', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     const { cloud } = scenario.world;
     const machine = cloud.machines.get('i-002');

@@ -223,7 +223,7 @@ export const moveRules: readonly Mutation[] = [
     file: after,
     find: '[volumeSurvives, volumeHome, ...healthGates]',
     put: '[volumeSurvives, volumeHome]',
-    test: [proofs, 'the cluster must still be whole'],
+    test: [proofs, 'the cluster must still be fully healthy'],
   },
   {
     rule: 'no termination may delete a data volume',
@@ -237,6 +237,6 @@ export const moveRules: readonly Mutation[] = [
     file: after,
     find: '[volumeSurvives, volumeHome, ...healthGates]',
     put: '[volumeSurvives, ...healthGates]',
-    test: [proofs, 'the volume must be at the replacement'],
+    test: [proofs, 'the volume must be attached to the replacement'],
   },
 ];

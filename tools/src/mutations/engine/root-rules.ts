@@ -147,7 +147,7 @@ export const rootRules: readonly Mutation[] = [
     file: steps,
     find: '[...sameMemberGates, rootSnapshotComplete(',
     put: '[rootSnapshotComplete(',
-    test: [tests, 'the cluster must be whole'],
+    test: [tests, 'the cluster must be fully healthy'],
   },
   {
     rule: 'it is also kept until its snapshot is complete',

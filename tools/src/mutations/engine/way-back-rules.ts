@@ -181,7 +181,7 @@ export const wayBackRules: readonly Mutation[] = [
     file: 'decide/abort-root.ts',
     find: '&& mayServeUnseen(here)',
     put: '&& false',
-    test: [limits, 'reports the new version at work'],
+    test: [limits, 'reports that the new version is running'],
   },
   {
     rule: 'a failed query counts only while another member responds',
@@ -202,7 +202,7 @@ export const wayBackRules: readonly Mutation[] = [
     file: 'decide/deadline.ts',
     find: "state.kind === 'acted' ?",
     put: 'false ?',
-    test: [limits, 'the whole deadline from its answer'],
+    test: [limits, 'the whole deadline from its response'],
   },
   {
     rule: 'an unanswered call gets the whole deadline',

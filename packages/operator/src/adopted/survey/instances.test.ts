@@ -30,7 +30,7 @@ test.each([
   ['a root on the host', { rootIsLocal: true }, /not an EBS volume/],
   ['no root', { root: undefined }, /not an EBS volume/],
   ['an instance that is stopped', { state: 'stopped' }, /is stopped/],
-  ['a cluster that Moult made', { tags: [{ Key: 'moult:cluster', Value: 'consul' }] }, /Moult created it/],
+  ['a cluster that Moult created', { tags: [{ Key: 'moult:cluster', Value: 'consul' }] }, /Moult created it/],
 ] as const)('%s is refused', (_, of, says) => {
   expect(refusals(of)).toEqual([expect.stringMatching(says)]);
 });

@@ -27,11 +27,11 @@ const intended = (at: number, subject: string): RunEvent =>
   });
 
 test.each<[string, readonly RunEvent[], readonly string[]]>([
-  ['a machine that is not up', [wait(0, ['launch', 'open'])], ['boot']],
-  ['a service that is not', [wait(0, ['start-service', 'open'], ['prove', 'well'])], ['service', 'watched']],
+  ['a wait for an instance', [wait(0, ['launch', 'open'])], ['boot']],
+  ['a wait for the service', [wait(0, ['start-service', 'open'], ['prove', 'well'])], ['service', 'watched']],
   ['a call', [intended(0, 'kv-1')], ['service']],
   [
-    'a call and its end',
+    'a call whose step has passed',
     [
       intended(0, 'kv-1'),
       recorded(1, { kind: 'step-passed', subject: 'kv-1', step: 'start-service', says: '' }),
@@ -39,12 +39,12 @@ test.each<[string, readonly RunEvent[], readonly string[]]>([
     [],
   ],
   [
-    'the test of an image, which nobody calls',
+    'the start of an image test, which makes no call',
     [recorded(0, { kind: 'step-started', subject: 'kv-1', step: 'test-replacement' })],
     ['boot'],
   ],
   [
-    'a step that is written down',
+    'the recorded start of a launch step',
     [recorded(0, { kind: 'step-started', subject: 'kv-1', step: 'launch' })],
     [],
   ],

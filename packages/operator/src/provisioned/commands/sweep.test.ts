@@ -13,9 +13,12 @@ test('an environment whose latest expiry has passed is swept', () => {
 });
 
 test.each([
-  ['one thing of it has not ended', [thing('e', '2026-01-01T00:00:00Z'), thing('e', '2026-01-03T00:00:00Z')]],
-  ['one thing of it has no end', [thing('e', '2026-01-01T00:00:00Z'), thing('e')]],
-  ['its end cannot be read', [thing('e', 'soon')]],
+  [
+    'one of its resources has not expired',
+    [thing('e', '2026-01-01T00:00:00Z'), thing('e', '2026-01-03T00:00:00Z')],
+  ],
+  ['one of its resources has no expiry time', [thing('e', '2026-01-01T00:00:00Z'), thing('e')]],
+  ['its expiry time cannot be parsed', [thing('e', 'soon')]],
 ])('an environment stays when %s', (_, things) => {
   expect(expiredEnvironments(things, now)).toEqual([]);
 });

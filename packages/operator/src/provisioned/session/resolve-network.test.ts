@@ -33,12 +33,12 @@ test.each<[string, Partial<Config>, typeof guest | typeof description | null, re
   ['subnets for a cluster with a VPC', { subnets: own }, description, ['has a dedicated VPC and cannot']],
   ['a block and subnets', { subnets: own, cidr: '10.8.0.0/16' }, null, ['--cidr applies only to a new VPC']],
   [
-    'public addresses there',
+    'public addresses in a dedicated VPC',
     { publicAddresses: 'yes' },
     description,
     ['--public-addresses applies only to clusters in'],
   ],
-  ['public addresses here', { publicAddresses: 'yes' }, guest, []],
+  ['public addresses in an existing VPC', { publicAddresses: 'yes' }, guest, []],
 ])('%s: refused or not', (_, asked, has, says) => {
   expect(networkRefusals({ ...config, ...asked }, has)).toEqual(
     says.map((one) => expect.stringContaining(one) as unknown),

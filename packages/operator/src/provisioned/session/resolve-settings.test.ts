@@ -84,7 +84,7 @@ test.each<[string, Partial<Config>, Partial<ExistingCluster>, string]>([
   ['another strategy', { strategy: 'swap' }, {}, 'strategy: replace, from now on swap'],
   ['another block', { operatorCidr: '0.0.0.0/1' }, {}, 'SSH is open to: 192.0.2.0/24, from now on 0.0.0.0/1'],
   [
-    'an operator who moved',
+    'a new operator address',
     {},
     { has: seenBefore },
     'SSH is open to: 192.0.2.0/24, from now on 203.0.113.7/32',
@@ -104,9 +104,9 @@ test.each<[string, Partial<Config>, string]>([
   ],
   ['other zones', { zones: ['a', 'b', 'd'] }, 'The volumes of this cluster are in a, b, c'],
   ['smaller volumes', { dataVolumeGiB: 8 }, 'The data volumes have 20 GiB: a volume cannot shrink to 8.'],
-  ['an end', { expires: '2027-01-01T00:00:00Z' }, 'This environment is permanent'],
+  ['an expiry time', { expires: '2027-01-01T00:00:00Z' }, 'This environment is permanent'],
   [
-    'no block at all',
+    'an invalid operator CIDR',
     { operatorCidr: 'office' },
     '--operator-cidr or MOULT_OPERATOR_CIDR: office is not an IPv4 block',
   ],

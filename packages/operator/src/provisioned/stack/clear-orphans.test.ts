@@ -108,9 +108,14 @@ test('searching for kept data changes nothing', async () => {
 });
 
 test.each<[string, { role: boolean; profile: boolean }, StackState | null, readonly string[]]>([
-  ['role that no state knows', { role: true, profile: true }, null, ['DeleteInstanceProfile', 'DeleteRole']],
   [
-    'profile that no state knows beside a role that one does',
+    'role that is not in the state',
+    { role: true, profile: true },
+    null,
+    ['DeleteInstanceProfile', 'DeleteRole'],
+  ],
+  [
+    'profile that is not in the state, although its role is,',
     { role: true, profile: true },
     state(['prod-consul', 'aws_iam_role.machine']),
     ['DeleteInstanceProfile'],

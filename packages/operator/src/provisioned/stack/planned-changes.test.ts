@@ -83,13 +83,13 @@ async function writtenState(): Promise<object> {
 
 // Safety rule: each comparison in `plannedChanges` has a case here.
 test.each<readonly [string, () => Promise<void> | void]>([
-  ['somebody has changed a resource', () => void (answers['DescribeVpcsCommand'] = { Vpcs: ['changed'] })],
+  ['a resource has changed', () => void (answers['DescribeVpcsCommand'] = { Vpcs: ['changed'] })],
   ['another release is planned', () => void (spec = { ...spec, release: 'infra-v2' })],
   [
-    'the provider lock is another',
+    'the provider lock has changed',
     () => writeFileSync(join(session.folder, 'terraform/.terraform.lock.hcl'), 'x'),
   ],
-  ['somebody holds the lock of the state', () => write('.tflock', '{}')],
+  ['the state is locked', () => write('.tflock', '{}')],
   ['the state was written', async () => write('', JSON.stringify({ ...(await writtenState()), serial: 2 }))],
 ])('Terraform plans again where %s', async (_, change) => {
   await changed();

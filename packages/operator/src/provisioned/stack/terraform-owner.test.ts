@@ -43,10 +43,10 @@ test('a lock is stale only if a dead process was observed to hold that very lock
 
 // Safety rule: an operator may run Terraform by hand on this host after one of Moult's has died.
 test.each<[string, Parameters<typeof isStaleLock>]>([
-  ['whose process lives', [lock, 'lock-1', () => 'alive']],
-  ['of which nobody here knows', [lock, 'lock-1', () => 'unknown']],
-  ['that was taken after the dead one gave theirs back', [lock, 'lock-2', () => 'dead']],
-  ['that nobody was seen to hold', [null, 'lock-1', () => 'dead']],
+  ['whose process is alive', [lock, 'lock-1', () => 'alive']],
+  ['whose process has an unknown status', [lock, 'lock-1', () => 'unknown']],
+  ['that is newer than the dead process’s lock', [lock, 'lock-2', () => 'dead']],
+  ['without a recorded holder', [null, 'lock-1', () => 'dead']],
 ])('a lock %s is left alone', (_, parameters) => {
   expect(isStaleLock(...parameters)).toBe(false);
 });

@@ -48,11 +48,11 @@ const policy = (port: number): string =>
 
 test.each([
   ['long texts that differ late', policy(80), policy(443)],
-  ['a long text that got an end', 'x'.repeat(300), `${'x'.repeat(300)}y`],
+  ['a long text with an added suffix', 'x'.repeat(300), `${'x'.repeat(300)}y`],
   ['a line break for a space', 'allow a\ndeny b', 'allow a deny b'],
   ['a space at the end', 'ops', 'ops '],
-  ['a character without a width', 'ops', 'o\u200bps'],
-  ['nothing, and a text that says so', undefined, 'none'],
+  ['a zero-width character', 'ops', 'o\u200bps'],
+  ['an absent value and the text "none"', undefined, 'none'],
 ])('of %s, before and after do not read the same', (_, before, after) => {
   const [found] = differencesIn(update({ before: { a: before }, after: { a: after } })).get('a.b') ?? [];
   if (found === undefined) throw new Error('no difference was found');

@@ -61,7 +61,7 @@ test.each([
   ['another backend', () => configure({ backend: { s3: { bucket: 'other-state' } } })],
   ['another provider lock', () => writeFileSync(join(folder, '.terraform.lock.hcl'), 'other')],
   [
-    'what somebody initialised by hand',
+    'a directory that was initialised by hand',
     () => writeFileSync(join(folder, '.terraform/terraform.tfstate'), '{}'),
   ],
 ])('it is initialised anew with %s', async (_, change) => {

@@ -115,7 +115,7 @@ async function bakeFor(record: RunRecord): Promise<{ readonly image: string; rea
     Name: 'baked-and-killed',
     TagSpecifications: [{ ResourceType: 'image', Tags: [{ Key: 'moult:image', Value: 'consul' }] }],
   });
-  // The instance is still starting.
+  // Retries the image capture, because the instance may still be starting.
   const { ImageId: image = '' } = await poll(
     async () => ({ kind: 'done', value: await baking.ec2Reads.send(capture) }),
     { what: 'an image', everyMs: 500, deadlineMs: 60_000 },
@@ -162,7 +162,7 @@ test('a rehearsal cleans up after a killed one, passes its safety checks, and ke
   expect(left.length).toBeGreaterThan(10);
   expect(left.filter(({ expires }) => expires === undefined)).toEqual([]);
   const baked = await bakeFor(killed);
-  // EC2 reads are eventually consistent.
+  // Polls until the new image is listed, because EC2 reads are eventually consistent.
   await expect.poll(imagesThere, { timeout: 20_000 }).toContain(baked.image);
 
   const { out, err } = await ended(rehearse('--yes', '--json'));

@@ -7,7 +7,7 @@ export const rehearsalTag = 'moult:rehearsal';
 /** The rehearsal that owns a build resource, and when the resource expires. */
 export interface BuildOwner {
   readonly environment: string;
-  /** ISO 8601. */
+  /** The expiry time, in ISO 8601 format. */
   readonly expires: string;
 }
 

@@ -3,7 +3,7 @@ import { poll, tagKeys } from '@moult/aws';
 import { findMarked, imagesInUse, removeImage, removeLeftover } from '@moult/image-builder';
 import { rehearsalTag } from './mark-baked.js';
 
-/** A dependency that blocks a deletion disappears within minutes (ms). */
+/** Retry interval and timeout (ms) for deleting a resource. A dependency that blocks a deletion disappears within minutes. */
 const patience = { everyMs: 1_000, deadlineMs: 300_000 };
 
 /**
@@ -15,7 +15,7 @@ export async function removeBuiltImages(
   environment: string,
   say: (line: string) => void,
 ): Promise<void> {
-  // Published images no longer have the build tag, so this list and that of the images do not overlap.
+  // First deletes the leftovers of unfinished builds. Published images no longer have the build tag, so they are handled separately below.
   for (const leftover of await findMarked(client)) {
     if (leftover.tags[rehearsalTag] !== environment) continue;
     const { kind, id } = leftover;

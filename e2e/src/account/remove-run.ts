@@ -13,7 +13,10 @@ export interface AccountParts {
   readonly say: (line: string) => void;
 }
 
-/** Terraform may outlive its killed rehearsal for a while, and EC2 lists deleted resources for a while (ms). */
+/**
+ * Retry interval and timeout (ms) for deleting an environment. Terraform may outlive its killed rehearsal, and EC2 keeps listing deleted
+ * resources for a while.
+ */
 const patience = { everyMs: 2_000, deadlineMs: 900_000 };
 
 /**

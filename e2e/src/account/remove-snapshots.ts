@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 /** Deletes the service snapshots that a killed rehearsal left on this machine. `reports` has a folder for each rehearsal. */
 export async function removeSnapshots(reports: string, environment: string): Promise<void> {
-  // A folder is missing if the rehearsal was another one, and unreadable if it was another user's.
+  // Treats a missing or unreadable folder as empty: the report may belong to another rehearsal or to another user.
   const namesIn = (folder: string): Promise<readonly string[]> => readdir(folder).catch(() => []);
   for (const report of await namesIn(reports)) {
     const folder = join(reports, report, 'work', environment);

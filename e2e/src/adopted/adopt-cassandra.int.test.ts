@@ -8,7 +8,7 @@ const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
 const threeReplicas = "replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 3}";
 
-/** The permissions that the README of the probe lists. */
+/** The Cassandra permissions that Moult needs, as listed in the README of the Cassandra probe. */
 const grants = [
   'SELECT ON KEYSPACE system_views',
   'SELECT ON KEYSPACE system_traces',
@@ -41,7 +41,7 @@ test('a ring with authentication is adopted and upgraded', async () => {
   };
   const adopt = 'adopt ring --tag Role=cassandra --reached-at private --terraform ignores-ami --yes';
   expectReason(await moult(adopt, 4), 'not-let-in');
-  // By default, system_auth has one replica.
+  // The adoption is refused at first, because the keyspace system_auth has only one replica by default.
   expect((await moult(adopt, 4, 'cassandra')).said).toContain('system_auth');
 
   await client.execute(`ALTER KEYSPACE system_auth WITH ${threeReplicas}`);
@@ -61,7 +61,7 @@ test('a ring with authentication is adopted and upgraded', async () => {
 
   await moult(adopt);
   const upgrade = `cluster upgrade ring --image ${owner.images.v2} --service-version 5.0.9`;
-  // Without a setting, 5.0 runs in the mode CASSANDRA_4.
+  // Cassandra 5.0 defaults to the storage compatibility mode CASSANDRA_4, so an upgrade whose target version omits that mode is refused.
   expectReason(await moult(upgrade, 4), 'version-path');
   await moult(`${upgrade}+cassandra-4`);
   const upgraded = { answer: { healthy: true, version: '5.0.9+cassandra-4' } };

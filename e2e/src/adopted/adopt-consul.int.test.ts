@@ -71,7 +71,8 @@ async function trialGroup(until: Promise<unknown>): Promise<SecurityGroup | unde
 
 const unit = '/etc/systemd/system/consul.service';
 
-// Safety rule: a member never starts without its data. This image would do so at its second boot, once user data has configured it.
+// Safety rule: a member never starts without its data. The image in this test would start Consul without the data volume at its second
+// boot.
 test('an image with the service enabled and no fstab line is refused before any server stops', async () => {
   const image = await owner.derive(owner.images.v2, 'consul-unguarded', "sed -i '/consul-data/d' /etc/fstab");
   const refused = await owner.moult(['cluster', 'upgrade', 'kv', '--image', image]);

@@ -29,7 +29,7 @@ afterAll(async () => {
   await owner[Symbol.asyncDispose]();
 });
 
-/** Returns each member's version once all respond. On a busy host, one may be late. */
+/** Returns each member's version, retrying until all members respond, because one may be slow on a busy host. */
 async function versions(): Promise<readonly string[]> {
   for (;;) {
     const found = await versionsSeen();
@@ -72,12 +72,12 @@ test('it is upgraded under traffic, stopped after the first node, and rolled bac
   });
   expect(stopped.code, stopped.said).toBe(130);
   expect((await versions()).toSorted()).toEqual(['3.4.23', '3.4.23', '3.5.16']);
-  // The runner has released its lease, so no pause is needed.
+  // The stopped upgrade has released its lease, so `rollback` works without running `pause` first.
   expect(code(await owner.moult(['cluster', 'rollback', 'kv']))).toBe('done');
   expect(await versions()).toEqual(['3.4.23', '3.4.23', '3.4.23']);
 });
 
-/** The halt of a node that passed `prove` on its old root volume. */
+/** The expected halt when a node is healthy again, but on its old root volume instead of the new one. */
 const wentBack: ExpectedHalt = { step: 'retire-old', gate: 'new-root-kept', cause: 'check-failed' };
 
 /** Makes the next root volume replacement fail in the given way. */
@@ -141,7 +141,7 @@ test('after Moult forgets the cluster, none of its tags remain', async () => {
   const { Tags = [] } = await owner.place.clients.ec2Reads.send(
     new DescribeTagsCommand({ Filters: [{ Name: 'key', Values: ['moult:*'] }] }),
   );
-  // The tags of a trial's resources are listed for a while after their removal.
+  // EC2 keeps listing the tags of deleted resources for a while, so the trial instance's resources are checked separately.
   expect(await listResources(owner.place.clients.ec2Reads, trialEnvironment('kv'))).toEqual([]);
   const ofTrials = Tags.filter(({ Value }) => Value === trialEnvironment('kv')).map(
     ({ ResourceId }) => ResourceId,

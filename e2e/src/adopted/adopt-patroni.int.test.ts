@@ -6,7 +6,10 @@ import { setUpPatroni } from './patroni/patroni-cluster.js';
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
-/** Adds the drop-ins that `adopt` asks for, because it carries Patroni's password file over to each new root volume. */
+/**
+ * A script that adds the systemd drop-ins that `adopt` requires. They delay etcd and Patroni until Moult has copied Patroni's password file
+ * to a new root volume.
+ */
 const waitForFiles = `for unit in etcd patroni; do
   mkdir /etc/systemd/system/$unit.service.d
   printf '[Unit]\\nConditionPathIsMountPoint=/data\\nConditionPathExists=!/data/.moult-files\\n' >/etc/systemd/system/$unit.service.d/data.conf
@@ -49,7 +52,7 @@ test('a Patroni cluster with etcd on its nodes is adopted, upgraded and rolled b
   );
   expectReasons(await moult(`${upgrade} 17.12`, 4), ['version-path']);
 
-  // Without its etcd member the last standby must go first, or the reboot of the other one would cost etcd its quorum.
+  // If the last standby's etcd member is down, that node must be upgraded first: rebooting the other standby would cost etcd its quorum.
   const members = await member(addresses[0] ?? '').members();
   const standbys = members.filter(({ role }) => role !== 'leader').map(({ name }) => name);
   const last = standbys.toSorted().at(-1) ?? '';

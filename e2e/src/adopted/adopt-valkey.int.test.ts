@@ -41,7 +41,10 @@ const client: Client = {
   read: (address, key, password) => command(address, password, `GET ${key}`),
 };
 
-/** Configures the nodes after their first boot. Both programs rewrite these files at a failover, so they must be carried over. */
+/**
+ * Configures the nodes after their first boot. Valkey and Sentinel rewrite their configuration files at a failover, so Moult must copy
+ * these files to each new root volume.
+ */
 async function setUp(owner: OwnersCluster, primary: string, password: string): Promise<void> {
   await owner.onNodes(`set -e
 until [ -d /srv/service/data ]; do sleep 1; done
@@ -76,7 +79,8 @@ test("Valkey with Sentinel is adopted with a team's own description, and upgrade
   await using application = new OwnersTraffic(client, addresses, password);
   const moult = moultWith(owner, { VALKEY_PASSWORD: password, VALKEY_SENTINEL_PASSWORD: password });
 
-  // This team's primary has another name, and its editor saves with a byte-order mark and CRLF.
+  // Simulates a user's edit of the service description: the primary has another name, and the file is saved with a byte-order mark and
+  // CRLF.
   const shipped = (await moult('service print valkey')).data;
   const own = `\uFEFF${shipped.replaceAll('mymaster', 'orders').replaceAll('\n', '\r\n')}`;
   owner.workingFolder = dirname(await owner.keep('valkey.moult.yaml', own));

@@ -18,7 +18,7 @@ const voters = z.object({
 });
 const api = (address: string, path: string): string => `http://${address}:8200/v1/${path}`;
 
-/** A standby forwards reads, so they show the active member's data. */
+/** A Vault client for the test traffic. A standby forwards reads to the active member, so every read returns that member's data. */
 const client: Client = {
   write: async (address, key, token) => {
     await request('PUT', api(address, `shop/${key}`), { 'X-Vault-Token': token }, { value: btoa(key) });

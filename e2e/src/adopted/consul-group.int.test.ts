@@ -81,7 +81,7 @@ test('the data is moved off the root volumes while the group is suspended', asyn
   done(await owner.moult([...adopt, '--move-data'], print));
   const calls =
     owner.place.local?.calls({ action: ['SuspendProcesses', 'AttachVolume', 'ResumeProcesses'] }) ?? [];
-  // The first call is Terraform's.
+  // Skips the first API call, which Terraform made, and compares only Moult's calls.
   const actions = new Set(calls.slice(1).map(({ action }) => action));
   expect([...actions]).toEqual(['SuspendProcesses', 'AttachVolume', 'ResumeProcesses']);
   expect(calls.at(-1)?.action).toBe('ResumeProcesses');
@@ -96,7 +96,7 @@ test('a failing install script shows its output and produces no image', async ()
   expect([failed.code, failed.data]).toEqual([1, '']);
 });
 
-/** The guide's addition to an image after `--move-data`. */
+/** The lines that the adoption guide adds to an image after `--move-data`, so that Consul waits for its data volume. */
 const waitForData = `echo 'LABEL=moult-data /opt/consul/data ext4 defaults,nofail 0 2' >>/etc/fstab
 mkdir /etc/systemd/system/consul.service.d
 cat >/etc/systemd/system/consul.service.d/data.conf <<'UNIT'
@@ -116,7 +116,8 @@ test('a stock image and a Bash script saved on Windows produce an image, which t
   expect((await build(script)).data).toBe(image);
 });
 
-// Safety rule: a group that is not suspended replaces an instance while it gets a new root volume, as the last test shows.
+// Safety rule: the Auto Scaling group must be suspended. Otherwise it terminates an instance whose root volume is being replaced, as the
+// last test shows.
 test('an upgrade keeps every instance, also if it is killed while a node is out', async () => {
   const upgrade = ['cluster', 'upgrade', 'kv', '--image', image];
   const killed = await owner.moult(upgrade, (line, stop) => {

@@ -244,7 +244,7 @@ test('data on root volumes is moved to data volumes, and then the nodes are upgr
   done(moved);
   expect(moved.said).not.toMatch(/before-move|data-volume\.conf/);
   await importVolumes(moved);
-  // From now on, a new root volume must mount the data volume.
+  // The data is now on separate volumes, so user data must mount them on each new root volume.
   const mounts = await userData('user-data-moved.sh');
   // If neither the image nor user data mounts the data volume, Moult does, also on the trial instance.
   await owner.changeUserData(mounts.replace(/^grep -q .*\n/m, ''), healthy);

@@ -28,7 +28,7 @@ export interface Ended {
   readonly data: string;
 }
 
-/** A cluster that a team created without Moult, using plain Terraform and its own images. */
+/** A test cluster that is created as a user would without Moult, with plain Terraform and the user's own images. */
 export class OwnersCluster implements AsyncDisposable {
   /** The folder that `moult` runs in. */
   workingFolder: string = workspace;

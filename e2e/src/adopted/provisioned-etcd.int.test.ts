@@ -7,7 +7,8 @@ import { type Ended, OwnersCluster } from './owners-cluster.js';
 import { OwnersTraffic } from './owners-traffic.js';
 import { installScript, issue, provision, tlsClient } from './provisioned/provision.js';
 
-// A team installs etcd onto stock machines over SSH, with a certificate per node. It follows the adoption guide and repairs nothing by hand.
+// In these tests, a user installs etcd on stock instances over SSH, with a certificate per node, then follows the adoption guide without
+// any manual repair.
 
 let owner: OwnersCluster;
 let application: OwnersTraffic;
@@ -92,7 +93,7 @@ test('the install script with the printed drop-in makes an image, and the plan l
   await succeeds(`cluster check-image kv --image ${image}`);
   const { code, said } = await moult(toNewImage('plan'));
   expect(code, said).toBe(2);
-  // The file is listed as carried and as overwritten.
+  // The plan lists /etc/etcd.env twice: as copied to the new root volume, and as overwriting the image's version.
   expect(said.match(/^ +\/etc\/etcd\.env$/gm)).toHaveLength(2);
   expect(said.match(/^ +\/etc\/backup\.conf$/gm)).toHaveLength(1);
 });

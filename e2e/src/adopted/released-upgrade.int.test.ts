@@ -12,14 +12,14 @@ import { OwnersTraffic } from './owners-traffic.js';
 
 const fixtures = join(workspace, 'tools/testdata/released');
 
-/** The released commits that could adopt a cluster. */
+/** The commits of earlier Moult versions that already had the `adopt` command. */
 const commits = readdirSync(fixtures).filter((commit) =>
   readFileSync(join(fixtures, commit, 'commands.json'), 'utf8').includes('"moult adopt"'),
 );
 
 const prefix = 'moult/_adopted/kv/';
 
-/** Short bakes and a short lease: the test is about resuming, and the killed runner's lease must expire first. */
+/** Short bake times and a short lease keep the test fast: the killed process's lease must expire before the upgrade can resume. */
 const settings = JSON.stringify({
   bakeMs: 2_000,
   canaryBakeMs: 3_000,
@@ -28,7 +28,7 @@ const settings = JSON.stringify({
   callMs: 6_000,
 });
 
-/** Runs the recorder of released commits as a program, because projects do not import from `tools`. */
+/** Runs the tool that records earlier Moult versions. It runs as a child process, because projects may not import from `tools`. */
 async function runRecorder(
   args: readonly string[],
   env: Readonly<Record<string, string>> = {},
@@ -119,7 +119,7 @@ test.each(commits)(
     expect((await progress()).phase).toEqual({ kind: 'finished', outcome: 'done', left: [] });
     expect(await Promise.all(addresses.map(etcdVersion))).toEqual(['3.5.16', '3.5.16', '3.5.16']);
     expect(await traffic.lost()).toEqual([]);
-    // The owner's Terraform would notice another instance, address or data volume.
+    // An empty Terraform plan proves that no instance, address or data volume was replaced.
     expect(await owner.drift()).toBe('nothing');
   },
 );

@@ -9,10 +9,10 @@ let firstRoots: readonly string[];
 
 const dropIns = '/etc/systemd/system/etcd.service.d';
 
-/** The unit restarts for ever, and etcd never runs. */
+/** A script that breaks the etcd unit, so that it stays in a restart loop. */
 const crashing = String.raw`printf '[Service]\nRestart=always\nRestartSec=2\nExecStart=\nExecStart=/usr/bin/etcd --config-file /etc/missing.yml\n' >${dropIns}/zz.conf`;
 
-/** No fstab line: etcd starts on the root volume, and user data mounts the data volume over it afterwards. */
+/** A script that removes the data volume from fstab, so that etcd starts on the root volume before user data mounts the data volume. */
 const unsafe = String.raw`sed -i /etcd-data/d /etc/fstab
 chown etcd /var/lib/etcd
 printf '[Service]\nEnvironment=ETCD_DATA_DIR=/var/lib/etcd/member-data\nEnvironmentFile=-/etc/default/etcd-node\n' >${dropIns}/data.conf`;
@@ -28,7 +28,7 @@ beforeAll(async () => {
   const adopted = await owner.moult([...adopt, '--terraform', 'ignores-ami', '--yes']);
   expect(adopted.code, adopted.said).toBe(0);
   firstRoots = await roots();
-  // The released IAM policy allows no trial machine.
+  // Simulates the IAM policy of earlier Moult versions, which does not allow launching a trial instance.
   const operations = ['RunInstances', 'CreateSecurityGroup'];
   owner.place.local?.faults.add({ kind: 'error', operations, code: 'UnauthorizedOperation' });
 });
@@ -59,7 +59,8 @@ function upgrade(image: string, killAt?: RegExp): Promise<Ended> {
 
 async function expectOldRoots(): Promise<void> {
   expect(await roots()).toEqual(firstRoots);
-  // A reattached root prints no host keys, so only Moult, which has pinned them, can log in.
+  // Checks the members through `moult status`. A reattached root volume prints no SSH host keys, so only Moult, which has pinned them, can
+  // log in.
   const { data } = await owner.moult(['cluster', 'status', 'kv', '--json']);
   const member = { answer: { healthy: true, version: '3.4.23' } };
   expect(JSON.parse(data)).toMatchObject({ members: [member, member, member] });

@@ -57,7 +57,7 @@ export async function prepareByHand(procedure: Procedure): Promise<Roll> {
   };
 }
 
-/** The leader goes last, so that leadership changes only once. */
+/** Orders the nodes with the leader last, so that leadership changes only once. */
 async function leaderLast({ description, service, reach }: Procedure): Promise<readonly Node[]> {
   const [first] = description.nodes;
   const said = await service.quorumProbe(first?.name ?? '', reach).look(AbortSignal.timeout(5_000));
@@ -87,7 +87,7 @@ async function standBy(procedure: Procedure, node: Node, old: Instance): Promise
   return { id, networkInterface: NetworkInterfaces[0]?.NetworkInterfaceId ?? '' };
 }
 
-/** SSH may respond while EC2 still reports the instance as pending and refuses to attach a volume. */
+/** Waits until EC2 reports the instance as running. SSH may respond earlier, while EC2 still refuses to attach a volume. */
 async function untilRunning(ec2: EC2Client, id: string): Promise<void> {
   await poll(
     async () => {

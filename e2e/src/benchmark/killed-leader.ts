@@ -44,7 +44,7 @@ const beforeMs = 3_000;
 /** Clients write for this long after the kill: five times the slowest election seen on a busy host (ms). */
 const afterMs = 10_000;
 
-/** After this time a sweep may remove the environment of a benchmark that was killed (ms). */
+/** Lifetime of the benchmark's environment (ms). If the benchmark is killed, `sweep` may delete the environment after this time. */
 const lifeMs = 2 * 3_600_000;
 
 /**
@@ -130,7 +130,7 @@ async function measureUpgrade(
   });
   if (code !== 0) throw new Error(`the upgrade ended with exit code ${String(code)}`);
   const { record } = await clients.stop();
-  // Clients are still connecting before the first acknowledgement.
+  // Skips the first gap, because the clients are still connecting until their first write is acknowledged.
   return longestObservable(observableGaps(record).slice(1));
 }
 
@@ -146,7 +146,7 @@ async function measureKill(
   if (machine === undefined) throw new Error(`no machine has the volume of ${node}`);
   using clients = await startClients({ way, seed, prefix: 'rehearsal/killed/', host: null });
   await sleep(beforeMs);
-  // These clients avoid a node that is being replaced, so they avoid the killed one too.
+  // Clients avoid a node that is being replaced. For a fair comparison, they are told to avoid the killed node too.
   clients.inPlace(reach.nodes.filter((name) => name !== node));
   const { instanceId } = machine;
   const killedAt = processClock.now();

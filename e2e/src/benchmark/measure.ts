@@ -41,7 +41,7 @@ export interface MeasureParts {
   readonly say: (line: string) => void;
 }
 
-/** After this time a sweep may remove the environment of a benchmark that was killed (ms). */
+/** Lifetime of the benchmark's environment (ms). If the benchmark is killed, `sweep` may delete the environment after this time. */
 const lifeMs = 2 * 3_600_000;
 
 /** Creates a three-node cluster, replaces every node with one procedure while sampling the members, and removes the cluster. */
@@ -165,7 +165,7 @@ async function entriesOf(session: ClusterSession): Promise<readonly Entry[]> {
   return (await readRun(session))?.entries ?? [];
 }
 
-/** Returns null, because the journal records when each node was replaced. */
+/** Upgrades the cluster with Moult. Returns null instead of each node's replacement time, because the journal records those times. */
 async function rollOut(session: ClusterSession): Promise<null> {
   const code = await upgrade(session);
   if (code !== 0) throw new Error(`the upgrade ended with ${String(code)}`);

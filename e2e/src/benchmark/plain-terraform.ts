@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { childEnvironment, findTerraform } from '@moult/cli';
 import { execa } from 'execa';
 
-/** One node as the plain configuration describes it. */
+/** One node's input values for the Terraform-only configuration in `plain/main.tf`. */
 export interface PlainNode {
   readonly image: string;
   readonly subnet: string;

@@ -38,7 +38,7 @@ export async function prepare2016(procedure: Procedure): Promise<Roll> {
       if (node === undefined) continue;
       nodes[name] = { ...node, image: procedure.image };
       await plain.set({ ...settings, nodes });
-      // The volume is also unmounted, so that Terraform can detach it.
+      // Connects over SSH to stop the service and unmount its volume, so that Terraform can detach the volume.
       await using ssh = await openSsh(procedure, instances.get(name)?.InstanceId ?? '');
       const from = processClock.now();
       await runAsRoot(ssh, `systemctl stop ${procedure.service.name} moult-data`);

@@ -31,7 +31,7 @@ const bakes = { bakeMs: 10_000, canaryBakeMs: 10_000 };
 const foundedMs = 120_000;
 
 /**
- * Adopts a three-node cluster created with plain Terraform and a team's own images, and replaces every root volume while sampling the
+ * Adopts a three-node cluster created with plain Terraform and the user's own images, and replaces every root volume while sampling the
  * members.
  */
 export async function replaceRootVolumes({

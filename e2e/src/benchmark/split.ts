@@ -3,11 +3,11 @@ import type { Entry, StepName } from '@moult/rolling-upgrade';
 /** The time of a run by category (ms), on its critical path: the node that finished last. */
 export interface Split {
   readonly node: string;
-  /** Booting and testing the instance. */
+  /** Time spent booting and testing the instance. */
   readonly bootMs: number;
-  /** Moving the data volume and the address. */
+  /** Time spent moving the data volume and the address. */
   readonly stateMs: number;
-  /** Starting and verifying the service. */
+  /** Time spent starting and verifying the service. */
   readonly serviceMs: number;
   /** Moult's own overhead between steps. */
   readonly ownMs: number;

@@ -3,7 +3,7 @@ import type { RehearsalOutcome } from '../report/outcome-schema.js';
 /** The result of one rehearsal in a campaign. A figure is null if the rehearsal ended before measuring it. */
 export interface CampaignRun {
   readonly verdict: string;
-  /** The reasons why it did not pass, one sentence each. */
+  /** The reasons why the rehearsal did not pass, one sentence each. */
   readonly causes: readonly string[];
   readonly wholeMs: number | null;
   readonly upgradeMs: number | null;

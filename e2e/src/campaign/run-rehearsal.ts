@@ -6,7 +6,7 @@ import { outcomeSchema } from '../report/outcome-schema.js';
 import { withReleasedImages } from '../service/rehearsals.js';
 import { type CampaignRun, runOf, withoutReport } from './outcome.js';
 
-/** The first rehearsal builds the images, and five nodes with EC2's delays take a quarter of an hour (ms). */
+/** Timeout of one rehearsal (ms). The first one also builds the images, and five nodes with EC2's delays take a quarter of an hour. */
 export const rehearsalDeadlineMs = 3_600_000;
 
 /** Runs `npm run rehearse` with these flags in a new process, so that it has its own memory and no state from earlier runs. */
@@ -17,7 +17,7 @@ export async function runRehearsal(flags: {
   readonly seed: number;
 }): Promise<CampaignRun> {
   const main = join(workspace, 'e2e/src/rehearse/main.ts');
-  // Campaigns use the released images, so that all scenarios compare and no result depends on one more download.
+  // Campaigns use the images of the ready-made releases, so that results are comparable and do not depend on an extra download.
   const service = withReleasedImages(flags.service);
   const given = Object.entries({ ...flags, service });
   const options = given.flatMap(([name, value]) => [`--${name}`, String(value)]);
@@ -32,7 +32,7 @@ export async function runRehearsal(flags: {
   try {
     return runOf(outcomeSchema.parse(JSON.parse(stdout)));
   } catch {
-    // The process was killed or could not start.
+    // The output is not a valid result, so the rehearsal was killed or could not start.
     return withoutReport(stderr.trim().split('\n').slice(-6).join(' '));
   }
 }

@@ -20,7 +20,7 @@ const run = (changes: Partial<CampaignRun> = {}): CampaignRun => ({
 });
 const empty = '# Numbers\n\n<!-- campaign:begin -->\n<!-- campaign:end -->\n\nThe end.\n';
 
-/** The cells of every row. */
+/** Returns the cells of every row of the document's Markdown table. */
 function rowsOf(document: string): readonly string[] {
   const lines = document.split('\n').filter((line) => line.startsWith('| '));
   return lines.slice(2).map((line) => line.replaceAll(/ +/g, ' '));

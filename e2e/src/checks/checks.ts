@@ -59,9 +59,10 @@ export function speedChecks(evidence: Evidence, { plan, quorum, traffic }: Summe
   const waits = excusingWaits(watched, runs);
   const by = (isAsked: boolean): SpeedRules => rulesFor(waits, isAsked ? 'clock' : 'without-waiting');
   const rules = by(asked.rest);
-  // Terms are counted only if the service can transfer leadership and the scenario kills no leader.
+  // Election terms are checked only if the service can transfer leadership and the scenario kills no leader.
   const isHandedOver = plan.service.leadership === 'transfer' && evidence.leadership === 'planned';
-  // The default budgets are those of a small database. With real data, only a budget that the user asked for can fail.
+  // The default speed limits assume a small database. On a copy of real data, only a limit that the user set explicitly can fail the
+  // rehearsal.
   const isCopy = evidence.environment.copy !== undefined;
   const sized = (checks: readonly Check[], isAsked: boolean): readonly Check[] =>
     isCopy && !isAsked ? checks.map(asRemark) : checks;

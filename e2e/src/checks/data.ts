@@ -9,7 +9,7 @@ import { defaultLimits, type Limits } from '@moult/history-checker';
 import type { Check } from '@moult/report';
 import type { ReadBack } from '../traffic/read-back.js';
 
-// The report's headline finds both checks by these names.
+// The names of the two data checks. The report's headline looks the checks up by these names.
 const lost = 'no acknowledged write was lost';
 const order = 'the history is linearizable';
 

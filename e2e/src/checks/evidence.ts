@@ -35,7 +35,7 @@ export interface Evidence {
   /** For a leaderless service: how many nodes hold each key. `readBack` then has every node's whole copy. */
   readonly replicationFactor?: number;
   readonly loaded: { readonly values: ReadonlyMap<string, string>; readonly readBack: ReadBack };
-  /** Null if the cloud has no readable log of API calls. */
+  /** The DetachVolume calls made during the rehearsal; null if the cloud has no readable log of API calls. */
   readonly detaches: readonly DetachSeen[] | null;
   /** The scenario's own checks. */
   readonly scenario: ReportParts['checks'];

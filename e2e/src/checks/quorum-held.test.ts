@@ -91,6 +91,6 @@ test('taking a node down while another is out is a quorum loss caused by the upg
     held: 'no',
     evidence: expect.stringContaining('caused by the upgrade') as string,
   });
-  // The engine cannot react to an outage that has only just begun.
+  // The check tolerates an outage that began only 100 ms before the node was taken down, because the engine cannot react that fast.
   expect(judged({ ...before, from: down.from - 100 }, { waitedMs: 600 }).held).not.toBe('no');
 });

@@ -27,7 +27,8 @@ export function quorumCheck({ quorum, plan, runs, record }: QuorumParts, rules: 
   const needed = quorumOf(members);
   const count = (voters: number): string => `${voters} of ${members} voters`;
   const isBelow = ({ voters }: { readonly voters: number }): boolean => voters < needed;
-  // Checked first, because a node that the run has not yet verified may already vote.
+  // Looks for a quorum loss caused by the upgrade first. The total count of voters could hide it, because a node that is not yet verified
+  // may already vote.
   const ours = voterCounts(outagesCausedByRun(nodes, runs, plan.settings.freshMs), members, quorum).find(
     isBelow,
   );

@@ -5,7 +5,7 @@ import { replicaChecks } from './replicas.js';
 const write = (key: string, outcome: Operation['outcome']) =>
   ({ client: 'all-1@a', kind: 'write', key, value: 'v', outcome, start: 1, end: 2 }) as Operation;
 
-/** The results for durability, replication and availability, if each of four nodes holds the keys of its letters. */
+/** Runs the durability, replication and availability checks. Each string in `copies` lists the one-letter keys that one node holds. */
 function results(copies: string[], operations = [write('k', 'ok'), write('u', 'unknown')]) {
   const members = new Map(
     copies.map((keys, at) => [`node-${at}`, new Map(keys.split('').map((key) => [key, { value: 'v' }]))]),

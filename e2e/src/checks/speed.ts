@@ -6,9 +6,9 @@ import { standstills } from '../traffic/observable-gaps.js';
 
 /** The speed budgets that the user set explicitly. They apply on any host; the defaults can be undecided on a busy one. */
 export interface AskedSpeed {
-  /** The longest time without an acknowledged write. */
+  /** Whether the user set a limit on the longest time without an acknowledged write. */
   readonly outage: boolean;
-  /** All other budgets. */
+  /** Whether the user asked to enforce all other speed limits. */
   readonly rest: boolean;
 }
 
@@ -21,8 +21,8 @@ export interface SpeedRules {
 }
 
 /**
- * The waits that can excuse a delay: measured host waits and stalls of the clients. A node that is down for replacement serves no client,
- * so its waits are excluded. Pure.
+ * Returns the waits that are blamed on the host instead of the upgrade: measured CPU and disk waits, and stalls of the clients. A node that
+ * is down for replacement serves no client, so its waits are excluded. Pure.
  */
 export function excusingWaits(
   { host, record }: Pick<ClientsResult, 'host' | 'record'>,

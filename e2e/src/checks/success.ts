@@ -43,7 +43,7 @@ export function successCheck(
     : [{ name, held: 'no', evidence: rest }];
 }
 
-/** A write's time span. It is at least 1 ms long, so that a write that was refused at once is not excused. */
+/** Returns a write's time span, at least 1 ms long, so that a write that was refused at once is never blamed on the host. */
 function timeGiven({ start, end }: Operation): Stretch {
   return { from: start, to: Math.max(end ?? 0, start + 1) };
 }

@@ -78,7 +78,7 @@ export class Company implements AsyncDisposable {
       const variables = {
         block,
         image: place.local?.baseImageId ?? '',
-        // The host of a local cloud has an address inside the VPC.
+        // Allows SSH from the test host, which on a local cloud has the first address of the VPC.
         operator: block.replace('.0.0/16', '.0.1/32'),
         public_key: login.publicKey,
       };

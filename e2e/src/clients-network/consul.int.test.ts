@@ -123,7 +123,7 @@ test('an agent configured by Moult’s image is a client too, and neither counts
 test('the application keeps writing during an upgrade and a rollback, and no acknowledged write is lost', async () => {
   expect(outcome(await company.type(after, ['upgrade']))).toBe('done');
   const upgrade = await company.journal(after);
-  // In v3 the servers accept any client that has a certificate.
+  // In the v3 release, the Consul servers accept any client that has a certificate, so this issues one.
   const issued = await company.type(after, ['access', 'issue', 'till', '--json', '--yes']);
   expect(outcome(issued)).toBe('done');
   const { files } = issuedSchema.parse(JSON.parse(issued.data));

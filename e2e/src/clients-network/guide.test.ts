@@ -26,7 +26,8 @@ test('the lines in the guide write a configuration that Consul reads', async () 
   });
 });
 
-// On AWS, Moult refuses such a cluster otherwise, because it could not reach the instances over SSH.
+// On AWS, Moult refuses a cluster in private subnets unless it names the source of SSH connections, because the instances would be
+// unreachable.
 test('the example with private subnets also names the source of SSH connections', async () => {
   const examples = await guideBlocks('ts', 'guides/existing-network');
   expect(examples.filter((text) => text.includes('subnets:'))).toEqual([

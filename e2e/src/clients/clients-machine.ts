@@ -35,7 +35,7 @@ export interface Application {
   readonly credentials: ClientCredentials;
 }
 
-/** Disposing it terminates the instance and removes its SSH security group. */
+/** The instance on which the test clients run. Disposal terminates it and deletes its SSH security group. */
 export interface ClientsMachine extends AsyncDisposable {
   readonly place: ClientsPlace;
 }
@@ -59,7 +59,7 @@ export async function launchClientsMachine(
     types.map((type) => ({ ResourceType: type, Tags: tags }));
   const ssh = await sshGroup(ec2, description, tagged('security-group'));
   if (release.stack?.isolation !== undefined) {
-    // A new security group allows all egress.
+    // Revokes the default rule of the new security group, which allows all egress, to keep the cluster isolated.
     const IpPermissions = [{ IpProtocol: '-1', IpRanges: [{ CidrIp: '0.0.0.0/0' }] }];
     await ec2.send(new RevokeSecurityGroupEgressCommand({ GroupId: ssh, IpPermissions }));
   }
@@ -69,7 +69,7 @@ export async function launchClientsMachine(
       MinCount: 1,
       MaxCount: 1,
       ImageId: description.imageId,
-      // It boots the cluster's image, so it needs the same architecture.
+      // The clients' instance boots the cluster's image, so it uses the cluster's instance type to match the architecture.
       InstanceType: (config.instanceType ?? 't3.small') as _InstanceType,
       KeyName: config.keyPair,
       SubnetId: description.nodes[0]?.subnetId,
@@ -91,7 +91,7 @@ export async function launchClientsMachine(
   }
 }
 
-/** An instance gets its public address, if any, only once it is running. */
+/** Returns an instance's IP addresses. Call it once the instance is running, because the public address is assigned only then. */
 async function addressesOf(ec2: EC2Client, id: string): Promise<ClientsPlace['addresses']> {
   const { Reservations = [] } = await ec2.send(new DescribeInstancesCommand({ InstanceIds: [id] }));
   const machine = Reservations[0]?.Instances?.[0];
@@ -120,7 +120,7 @@ async function sshGroup(
 /** Connect timeout (ms). A running member accepts at once, and TCP would retry a terminated instance for minutes. */
 const connectMs = 3_000;
 
-/** Adds the application's route to the operator's connection. */
+/** Extends the operator's connection to the cluster with an application's credentials and network route, if the clients have their own. */
 export function withApplication(
   connection: ClusterConnection,
   route: {

@@ -19,7 +19,10 @@ import type { ClientsOrder, FromClients, ToClients } from './messages.js';
 /** Interval between status messages (ms), for the display and for callers that wait for a member to return. */
 const pulseMs = 100;
 
-/** The nice(2) value. Clients simulate remote machines, which load on this host would not delay. */
+/**
+ * The scheduling priority of this process, as a nice(2) value. It is raised because the clients simulate remote machines, which load on
+ * this host would not delay.
+ */
 const priority = -10;
 
 /** Timeout (ms) for connecting to every member of a cluster that was just verified. */
@@ -48,7 +51,7 @@ async function begin({ way, seed, prefix, longestMs, host: measured }: ClientsOr
   const targets = reach.nodes.map((node) => live.observeWrites(workload.target(node, reach)));
   const probes = reach.nodes.map((node) => live.observeSamples(workload.quorumProbe(node, reach)));
   await connected(targets, probes, `${prefix}nothing`);
-  // The limits on memory grow with the duration.
+  // Scales the limits on recorded operations and samples with the requested duration.
   const scale = (longestMs ?? defaultTraffic.longestMs) / defaultTraffic.longestMs;
   const settings = {
     ...defaultTraffic,
@@ -101,8 +104,8 @@ async function retryUntilConnected(ask: () => Promise<Answer<unknown>>, limit: A
 }
 
 /**
- * Raises the process's priority if permitted. Otherwise clients share the host like any process. Where Linux schedules by session (sched(7), "The
- * autogroup feature"), the session's weight counts.
+ * Raises this process's scheduling priority, and ignores the error if that is not permitted. It also raises the autogroup's priority,
+ * because Linux may schedule by session (sched(7), "The autogroup feature").
  */
 function raisePriority(): void {
   const ways = [() => setPriority(priority), () => writeFileSync('/proc/self/autogroup', String(priority))];

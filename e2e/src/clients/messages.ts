@@ -18,9 +18,9 @@ export interface ClusterRoute extends Omit<ClusterTarget, 'clients' | 'login' | 
   readonly asked: SshRouteRequest;
   /** Name of the service. */
   readonly service: string;
-  /** The name of the rehearsal. Null for a defined cluster. */
+  /** The name under which the rehearsal is registered; null for a cluster from `moult.config.ts`. */
   readonly listedAs: string | null;
-  /** Null if clients connect as the operator. */
+  /** The instance and credentials of the clients; null if they connect with the operator's credentials. */
   readonly application: Application | null;
   readonly client: CloudAccess['client'];
 }
@@ -29,11 +29,11 @@ export interface ClusterRoute extends Omit<ClusterTarget, 'clients' | 'login' | 
 export interface ClientsOrder {
   readonly way: ClusterRoute;
   readonly seed: number;
-  /** The prefix of all keys. None of them exists at the start. */
+  /** The prefix of all keys that the clients write. No key with this prefix exists at the start. */
   readonly prefix: string;
-  /** The clients and the sampler stop after this (ms). Omit for their defaults. */
+  /** How long the clients and the sampler run at most (ms). Omit for their defaults. */
   readonly longestMs?: number;
-  /** Null if the host's load is not measured. */
+  /** The settings for measuring the host's load; null if it is not measured. */
   readonly host: HostOrder | null;
 }
 

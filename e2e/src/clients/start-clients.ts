@@ -6,7 +6,7 @@ import { startedBy, workspace } from '../cloud/workspace.js';
 import { noLiveStatus, type LiveStatus } from '../watch/live-status.js';
 import type { ClientsOrder, FromClients, ToClients, ClientsResult } from './messages.js';
 
-/** The prefix of the traffic's keys, below that of the rehearsal. Pure. */
+/** Returns the prefix of the keys that the clients write, nested under the rehearsal's key prefix. Pure. */
 export function trafficBelow(prefix: string): string {
   return `${prefix}traffic/`;
 }
@@ -15,7 +15,7 @@ export function trafficBelow(prefix: string): string {
 export interface RunningClients extends Disposable {
   /** The clients' most recently reported status. */
   readonly live: () => LiveStatus;
-  /** Names the members that are not being replaced. */
+  /** Tells the clients which members are not being replaced. */
   readonly inPlace: (nodes: readonly string[]) => void;
   /** Maps containers to nodes, so that their CPU waits can be measured. */
   readonly machines: (containers: ReadonlyMap<string, string>) => void;

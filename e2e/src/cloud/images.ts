@@ -18,7 +18,7 @@ export interface BuildParts {
   readonly onSources?: BuildSettings['onSources'];
   /** `debian` downloads the service only from Debian's archive. */
   readonly sourceKind?: 'debian';
-  /** Omit to build in the default VPC, whose address block only one cloud on a host can use at a time. */
+  /** The subnet to build in. If omitted, the build uses the default VPC, whose CIDR block only one local cloud per host can use at a time. */
   readonly subnetId?: string;
 }
 

@@ -24,7 +24,7 @@ export interface RehearsalCloud extends AsyncDisposable {
   readonly clients: Clients;
   /** The local cloud's controls, such as fault injection; null on AWS. */
   readonly local: LocalCloud | null;
-  /** Null for a local cloud, whose resources disappear when it stops. */
+  /** The rehearsal's record in the AWS account, used for cleanup. Null for a local cloud, whose resources disappear when it stops. */
   readonly account: Account | null;
 }
 
@@ -73,7 +73,7 @@ async function inAccount(
   }
 }
 
-/** Base images are created on demand, so a rehearsal that finds both of its images needs none. */
+/** Starts a local cloud. It creates base images only on first launch, so a rehearsal whose images are already built skips that work. */
 async function startLocal({ seed, latency, region, staleReadsMs }: CloudRequest): Promise<LocalCloud> {
   const stale = staleReadsMs === undefined ? {} : { staleReads: { maxMs: staleReadsMs } };
   return LocalCloud.start({ seed, latency, region, imageStore, baseImage: 'at-launch', ...stale });

@@ -5,7 +5,7 @@ import { pathVariable } from '@moult/aws';
 /** The workspace's root folder, or its counterpart in the installed package. */
 export const workspace: string = resolve(import.meta.dirname, '../../..');
 
-/** Only a checkout has a lock file. The installed package has compiled programs instead. */
+/** Whether this code runs from a Git checkout. Only a checkout has a lock file; the installed package has compiled programs instead. */
 const isCheckout = existsSync(join(workspace, 'package-lock.json'));
 
 /** The folder for files that outlive a rehearsal. It is outside an installed package, which npm may replace at any time. */

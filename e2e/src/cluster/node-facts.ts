@@ -5,7 +5,7 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import type { NodeSeen } from '@moult/report';
 import type { RehearsedService } from '../rehearsed-service.js';
 
-/** A member that has just passed its health checks responds at once (ms). */
+/** Timeout (ms) for querying a member's identity. A member that has just passed its health checks responds at once. */
 const identifyMs = 10_000;
 
 /** The clients and the cluster for observing its nodes. */

@@ -11,7 +11,7 @@ export interface ReadEverything {
   readonly loaded: ReadBack;
 }
 
-/** A verified member responds in milliseconds; five seconds allow for a busy host. */
+/** Timeouts for reading keys back. A verified member responds in milliseconds; five seconds allow for a busy host. */
 const limits = { clock: processClock, deadlineMs: 5_000, patienceMs: 15_000 };
 
 /** Concurrent readers. Read sequentially through tunnels, a few hundred keys on five members take a minute. */

@@ -4,7 +4,7 @@ import type { Replicas, WorkloadConnection } from '@moult/service';
 import { underReplicated } from '../checks/replicas.js';
 import type { ReadBack } from '../traffic/read-back.js';
 
-/** A replica that timed out gets the write later from its coordinator, which takes up to half a minute. */
+/** Retries for reading the replicas. A replica that timed out gets the write later from its coordinator, which takes up to half a minute. */
 const patience = { tries: 12, everyMs: 5_000 };
 
 /** Reads every node's own copy, until each of `values` is on all of its replicas or the time is up. */

@@ -9,7 +9,7 @@ import type { RehearsedService } from '../rehearsed-service.js';
 /** The connection of a rehearsal's clients and samplers to the members. It shares no SSH session with the engine. */
 export interface WatchedCluster extends AsyncDisposable {
   readonly reach: WorkloadConnection;
-  /** The same route, serializable for another process. */
+  /** The route to the members, in a form that can be sent to the clients' process. */
   readonly way: ClusterRoute;
 }
 

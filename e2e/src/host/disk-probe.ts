@@ -45,12 +45,12 @@ export class DiskProbe {
         await sleep(everyMs, undefined, { signal: this.#over.signal }).catch(() => undefined);
       }
     } catch {
-      // If the disk is not writable, no wait is recorded, so no delay is excused.
+      // If the disk is not writable, no disk wait is recorded, so no delay is blamed on the disk.
     }
   }
 }
 
-/** Overwrites in place, because a file that does not grow needs no write to the file system's log. */
+/** Writes and syncs one block. It overwrites in place, because a file that does not grow needs no write to the file system's log. */
 async function flush(file: FileHandle): Promise<void> {
   await file.write(block, 0, block.length, 0);
   await file.datasync();

@@ -41,7 +41,7 @@ export class ThreadFinder {
     for (const [pid, { container, parent }] of this.#list()) {
       const node = container === null ? undefined : machines.get(container);
       if (pid === clients) main(pid, parties.clients);
-      // A scenario may run the upgrade in a child process.
+      // A child Node.js process also counts as the engine, because a scenario may run the upgrade in one.
       else if (pid === engine || (parent === engine && this.#isNode(pid))) main(pid, parties.engine);
       else if (node !== undefined && programs.includes(this.#program(pid)))
         for (const thread of this.#names(`${pid}/task`))
@@ -50,7 +50,7 @@ export class ThreadFinder {
     return found;
   }
 
-  /** A process's container never changes, so it is cached. Its program may change. */
+  /** Lists the host's processes. Each one's container and parent are cached; its program name is not, because exec changes it. */
   #list(): ReadonlyMap<number, Process> {
     const pids = this.#names('').filter((name) => /^\d+$/.test(name));
     this.#processes = new Map(
@@ -89,7 +89,7 @@ export class ThreadFinder {
     try {
       return readFileSync(join(this.#root, file), 'utf8');
     } catch {
-      // The process has exited.
+      // The file is unreadable if the process has exited since it was listed.
       return '';
     }
   }

@@ -33,7 +33,7 @@ test('a late timer records a host stall no longer than its delay', async () => {
   expect(seen[0]?.ms).toBeLessThanOrEqual(600_000);
 });
 
-// Safety rule: Moult's own slowness never excuses a delay.
+// Safety rule: a delay caused by Moult's own work is never blamed on the host.
 test('a timer that is late because of the process’s own work records no stall', async () => {
   const work = (): void => {
     const until = busyMs() + 200;

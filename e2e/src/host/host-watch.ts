@@ -90,7 +90,7 @@ export class HostWatch {
     this.#threads.follow(found);
   }
 
-  /** Detects a host stall: otherwise this process never sleeps for longer than one reading interval. */
+  /** Detects a stall of the whole host: this process slept for longer than one reading interval, which it otherwise never does. */
   #standstill(to: number): readonly Wait[] {
     const busyMs = this.#busyMs();
     const { at: from, busyMs: before } = this.#last;

@@ -37,13 +37,13 @@ export function followMachines(
     if (containers.size === machines.size) told = now;
     tell(containers);
   };
-  // If Docker does not respond, the next poll retries. Until then no member's waits are measured, so no delay is excused.
+  // If Docker does not respond, the next poll retries. Until then no member's CPU waits are measured, so no delay is blamed on them.
   const timer = setInterval(() => void look().catch(() => undefined), everyMs).unref();
   void look().catch(() => undefined);
   return { [Symbol.dispose]: () => clearInterval(timer) };
 }
 
-/** A container's name ends with its instance id. */
+/** Maps container ids to nodes. The local cloud ends each container's name with its instance id. */
 async function containersOf(machines: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, string>> {
   const listed = await new Docker().listContainers();
   return new Map(

@@ -24,12 +24,12 @@ const text = Buffer.alloc(64);
 export class Schedstat implements Disposable {
   readonly #file: number;
 
-  /** Throws when there is no such thread, or no procfs. */
+  /** Opens the schedstat file. Throws if the thread does not exist or there is no procfs. */
   constructor(path: string) {
     this.#file = openSync(path, 'r');
   }
 
-  /** Null if the thread has exited. */
+  /** Reads the thread's run time and wait time; null if the thread has exited. */
   read(): Scheduled | null {
     try {
       return scheduledIn(text.toString('latin1', 0, readSync(this.#file, text, 0, text.length, 0)));
@@ -57,7 +57,7 @@ export class ThreadWaits implements Disposable {
   readonly #threads = new Map<string, Thread>();
   #read: number;
 
-  /** `now` in ms. */
+  /** `now` is the start time of the first interval (ms). */
   constructor(now: number) {
     this.#read = now;
   }
@@ -72,7 +72,7 @@ export class ThreadWaits implements Disposable {
     for (const [path, who] of threads) if (!this.#threads.has(path)) this.#open(path, who);
   }
 
-  /** Returns each party's wait since the last reading: that of its longest-waiting thread. */
+  /** Returns how long each node or process waited since the last reading, taken from its longest-waiting thread. */
   read(now: number): readonly Wait[] {
     const longest = new Map<string, number>();
     for (const thread of this.#threads.values()) {

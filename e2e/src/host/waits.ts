@@ -8,7 +8,7 @@ export const parties = {
   host: 'the whole host',
 } as const;
 
-/** A party waited for `ms` at some unknown point within this time span. */
+/** A measured wait: the node or process `who` waited for `ms` at some unknown point within this time span. */
 export interface Wait extends Stretch {
   readonly who: string;
   readonly ms: number;
@@ -16,7 +16,7 @@ export interface Wait extends Stretch {
 
 /** The host's load while the clients ran. */
 export interface HostSeen {
-  /** The parties whose waits could be measured. */
+  /** The nodes and processes whose waits could be measured. */
   readonly measured: readonly string[];
   readonly waits: readonly Wait[];
   /**
@@ -26,13 +26,13 @@ export interface HostSeen {
   readonly pressure: number | null;
 }
 
-/** The result if nothing could be measured. It excuses no write pause. */
+/** The host load to report if nothing could be measured. With it, no write pause is blamed on the host. */
 export const nothingMeasured: HostSeen = { measured: [], waits: [], pressure: null };
 
 /** The total wait within a time span, and each party's share. */
 export interface WaitSummary {
   readonly ms: number;
-  /** The longest first. */
+  /** The wait of each node or process, longest first. */
   readonly by: readonly { readonly who: string; readonly ms: number }[];
 }
 
@@ -54,7 +54,10 @@ export function waitsIn(waits: readonly Wait[], stretch: Stretch): WaitSummary {
   return { ms: longestAtATime(inside, stretch), by: by.sort((a, b) => b.ms - a.ms) };
 }
 
-/** Waits of one party may overlap too, because the kernel counts a long wait only when it ends. */
+/**
+ * Sums the waits within a time span, counting only the largest where they overlap. Even one process's waits may overlap, because the kernel
+ * counts a long wait only when it ends.
+ */
 function longestAtATime(waits: readonly Wait[], stretch: Stretch): number {
   const inside = waits.flatMap((wait) => {
     const [from, to] = [Math.max(wait.from, stretch.from), Math.min(wait.to, stretch.to)];
@@ -76,7 +79,7 @@ function longestAtATime(waits: readonly Wait[], stretch: Stretch): number {
   );
 }
 
-/** The index of the first number of a sorted list that is not below another. */
+/** Binary search: returns the index of the first number in `sorted` that is at least `value`. */
 function lowest(sorted: readonly number[], value: number): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {

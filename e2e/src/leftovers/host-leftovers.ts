@@ -8,9 +8,12 @@ export interface EndedCloud {
   readonly cloudId: string;
   /** The cloud's state folder. */
   readonly stateDir: string;
-  /** The CIDR blocks of its networks. */
+  /** The CIDR blocks of the cloud's networks. */
   readonly blocks: readonly string[];
-  /** The metric of its blackhole routes, which identifies routes to public addresses outside its CIDR blocks. */
+  /**
+   * The route metric of the cloud's blackhole routes. It identifies the cloud's routes to public addresses, which lie outside its CIDR
+   * blocks.
+   */
   readonly routeMetric: number;
 }
 

@@ -10,7 +10,7 @@ import { keyPrefix } from './data-copy.js';
 import { chooseSubject } from './own-rehearsal.js';
 import { withTargetSettings } from './own-sessions.js';
 
-/** The request of `--data-from prod`, from etcd 3.5.16 to 3.5.30, once the user has been asked. */
+/** Builds the rehearsal request for `--data-from prod`, upgrading etcd 3.5.16 to 3.5.30, as if the user had confirmed the prompt. */
 async function requestFor(more: string, copy = copySource) {
   const project = await ProjectFolder.create();
   await project.define('3.5.16', more);

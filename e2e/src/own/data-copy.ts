@@ -5,13 +5,16 @@ import type { RehearsedService } from '../rehearsed-service.js';
 
 /** The limits (ms) of a rehearsal on real data, whose restore and upgrade may take hours. */
 export const copyLimits = {
-  /** After this, a sweep may remove the copy. */
+  /** Lifetime of the copied cluster. Afterwards, `sweep` may delete it. */
   lifeMs: 86_400_000,
-  /** After this, the clients stop, because their history is kept in memory. */
+  /** Maximum duration of the client traffic, limited because its history is kept in memory. */
   trafficMs: 14_400_000,
 } as const;
 
-/** Safety rule: both releases of a copy are isolated, so that neither its creation nor its upgrade opens a route to production. Pure. */
+/**
+ * Isolates the network of a rehearsal on real data. Safety rule: both the old and the new release are isolated, so that neither creating
+ * nor upgrading the copy opens a route to production. Pure.
+ */
 export function asCopy(service: RehearsedService, copy: CopySource): RehearsedService {
   const { awsCalls = ['ec2', 'ssm'] } = requireCapability(
     serviceDefinition(service.from.service),

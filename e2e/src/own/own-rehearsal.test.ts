@@ -17,7 +17,7 @@ import { ProjectFolder } from '../test-support/project-folder.js';
 import { chooseSubject } from './own-rehearsal.js';
 import { withTargetSettings } from './own-sessions.js';
 
-// Each test starts git several times.
+// A longer timeout, because each test starts git several times.
 vi.setConfig({ testTimeout: 60_000 });
 
 const [green, red] = [await judgedResult(), await judgedResult(forced)];
@@ -37,7 +37,7 @@ async function editedProject(more = ''): Promise<ProjectFolder> {
   return project;
 }
 
-/** Runs the command in a folder. The rehearsal itself ends at once with `result`. */
+/** Runs `moult rehearse` in a project folder, with a stub rehearsal that returns `result` at once. */
 async function run({ folder }: ProjectFolder, line: string, result: RehearsalResult = passed()) {
   const written = { out: '', err: '' };
   const requests: RehearsalRequest[] = [];

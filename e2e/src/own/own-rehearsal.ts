@@ -49,14 +49,15 @@ export interface Invoked {
   readonly say: (line: string) => void;
 }
 
-/** The subject of the command. An adopted cluster gets an image check, which returns the exit code. */
+/** The work that `rehearse` does: a full rehearsal, or for an adopted cluster an image check that returns the exit code. */
 export type Subject =
   | { readonly kind: 'rehearsal'; readonly request: RehearsalRequest }
   | { readonly kind: 'adopted'; readonly check: () => Promise<number> };
 
 /**
- * Aims a request at the working folder's cluster. It stays unchanged if the folder defines none, or with `--service` or `--clean-up`.
- * @throws {CommandFailed} with every mistake of the definition or the options.
+ * Adapts a rehearsal request to the cluster that the working folder defines. The request is unchanged if the folder defines none, or with
+ * `--service` or `--clean-up`.
+ * @throws {CommandFailed} with every error in the definition or the options.
  */
 export async function chooseSubject(
   request: RehearsalRequest,
@@ -104,7 +105,8 @@ async function chosenCluster(
     throw invalidInput(
       `${written.name} is adopted: name one of its environments (${Object.keys(written.environments).join(', ')}).`,
     );
-  // `--cloud` and `--region` are not passed on: they place the rehearsal, not the environment.
+  // `--cloud` and `--region` are not passed on, because they choose where the rehearsal runs and must not override the environment's
+  // settings.
   const line = { args: ['rehearse', ...args], options: yes ? { yes } : {}, environment: variables };
   return definedCluster({ ...line, services: builtInServices, folder }, written, environment ?? null);
 }
@@ -212,7 +214,10 @@ function refuseChange({ source: { definition: from }, origin }: Start, to: Resol
   throw CommandFailed.of('setting-refused', 4, [...refused, remedy]);
 }
 
-/** The values that replace the definitions' own: those of flags, and those in which the scenario differs from the default one. */
+/**
+ * Returns the node count and strategy that override the definitions: those set by flags, or by a scenario that differs from the default
+ * one.
+ */
 function overridesOf({ nodes, strategy }: RehearsalRequest, typed: TypedOptions): Partial<Layout> {
   return {
     ...(typed.nodes !== undefined || nodes !== plainUpgrade.nodes ? { nodes } : {}),
@@ -233,7 +238,10 @@ function startLines(start: Start, written: ResolvedCluster, rehearsed: ResolvedC
   ];
 }
 
-/** The start of the repeat command. It names the commit, which stays the same when HEAD moves. */
+/**
+ * Returns the arguments that select this cluster in the command for repeating the rehearsal. They name the commit, so the command still
+ * works after HEAD moves.
+ */
 function selectionOf(
   { environment, definition }: DefinedCluster,
   { commit }: Start,

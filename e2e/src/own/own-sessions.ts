@@ -13,7 +13,7 @@ import { startedBy } from '../cloud/workspace.js';
 import type { RehearsedService } from '../rehearsed-service.js';
 import { commandOf, type RehearsalRequest, rehearseAs } from '../request/request.js';
 
-/** Gives the cluster its own name, which a throwaway environment drops. */
+/** Restores the cluster name from the definition, because a throwaway environment names its cluster after the service. */
 export function withOwnName(opened: OpenThrowaway, { own }: Pick<RehearsedService, 'own'>): OpenThrowaway {
   if (own === undefined) return opened;
   const { name } = own.to;
@@ -27,7 +27,7 @@ export function withOwnName(opened: OpenThrowaway, { own }: Pick<RehearsedServic
     const kept = await opened.keep();
     return { ...kept, commands: await defineKept(session, own.to, kept) };
   };
-  // `destroy` would look for the cluster under its service's name. The tags cover the whole environment.
+  // Deletes the environment by its tags, because `destroy` would look for the cluster under the service's name and miss it.
   return { ...opened, session, keep, remove: () => opened.remove('by-tags') };
 }
 
@@ -48,7 +48,7 @@ export function withTargetSettings(
   };
 }
 
-/** The hints in a rehearsal. For a release, they are those of its `command`. */
+/** Returns the follow-up commands that a rehearsal's messages suggest. For a ready-made release, they are those of its `command`. */
 export function hintsOf(
   request: RehearsalRequest,
   { own, from, copy }: RehearsedService,
@@ -61,8 +61,9 @@ export function hintsOf(
 }
 
 /**
- * The hints in a rehearsal of a defined cluster. Its environment is not in `moult.config.ts`, so only `rehearse` can act on it. The commands that
- * follow a successful upgrade are shown as for a real environment. `cleanUp` removes leftover resources from an AWS account.
+ * Returns the follow-up commands that messages suggest in a rehearsal of a defined cluster. The throwaway environment is not in
+ * `moult.config.ts`, so most hints repeat `rehearse`. The commands that follow a successful upgrade are shown as for a real environment.
+ * `cleanUp` removes leftover resources from an AWS account.
  */
 export function ownHints(again: string, cleanUp?: string): CommandHints {
   const commands: Readonly<Partial<Record<string, string>>> = {
@@ -92,7 +93,7 @@ async function defineKept(
     join(folder, 'moult.config.ts'),
     `import { defineCluster } from '@moult/moult';\n\nexport default defineCluster(${JSON.stringify(definition, null, 2)});\n`,
   );
-  // `npx moult` would not find the installed package from a folder outside the project.
+  // The commands start Moult by its file path, because `npx moult` would not find the installed package from a folder outside the project.
   const { execArgv, file } = startedBy('packages/cli/src/embedded-main');
   const line = (...args: readonly string[]): string =>
     `(cd ${shellWord(folder)} && ${['node', ...execArgv, file, ...args, '--identity-file', identity].map(shellWord).join(' ')})`;

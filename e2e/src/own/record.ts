@@ -12,13 +12,13 @@ export interface RecordRequest extends Pick<
   RehearsalRecord,
   'cloud' | 'moult' | 'scenario' | 'substitutions'
 > {
-  /** The definitions before any substitution. */
+  /** The old and new cluster definitions as written, before the rehearsal substituted any value. */
   readonly from: ResolvedCluster;
   readonly to: ResolvedCluster;
   /** Whether the scenario ends with every node upgraded. */
   readonly completesUpgrade: boolean;
   readonly home: string;
-  /** The value of `--record`. */
+  /** The path given with `--record`, to which a copy of the record is written. */
   readonly copy: string | undefined;
 }
 
@@ -54,7 +54,10 @@ export async function recordResult(
   return { ...result, outcome: { ...result.outcome, substitutions, record: written } };
 }
 
-/** The version that all members reported. If they disagree or one did not respond, the text matches no definition. */
+/**
+ * Returns the service version that all members reported. If they disagree or one did not respond, it returns a text such as `3.5.16 and
+ * unknown`, so that the record is not valid for any real version.
+ */
 function versionOf({ nodes }: RunReport, when: 'after' | 'before'): string {
   return [...new Set(nodes.map(({ version }) => version[when] ?? 'unknown'))].join(' and ');
 }

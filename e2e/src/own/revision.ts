@@ -17,7 +17,7 @@ export interface Revision {
 
 /** A temporary copy of a revision. Disposing of it removes the copy. */
 export interface ExportedRevision extends AsyncDisposable {
-  /** The counterpart of the working folder. */
+  /** The folder inside the copy that corresponds to the user's working folder. */
   readonly folder: string;
 }
 
@@ -32,7 +32,7 @@ export async function findRevision(folder: string, name: string): Promise<Revisi
   // Safety rule: the name is user input, so git must never read it as an option.
   const verify = (revision: string): Promise<GitResult> =>
     git(folder, ['rev-parse', '--verify', '--quiet', '--end-of-options', revision]);
-  // Two steps, because a suffix would become part of a search such as `:/text`.
+  // Resolves the name first and appends `^{commit}` afterwards, because git would treat the suffix as part of a search such as `:/text`.
   const named = await verify(name);
   if (named.failed || !/^[0-9a-f]+$/.test(named.stdout)) return null;
   const found = await verify(`${named.stdout}^{commit}`);
@@ -53,7 +53,7 @@ export async function exportRevision({ commit, root, prefix }: Revision): Promis
   const remove = (): Promise<void> => rm(temporary, { recursive: true, force: true });
   try {
     const copy = join(temporary, 'tree');
-    // A separate index leaves the user's untouched. `git archive` would omit files marked `export-ignore`.
+    // A temporary Git index leaves the user's index untouched. `git archive` is not used, because it omits files marked `export-ignore`.
     const index = { GIT_INDEX_FILE: join(temporary, 'index') };
     outputOf(await git(root, ['read-tree', commit], index));
     outputOf(await git(root, ['checkout-index', '--all', `--prefix=${copy}/`], index));

@@ -4,7 +4,7 @@ import { expect, test, vi } from 'vitest';
 import { ProjectFolder } from '../test-support/project-folder.js';
 import { startOf } from './start.js';
 
-// Each test starts git several times.
+// A longer timeout, because each test starts git several times.
 vi.setConfig({ testTimeout: 60_000 });
 
 const noAws = (): Promise<never> => Promise.reject(new Error('the environment was read'));

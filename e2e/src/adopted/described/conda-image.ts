@@ -1,6 +1,9 @@
 import type { CondaBuild, ImageDefinitionInput } from '@moult/image-builder';
 
-/** A team's own image: one conda-forge package in `/opt/conda`, and the units of the service's `provision.sh`. */
+/**
+ * Defines an image as a user would build it: one conda-forge package in `/opt/conda`, and the systemd units from the service's
+ * `provision.sh`.
+ */
 export function condaImage(version: string, build: CondaBuild): ImageDefinitionInput {
   return {
     name: `own-${build.package}`,

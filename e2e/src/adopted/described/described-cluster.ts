@@ -8,7 +8,7 @@ import type { OwnersTraffic } from '../owners-traffic.js';
 /** Prints the progress of a test. */
 export const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
-/** Runs `moult` with the arguments in a line, and expects an exit code. */
+/** A function that runs `moult` with a space-separated argument line, and asserts its exit code. */
 export type Moult = (line: string, expected?: number) => Promise<Ended>;
 
 /** Runs `moult` with the operator's secrets in its environment, and expects that no command prints one. */
@@ -91,7 +91,7 @@ export async function expectUnhealthyWithoutQuorum(
   await owner.onNodes(`systemctl stop ${units}`, [first]);
   await onceUp('two healthy members', async () => expect(await healthyVersions(moult)).toHaveLength(2));
   await owner.onNodes(`systemctl kill --signal=KILL ${units}`, [second]);
-  // The engine watches a member for two election timeouts, so by then it must have noticed.
+  // Waits for two election timeouts. The engine observes a member for that long, so the member must have noticed the lost quorum by then.
   await sleep(2 * electionTimeoutMs);
   expect(await healthyVersions(moult)).toEqual([]);
 }

@@ -5,7 +5,7 @@ import type { OwnersCluster } from '../owners-cluster.js';
 
 /** A replica set that its owner has set up by hand. */
 export interface OwnersReplicaSet {
-  /** The variables with which `moult` logs in. */
+  /** The environment variables that hold the MongoDB credentials for `moult`. */
   readonly variables: Readonly<Record<string, string>>;
   /** An application's client with majority writes. The caller closes it. */
   readonly client: MongoClient;
@@ -28,7 +28,7 @@ export async function setUpReplicaSet(owner: OwnersCluster): Promise<OwnersRepli
     uses: ['server', 'client'],
   });
   const certificate = await authority.issue({ name: 'operator', dns: [], ips: [], uses: ['client'] });
-  // Authentication is optional until the first user exists.
+  // Installs the keys, and restarts mongod with --transitionToAuth, which keeps authentication optional until the first user is created.
   await owner.onNodes(`set -e
 until [ -d /var/lib/mongodb/db ]; do sleep 1; done
 umask 077

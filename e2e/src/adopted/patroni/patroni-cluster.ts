@@ -6,7 +6,7 @@ import type { Client } from '../owners-traffic.js';
 
 /** A Patroni cluster that its owner has set up by hand. */
 export interface OwnersPatroni {
-  /** The variables with which `moult` logs in. */
+  /** The environment variables that hold the PostgreSQL, Patroni and etcd credentials for `moult`. */
   readonly variables: Readonly<Record<string, string>>;
   /** Connects to a member directly. */
   readonly member: (address: string) => PostgresClient;
@@ -69,7 +69,7 @@ function applicationOf(member: OwnersPatroni['member']): Client {
   const rows = new Map<string, ReadonlyMap<string, string>>();
   return {
     write: (address, key) => member(address).writeKey({ key, value: Buffer.from(key).toString('base64') }),
-    // A login per key would take minutes, so the table is read again only for a key that was not in it.
+    // Reads from a cached copy of the table, and reloads it only for a missing key, because one connection per key would take minutes.
     read: async (address, key) => {
       if (rows.get(address)?.has(key) !== true) {
         const all = await member(address).readKeys('', { deadlineMs: 30_000 });

@@ -14,7 +14,7 @@ export interface Certified {
   readonly key: string;
 }
 
-/** Issues a certificate with the host's openssl. Without `by`, it is a CA. */
+/** Issues a certificate with the host's openssl, signed by the CA `by`. Without `by`, it creates a self-signed CA certificate. */
 export async function issue(name: string, by?: Certified, address = '127.0.0.1'): Promise<Certified> {
   const cwd = await mkdtemp(join(tmpdir(), 'certificates-'));
   try {
@@ -28,7 +28,7 @@ export async function issue(name: string, by?: Certified, address = '127.0.0.1')
   }
 }
 
-/** The team's install script for the etcd of a Debian release. */
+/** Returns the user's script that installs the etcd package of the given Debian release. */
 export async function installScript(suite: 'bookworm' | 'trixie'): Promise<string> {
   return `SUITE=${suite}\n${await readFile(join(import.meta.dirname, 'install.sh'), 'utf8')}`;
 }
@@ -47,7 +47,7 @@ export async function provision(
 ${prefix}_TRUSTED_CA_FILE=/etc/ssl/etcd/ca.pem
 ${prefix}_CERT_FILE=/etc/ssl/etcd/${name}.pem
 ${prefix}_KEY_FILE=/etc/ssl/etcd/${name}-key.pem`;
-    // The first user takes the number that etcd has in the new image.
+    // Creates the user `deploy` first, so that etcd gets a different uid here than in the new image.
     const script = `useradd --system deploy
 (${install}) </dev/null
 install -d -m 700 -o etcd -g etcd /etc/ssl/etcd

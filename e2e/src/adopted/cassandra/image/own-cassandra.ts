@@ -1,7 +1,7 @@
 import { images } from '@moult/cassandra-images/cluster';
 import type { ImageDefinitionInput } from '@moult/image-builder';
 
-/** A team's own Cassandra image. It shares only the download with Moult's recipe. */
+/** Defines a Cassandra image as a user would build it. It shares only the download with Moult's recipe. */
 export function ownCassandra(version: string, cassandra: string): ImageDefinitionInput {
   const { base, sources = [] } = images.image({ version: cassandra, settings: {}, architecture: 'x86_64' });
   return {

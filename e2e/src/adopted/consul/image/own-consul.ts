@@ -1,7 +1,10 @@
 import { debianConsul } from '@moult/consul-images/shared-1';
 import type { ImageDefinitionInput } from '@moult/image-builder';
 
-/** A team's own Consul image, independent of Moult: the binary, a unit, a service user, and a data volume that `/etc/fstab` mounts. */
+/**
+ * Defines a Consul image as a user would build it without Moult: the binary, a unit, a service user, and a data volume that `/etc/fstab`
+ * mounts.
+ */
 export function ownConsul(version: string, base: string): ImageDefinitionInput {
   return {
     name: 'own-consul',

@@ -2,8 +2,8 @@ import { debianEtcd } from '@moult/etcd-images/shared-1';
 import type { ImageDefinitionInput } from '@moult/image-builder';
 
 /**
- * A team's own etcd image, independent of Moult: Debian's package with its unit and user, and a data volume that `/etc/fstab` mounts.
- * Per-node settings come from user data.
+ * Defines an etcd image as a user would build it without Moult: Debian's package with its unit and user, and a data volume that
+ * `/etc/fstab` mounts. Per-node settings come from user data.
  */
 export function ownEtcd(version: string, etcd: keyof typeof debianEtcd): ImageDefinitionInput {
   const { server, client } = debianEtcd[etcd];

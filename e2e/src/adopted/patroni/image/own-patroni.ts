@@ -1,7 +1,7 @@
 import type { ImageDefinitionInput } from '@moult/image-builder';
 import { debianPostgres } from '@moult/postgres-images/shared-1';
 
-/** A team's own image with PostgreSQL, Patroni and etcd. It shares only the downloads with Moult's recipe. */
+/** Defines an image with PostgreSQL, Patroni and etcd as a user would build it. It shares only the downloads with Moult's recipe. */
 export function ownPatroni(version: string, postgres: '15.18' | '15.20'): ImageDefinitionInput {
   const { sources, packages } = debianPostgres['15.18'];
   const chosen = debianPostgres[postgres].sources;

@@ -1,4 +1,4 @@
 import { ownConsul } from '../own-consul.js';
 
-/** The same Consul on Debian 12. */
+/** The upgrade's target image: Debian 12, with the same Consul version as the first image. */
 export const image = ownConsul('v2', 'debian-12-amd64-*');

@@ -1,6 +1,6 @@
 import type { ImageDefinitionInput } from '@moult/image-builder';
 
-/** Stock Debian. The team installs etcd after the first boot. */
+/** A stock Debian image. The user installs etcd after the first boot. */
 export const image: ImageDefinitionInput = {
   name: 'own-stock',
   version: 'v1',

@@ -71,7 +71,8 @@ test('the rehearsal passes every check with evidence, except speed checks left u
     phrases.checkMembersSampled,
     phrases.checkOneAtATime,
     phrases.checkMembership,
-    // Without the older Consul only the operating system changes, and this check has nothing to show.
+    // The check of the version order exists only if Consul's version changed. If the older Consul could not be downloaded, only the
+    // operating system changes.
     ...(report.nodes.some(({ version }) => version.before !== version.after)
       ? [phrases.checkVersionOrder]
       : []),
@@ -109,7 +110,8 @@ test('each node was down alone, for seconds, and was sampled meanwhile', () => {
     expect(replacedMs).toBeGreaterThan(0);
     expect(version).toEqual({ before: versionOf(from ?? to), after: versionOf(to) });
   }
-  // On an overloaded host even fewer may respond. The verdict decides whether the upgrade caused that.
+  // At most two voters were seen while a node was down. An overloaded host may show fewer; the verdict decides whether the upgrade caused
+  // that.
   expect(report.quorum?.fewestVoters.voters).toBeLessThanOrEqual(2);
 });
 
@@ -123,7 +125,7 @@ test("Consul's version changes if the older one can be obtained, and else the ou
 
 test('the output is short', () => {
   const lines = [...printed.trimEnd().split('\n'), ...verdictLines(result)];
-  // One line per 30 s of silence depends on the host's speed.
+  // Heartbeat lines, printed after every 30 s without output, are not counted, because their number depends on the host's speed.
   expect(lines.filter((line) => !line.includes('    ... ')).length).toBeLessThanOrEqual(60);
 });
 

@@ -6,14 +6,14 @@ import type { ClientCredentials, ClusterConnection, Workload } from '@moult/serv
 /** A starting image with an older version of the service than its release has. */
 export interface OlderImage {
   readonly definition: LoadedDefinition;
-  /** The download of that version. */
+  /** The download source of the older service version. */
   readonly source: SourceVariant;
 }
 
 /** The subject of a rehearsal: two releases of a service, their images, and the service's workload. */
 export interface RehearsedService extends Omit<Workload, 'prepare'> {
   readonly name: string;
-  /** The value of `--service`, by which the clients' process loads it too. Null for a defined cluster. */
+  /** The name of this rehearsal in `--service`, which the clients' process uses to load it. Null for a cluster from `moult.config.ts`. */
   readonly listedAs: string | null;
   readonly from: InfraRelease;
   readonly to: InfraRelease;
@@ -22,28 +22,34 @@ export interface RehearsedService extends Omit<Workload, 'prepare'> {
   /** The definition of the image with this version. */
   definition(version: string): Promise<LoadedDefinition>;
   /**
-   * Derives the starting image from the image of `from` and the service's version in the target image. Omit if the two releases already
-   * differ in that version.
+   * Derives a starting image with an older service version, given the image of the release `from` and the target's service version. Omit if
+   * the two releases already have different service versions.
    */
   readonly olderImage?: (from: LoadedDefinition, targetVersion: string) => OlderImage | undefined;
-  /** Creates credentials for clients, which then work from a machine in the clients' group. Omit to connect them as the operator. */
+  /**
+   * Creates application credentials for the clients, which then connect from an instance in the clients' security group. Omit to connect
+   * them as the operator.
+   */
   readonly admit?: (session: ClusterSession, connection: ClusterConnection) => Promise<ClientCredentials>;
-  /** For a defined cluster: its two definitions after substitutions, and its settings for the engine. */
+  /** Set for a cluster from `moult.config.ts`: its old and new definitions as the rehearsal runs them, and its engine settings. */
   readonly own?: {
     readonly from: ResolvedCluster;
     readonly to: ResolvedCluster;
     readonly settings: Readonly<Record<string, unknown>>;
-    /** The key `checks` of the upgrade. Omitted without `--hooks`. */
+    /** The `checks` setting for the upgrade, which contains only the hooks. Set only with `--hooks`. */
     readonly checks?: unknown;
   };
-  /** With `--data-from`: the backup that the cluster gets, its account, and both images, so that none is built. */
+  /**
+   * Set with `--data-from`: the backup to restore into the cluster, its AWS account, and the two existing images to use instead of building
+   * new ones.
+   */
   readonly copy?: CopySource;
 }
 
 /** A rehearsal that a release declares in its package.json, under `moult.rehearsals`. CONTRIBUTING.md describes the keys. */
 export interface Rehearsal {
   readonly name: string;
-  /** The name of the release that it upgrades to. */
+  /** The name of the release that the rehearsal upgrades to. */
   readonly release: string;
   readonly load: () => Promise<InfraRelease>;
   readonly default?: true;

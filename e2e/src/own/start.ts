@@ -22,13 +22,13 @@ export interface Start {
   readonly source: ClusterSource;
   /** Completes the sentence "The rehearsal starts from …". */
   readonly origin: string;
-  /** The commit that it was read from, if any. */
+  /** The Git commit that the definition was read from, if any. */
   readonly commit?: string;
 }
 
 /**
- * Chooses the starting definition: that of the revision `from`, or else the one that the environment runs, or else that of the last commit.
- * If the latter two do not exist, it is the working tree's definition.
+ * Chooses the definition that a rehearsal starts from: the one at the Git revision `from`, else the one that the environment runs, else the
+ * one in the last commit. If the environment has no instances or there is no such commit, it uses the working tree's definition.
  * @throws {CommandFailed}
  */
 export async function startOf(
@@ -63,7 +63,7 @@ export async function startOf(
   throw invalidInput(`--from: ${from} does not define ${what}. Choose a revision whose ${configFile} does.`);
 }
 
-/** Null if the revision lacks the file, the cluster or its environment. */
+/** Loads the cluster's definition at a Git revision. Null if that revision lacks `moult.config.ts`, the cluster or its environment. */
 async function sourceAt(
   revision: Revision,
   { invocation, definition, environment }: DefinedCluster,
@@ -94,7 +94,7 @@ async function readEnvironment<Value>(
   cluster: DefinedCluster,
   read: (session: ClusterSession) => Promise<Value>,
 ): Promise<Value> {
-  // A session requires the name of a key pair, but reading opens no SSH connection.
+  // Supplies a placeholder key pair name: a session requires one, but reading the state opens no SSH connection.
   const environment = { [sources.keyPair.variable]: 'unused', ...cluster.invocation.environment };
   const reader = { ...cluster, invocation: { ...cluster.invocation, environment } };
   let value: Value | undefined;

@@ -1,6 +1,6 @@
 import type { CopySource, ResolvedCluster } from '@moult/operator';
 
-/** A definition as a rehearsal runs it. */
+/** A cluster definition after a rehearsal has replaced the parts that it cannot run. */
 export interface Substituted {
   readonly definition: ResolvedCluster;
   /** The parts that were replaced, a sentence each. */
@@ -58,7 +58,7 @@ export function substituteForCopy(
   };
 }
 
-/** Without real data, small volumes suffice. */
+/** Gives a rehearsal without real data 1 GiB data volumes and its own VPC. */
 function withSmallVolumes(definition: ResolvedCluster): Substituted {
   const { volume } = definition;
   const own = inOwnVpc({ ...definition, volume: { sizeGiB: 1, type: 'gp3' } });
@@ -74,7 +74,10 @@ function withSmallVolumes(definition: ResolvedCluster): Substituted {
   };
 }
 
-/** On any cloud, a rehearsal has its own VPC, and refers to no resource of a real environment. */
+/**
+ * Removes the network, client and monitoring settings, so that a rehearsal gets its own VPC and refers to no resource of a real
+ * environment.
+ */
 function inOwnVpc(definition: ResolvedCluster): Substituted {
   const { network, clients, monitoring } = definition;
   return {

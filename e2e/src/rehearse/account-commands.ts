@@ -22,7 +22,7 @@ import { removeKilledRuns } from '../account/remove-run.js';
 
 type Variables = Readonly<Record<string, string | undefined>>;
 
-/** Preflight subjects to ignore, because the rehearsal creates these itself. */
+/** The preflight findings to ignore, because the rehearsal creates its own image and key pair. */
 const ownSubjects: readonly string[] = ['image', 'key pair'];
 
 /**

@@ -20,7 +20,7 @@ import type { Show } from '../show/show.js';
 export interface BothImages {
   readonly from: BuildResult;
   readonly to: BuildResult;
-  /** The release that creates the cluster. It names the image `from`. */
+  /** The release that the cluster is created with, changed to refer to the starting image. */
   readonly startRelease: InfraRelease;
 }
 
@@ -67,7 +67,8 @@ export async function bothImages(
     const only = await provide(plain);
     return result(only, only);
   }
-  // A defined cluster gets the version that it names, and the planner refuses a step that is too large.
+  // Only built-in rehearsals adjust the target version to the starting one. A defined cluster keeps the version that it names, and the
+  // planner refuses a step that is too large.
   if (service.own === undefined && followsAnother(newer)) {
     const from = await provide(plain);
     return result(from, await provide(withinOneStep(newer, from, release)));
@@ -87,7 +88,7 @@ export async function bothImages(
   return result(...(await Promise.all(both)));
 }
 
-/** The image with an older version of the service if there is one and it can be obtained, otherwise the release's own. */
+/** Provides the starting image: one with an older service version if that can be downloaded, otherwise the release's own image. */
 async function startingImage(
   parts: ImageParts,
   provide: Provide,
@@ -122,7 +123,10 @@ function olderImage(
     : service.olderImage?.(plain, version);
 }
 
-/** Shows one line per image, each fallback once, and failures; the steps of a build are details. */
+/**
+ * Returns a function that finds or builds an image. It prints one line per image, each download fallback once, and failures; build steps
+ * appear only in verbose output.
+ */
 function provider(
   { service, show }: ImageParts,
   place: Pick<BuildParts, 'clients' | 'signal'>,
@@ -150,7 +154,7 @@ function provider(
   };
 }
 
-/** `, consul 1.8.7 from Debian`; empty if no source has the service's name. */
+/** Formats the service version in an image as a suffix such as `, consul 1.8.7 from Debian`; empty if no source has the service's name. */
 function serviceIn({ sources }: BuildResult, service: string): string {
   const source = sources.find(({ name }) => name === service);
   if (source === undefined) return '';

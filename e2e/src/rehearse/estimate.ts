@@ -1,7 +1,7 @@
 import type { RehearsalRequest } from '../request/request.js';
 
 /**
- * US dollars in us-east-1, April 2026: https://aws.amazon.com/ec2/pricing/on-demand/, https://aws.amazon.com/ebs/pricing/ and
+ * AWS prices in US dollars in us-east-1, April 2026: https://aws.amazon.com/ec2/pricing/on-demand/, https://aws.amazon.com/ebs/pricing/ and
  * https://aws.amazon.com/vpc/pricing/. They are used only for the printed estimate.
  */
 const prices = {
@@ -9,7 +9,7 @@ const prices = {
   asOf: 'April 2026',
   /** One `t3.small` instance, per hour. */
   instance: 0.0208,
-  /** Surplus CPU credits for its two vCPUs, per hour. */
+  /** Surplus CPU credits for the two vCPUs of a `t3.small`, per hour. */
   surplus: 2 * 0.05,
   /** One public IPv4 address, per hour. */
   address: 0.005,
@@ -28,7 +28,7 @@ const minutes = { images: 25, create: 8, replacement: 5, destroy: 7 };
 /** The estimated duration and cost of a rehearsal on AWS. */
 export interface Estimate {
   readonly minutes: number;
-  /** US dollars. */
+  /** The estimated cost in US dollars. */
   readonly cost: number;
 }
 

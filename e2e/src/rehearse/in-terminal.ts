@@ -19,7 +19,7 @@ export async function rehearseInTerminal(request: RehearsalRequest): Promise<Reh
   using show = new Screen(process.stderr, {
     quiet: request.quiet,
     verbose: request.verbose ?? false,
-    // Synchronous, so that the log is complete after a crash.
+    // Appends to the log file synchronously, so that the log is complete after a crash.
     log: (line) => appendFileSync(log, `${line}\n`),
     now: () => performance.now(),
   });

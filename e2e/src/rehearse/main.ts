@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { foundFile } from '../cloud/workspace.js';
 
-// Bootstrap stores Terraform's location in this file. Nx loads it itself.
+// Loads the settings that the bootstrap script detected, such as Terraform's location. Under Nx, they are already loaded.
 if (existsSync(foundFile)) process.loadEnvFile(foundFile);
 process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
 

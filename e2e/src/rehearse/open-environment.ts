@@ -13,7 +13,7 @@ type EnvironmentParts = Pick<ScenarioParts, 'request' | 'scenario' | 'service' |
   readonly folder: string;
 };
 
-/** After this (ms), a sweep may remove the resources of a killed rehearsal. */
+/** Lifetime of a rehearsal's environment (ms). If the rehearsal is killed, `sweep` may delete its resources after this time. */
 const usualLifeMs = 2 * 3_600_000;
 
 /** Opens the throwaway environment of a rehearsal, with the release that creates its cluster. */
@@ -38,7 +38,7 @@ function sessionOptionsOf(
   const summarize = (lines: readonly string[]): void => {
     for (const line of lines) show.summarize(line);
   };
-  // The watch also receives the entries of a runner in another process.
+  // Summarizes journal entries from the run watcher, because it also sees the entries of an upgrade that runs in another process.
   watch.onEntry = ({ fact }) => summarize(summary.recorded(fact));
   return {
     config: account === null ? config : { ...config, stateBucket: account.stateBucket },

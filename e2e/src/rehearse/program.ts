@@ -13,14 +13,14 @@ export interface ProgramParts {
   readonly seed: number;
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
-  /** Aims a request at the working folder's cluster. Omit to rehearse only the built-in services. */
+  /** Adapts a request to the cluster that the working folder defines. Omit to rehearse only the built-in services. */
   readonly subject?: (request: RehearsalRequest, invoked: Omit<Invoked, 'folder'>) => Promise<Subject>;
   readonly rehearse: (request: RehearsalRequest) => Promise<RehearsalResult>;
   /** The steps that apply only to an AWS account. Both reject with a CommandFailed that gives the reason. */
   readonly account: Readonly<Record<'agree' | 'cleanUp', AccountCommand>>;
 }
 
-/** Receives the environment variables and a function that prints progress. */
+/** A step that runs against an AWS account. It receives the request, the environment variables and a function that prints progress. */
 type AccountCommand = (
   request: RehearsalRequest,
   variables: ProgramParts['environment'],
@@ -73,7 +73,10 @@ async function rehearsed(request: RehearsalRequest, parts: ProgramParts): Promis
   return { ...output, err: [...output.err, result.error.stack ?? ''] };
 }
 
-/** On AWS: the output if the command ends before the rehearsal. Null if the user has confirmed. */
+/**
+ * Runs the cleanup or the confirmation prompt that precedes a rehearsal on AWS. Returns the output if the command ends here, or null if the
+ * user has confirmed.
+ */
 async function beforehand(request: RehearsalRequest, parts: ProgramParts): Promise<Output | null> {
   const { account, environment } = parts;
   const say = (line: string): void => parts.err(`${line}\n`);
@@ -112,7 +115,7 @@ function flagsOf(args: readonly string[]): FlagsRead {
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return { kind: 'answered', output: { code: 0, out: written.out, err: [] } };
-    // Commander prints its suggestion for an unknown flag on a separate line.
+    // Joins Commander's error into one line, because it prints its suggestion for an unknown flag on a separate line.
     const sentence = written.err.trim().replaceAll('\n', ' ');
     return { kind: 'answered', output: refusal([sentence], args.includes('--json')) };
   }

@@ -93,19 +93,20 @@ export async function rehearse(
   };
 
   try {
-    // Set up.
+    // Set-up: start the cloud, provide the images, and open the environment.
     await mkdir(folder, { recursive: true });
     show.phase('start the cloud');
     const say = (line: string): void => show.say(line);
     place = await actions.openCloud({ ...request, staleReadsMs, copy, say });
     showPlace(parts, place);
-    // An image build's resources disappear with the local cloud, or are deleted from the account when `place` is disposed.
+    // A failed image build counts as leaving nothing: its resources disappear with the local cloud, or are deleted from the AWS account
+    // during teardown.
     left = leftoversOf([]);
     const { images, release } = await imagesOf(parts, place, actions);
     left = { kind: 'not-looked', because: 'no environment was created' };
     environment = await openEnvironment(parts, { place, watch, release }, actions.openThrowaway);
 
-    // Act.
+    // Create the cluster, and run the scenario on it.
     const evidence = await actions.runScenario(
       { request, service, scenario, place, images, watch, show },
       environment,
@@ -124,7 +125,7 @@ export async function rehearse(
     const isKept = request.keepOnFailure && !isGreen(ending) && interrupts.wish() === 'none';
     if (place !== null && environment !== null)
       left = mergeLeftovers([
-        // First, because removing the environment takes minutes in which this process may be killed.
+        // Local copies of real data are deleted first, because removing the environment takes minutes in which this process may be killed.
         await removeLocalData(parts, environment),
         isKept
           ? await keepForInspection(parts, { place, environment, result })
@@ -135,7 +136,10 @@ export async function rehearse(
   return await result(left).catch((error: unknown) => ({ kind: 'failed', error, left }));
 }
 
-/** Safety rule: a copy uses existing images, because a build in the account may change the tags of those that production runs. */
+/**
+ * Provides the starting and target images. Safety rule: a rehearsal on real data builds none, because a build in that account could change
+ * the tags of images that production runs.
+ */
 async function imagesOf(
   parts: RehearsalParts,
   place: RehearsalCloud,
@@ -148,7 +152,7 @@ async function imagesOf(
   return { images: { from: imageFacts(built.from), to: imageFacts(built.to) }, release: built.startRelease };
 }
 
-/** Safety rule: no real data stays on this machine, however the rehearsal ends. */
+/** Deletes the local snapshots of a rehearsal on real data. Safety rule: no real data stays on this machine, however the rehearsal ends. */
 async function removeLocalData(
   { service, show }: RehearsalParts,
   { session }: OpenThrowaway,
@@ -180,7 +184,10 @@ async function keepForInspection(
   }: {
     readonly place: RehearsalCloud;
     readonly environment: OpenThrowaway;
-    /** Also writes the report. It is rewritten after the cloud has stopped, when the leftovers are known. */
+    /**
+     * Returns the rehearsal's result and writes its report. The report is written again after the cloud has stopped, when the leftover
+     * resources are known.
+     */
     readonly result: (left: Leftovers) => Promise<RehearsalResult>;
   },
 ): Promise<Leftovers> {

@@ -39,7 +39,7 @@ import type { RehearsalRequest } from '../request/request.js';
 /** Clients run for this long before and after the upgrade (ms), as a baseline. */
 const quietMs = 3_000;
 
-/** The number of final lines of a failed `create` that are shown even without `--verbose`. They have its reason and next step. */
+/** How many of a failed `create`'s last output lines are shown even without `--verbose`. These lines contain the reason and the next step. */
 const failureLines = 10;
 
 /** The inputs for running and observing a scenario. */

@@ -74,7 +74,10 @@ function phaseLines({ phases, peakBytes, leastAvailableBytes: least }: JudgedOut
   ];
 }
 
-/** A pass has one line, with its first remark; the report has the others. Any other verdict lists every cause above it. */
+/**
+ * Formats the verdict. A pass is one line that includes its first remark (the report has the rest). Any other verdict is preceded by all of
+ * its causes.
+ */
 function endLines({ kind, causes }: ReportVerdict): readonly string[] {
   const [first, ...rest] = causes.map(({ says }) => says);
   if (kind !== 'passed' || first === undefined)

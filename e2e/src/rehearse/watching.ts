@@ -23,7 +23,7 @@ export interface WatchingParts {
   readonly watch: RunWatch;
   readonly traffic: Pick<ClientsOrder, 'longestMs' | 'prefix' | 'seed'>;
   readonly clients: ClientsProcess;
-  /** Null on AWS, where the load of the members' hosts cannot be measured. */
+  /** The local cloud; null on AWS, where the load of the members' hosts cannot be measured. */
   readonly local: LocalCloud | null;
 }
 
@@ -48,7 +48,10 @@ export async function startWatching(
   };
 }
 
-/** A member's response depends on its service and its SSH tunnel. Newer OpenSSH versions run sessions as `sshd-session`. */
+/**
+ * Selects the processes whose CPU waits are measured: the service and the SSH daemon, since a response passes through both. Newer OpenSSH
+ * versions run sessions as `sshd-session`.
+ */
 function hostOrder({ service }: ClusterRoute, local: LocalCloud | null): HostOrder {
   return {
     engine: process.pid,

@@ -57,7 +57,7 @@ export async function writeReport(
     await writeFile(files.finalReads, printFinalReads(readBack.members));
   // Every member's responses and errors, for diagnosing an outage.
   await writeFile(files.samples, linesOf(samples));
-  // The host waits, which explain why a write pause was or was not excused.
+  // Saves the measured CPU and disk waits, which explain why a write pause was or was not blamed on the host.
   await writeFile(files.host, linesOf(host.waits));
   await writeFile(join(folder, 'outcome.json'), `${JSON.stringify(outcome, undefined, 2)}\n`);
   if (report.verdict.kind === 'passed') await rm(join(folder, 'work'), { recursive: true, force: true });

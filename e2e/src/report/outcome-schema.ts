@@ -12,7 +12,7 @@ const judgedSchema = z.object({
   outcome: z.literal('told'),
   verdict: z.object({
     kind: z.enum(['passed', 'failed', 'no-verdict']),
-    /** Why it did not pass, one sentence each. After a pass: the checks that were undecided. */
+    /** Why the rehearsal did not pass, one sentence each. If it passed, this lists the checks that were undecided. */
     causes: z.array(z.object({ kind: z.enum(['failed', 'undecided']), says: z.string() })).readonly(),
   }),
   /** Paths of the report's files. `finalReads` is null if a member could not be read. */
@@ -37,7 +37,10 @@ const judgedSchema = z.object({
   acknowledged: z.number().nullable(),
   /** Only for a defined cluster: the parts of its definitions that were replaced, a sentence each. */
   substitutions: z.array(z.string()).readonly().optional(),
-  /** Only for a defined cluster: its record, or null if none was written. With a substituted service version, `apply` does not count it. */
+  /**
+   * Only for a defined cluster: the rehearsal record that `apply` requires, or null if none was written. `counts` is false if another
+   * service version ran, and `apply` then ignores the record.
+   */
   record: z.object({ path: z.string(), counts: z.boolean() }).nullable().optional(),
   left: leftSchema,
 });

@@ -21,7 +21,7 @@ const everyMs = 100;
 export function judged(evidence: Evidence): ReportParts {
   const { run, followed, watched, maxOutageMs, expected, asked } = evidence;
   const { entries, plan } = run;
-  // Clients run through both runs, so a write pause may be attributed to a step of either.
+  // Collects the steps of the upgrade and of any rollback after it, because a write pause may fall into either run.
   const intervals = [...intervalsOf(entries), ...intervalsOf(followed?.entries ?? [])];
   const nodes = plan.nodes.map(({ name }) => name);
   const replacements = replacementsOf(entries);

@@ -8,7 +8,7 @@ export type RehearsalResult = {
   readonly log?: string;
 } & (
   | JudgedResult
-  /** The user interrupted it before there was a verdict. */
+  /** The user interrupted the rehearsal before there was a verdict. */
   | { readonly kind: 'stopped'; readonly left: Leftovers }
   /** An error prevented a verdict. */
   | { readonly kind: 'failed'; readonly error: unknown; readonly left: Leftovers }

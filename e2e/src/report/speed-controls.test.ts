@@ -55,7 +55,7 @@ test('with real data, a long pause is a remark, and fails only a budget that was
 test('a write pause during a rollback is attributed to the rollback', () => {
   const end = seen.run.entries.at(-1)?.at ?? 0;
   const middle = seen.run.entries[Math.floor(seen.run.entries.length / 2)]?.at ?? 0;
-  // The second half of the run, as a separate run.
+  // Splits the journal in two, so that its second half stands for a rollback run.
   const run = { ...seen.run, entries: seen.run.entries.filter(({ at }) => at < middle) };
   const later = { ...seen.run, run: 'rollback', entries: seen.run.entries.filter(({ at }) => at >= middle) };
   const unanswered = silentFrom([middle + 100, Math.min(6_000, end - middle)]);
@@ -79,7 +79,8 @@ test('a second leader change fails with leadership transfer, unless the scenario
   expect(kind).toBe('failed');
   expect(says).toContain('leadership was transferred once, with no other election');
   expect(verdictOn({ watched, leadership: 'disturbed' }).kind).toBe('passed');
-  // A host wait just before the election. Half of the election timeout is enough to excuse it.
+  // Returns the verdict with a host wait just before the election. A wait of half the election timeout is enough to blame the election on
+  // the host.
   const excused = (ms: number): string => {
     const waits = [{ who: 'kv-1', from: at - 1_000, to: at, ms }];
     return verdictOn({ watched: { ...watched, host: { ...busyHost, waits } } }).kind;
@@ -101,7 +102,7 @@ test('on an idle host, a handover as slow as a PostgreSQL switchover is checked 
 function outage(waits: HostSeen['waits'], asked = seen.asked): ReturnType<typeof verdictOn> {
   const unanswered = silentFrom([middle(), 6_500]).watched;
   const host = { ...busyHost, waits };
-  // `disturbed` turns off the check of terms, which is not under test here.
+  // `leadership: 'disturbed'` turns off the check that counts elections, which is not under test here.
   return verdictOn({ watched: { ...unanswered, host }, asked, leadership: 'disturbed' });
 }
 

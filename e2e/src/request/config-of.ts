@@ -29,7 +29,10 @@ export function configOf(
   };
 }
 
-/** The settings with which a defined cluster is created. `fixed` are the engine's settings that the rehearsal and its scenario need. */
+/**
+ * Returns the settings with which a defined cluster is created. `fixed` holds the engine settings that the rehearsal and its scenario
+ * require, which override the definition's.
+ */
 function ownConfig(
   { from, settings }: NonNullable<RehearsedService['own']>,
   fixed: Readonly<Record<string, unknown>>,

@@ -28,7 +28,7 @@ export async function environmentOf(
     machine: machineDescription(),
     tools: [...(await toolVersions(session)), ...(local?.software ?? [])],
     ...(request.own === undefined ? {} : { substitutions: request.own.substitutions }),
-    // The phases are added when the last one has ended.
+    // The phase durations start empty, and are filled in when the rehearsal has ended.
     ...(copy === undefined
       ? {}
       : { copy: { environment: copy.backup.environment, backup: copy.backup.id, phases: [] } }),

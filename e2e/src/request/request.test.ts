@@ -51,7 +51,7 @@ test.each([
   const again = Object.fromEntries(
     typed.map(([name = '', value]) => [name.replace(/-(.)/g, (_, one: string) => one.toUpperCase()), value]),
   );
-  // Run in a shell with another AWS_REGION.
+  // The repeat command must give the same request in a shell with another AWS_REGION.
   expect(requested(again, 'ap-south-1')).toEqual(request);
 });
 

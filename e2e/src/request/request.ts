@@ -32,7 +32,7 @@ export interface RehearsalRequest {
   readonly quiet: boolean;
   /** Print every step. The log file has these lines in any case. */
   readonly verbose?: boolean;
-  /** Set for a cluster of `moult.config.ts`. `service` then has no effect. */
+  /** Set when the rehearsal is of a cluster from `moult.config.ts`. The `service` option then has no effect. */
   readonly own?: OwnRehearsal;
 }
 
@@ -43,7 +43,7 @@ interface OwnRehearsal {
   readonly selection: string;
   /** The parts of the definitions that the rehearsal replaces, a sentence each. */
   readonly substitutions: readonly string[];
-  /** Writes or removes the change's record, and adds it and the substitutions to the result. */
+  /** Writes the rehearsal record after a pass, or removes it after a failure, and adds the record and the substitutions to the result. */
   readonly conclude: (result: RehearsalResult) => Promise<RehearsalResult>;
 }
 
@@ -55,7 +55,7 @@ export type RequestRead =
 const oneOf = (names: readonly string[]): z.ZodType<string> =>
   z.string().refine((name) => names.includes(name), `must be one of ${names.join(', ')}`);
 
-/** Rejects an empty string, which would be coerced to 0. */
+/** A schema that parses a numeric option. It rejects an empty string, which would otherwise be coerced to 0. */
 const numberElse = (message: string): z.ZodType<number> =>
   z.string(message).trim().min(1, message).pipe(z.coerce.number(message));
 
@@ -87,7 +87,7 @@ const usualRegion = 'us-east-1';
 
 /** Defaults for omitted flags. */
 export interface RequestDefaults {
-  /** Chosen at random. */
+  /** The default seed, chosen at random. */
   readonly seed: number;
   /** The AWS region from the environment, or null. */
   readonly region: string | null;
@@ -125,7 +125,8 @@ function readFlags(flags: Readonly<Record<string, unknown>>, from: RequestDefaul
   const given = parsed.data;
   const scenario = scenarios.find(({ name }) => name === given.scenario);
   if (scenario === undefined) return { kind: 'refused', because: [] };
-  // A rehearsal between two versions gets its size from a definition, which checks it.
+  // The node count is checked here only for ready-made releases. Other rehearsals build a cluster definition, whose validation checks the
+  // count.
   const isRelease = rehearsals.some(({ name }) => name === given.service);
   if (isRelease && ![3, 5].includes(given.nodes ?? scenario.nodes))
     return {
@@ -181,7 +182,7 @@ function misplaced(
   ];
 }
 
-/** The local cloud ignores the environment's AWS region. */
+/** Returns the default region: that of the environment variables on AWS, and always us-east-1 on the local cloud. */
 function regionOf(cloud: RehearsalRequest['cloud'], { region }: RequestDefaults): string {
   return (cloud === 'aws' ? region : null) ?? usualRegion;
 }
@@ -194,7 +195,10 @@ function flagOf(name: string): string {
   return `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }
 
-/** `npm run rehearse --` in a checkout; where a package started it, `npx moult rehearse`. Pure. */
+/**
+ * Returns the command that starts a rehearsal: `npm run rehearse --` in a checkout, or `npx moult rehearse` from an installed package.
+ * Pure.
+ */
 export function rehearseAs({ MOULT_COMMAND: starter }: Readonly<Record<string, string | undefined>>): string {
   return starter === undefined ? 'npm run rehearse --' : `${starter} rehearse`;
 }

@@ -173,7 +173,7 @@ export function faultsSince({ faults }: Pick<LocalCloud, 'faults'>, since: numbe
     .filter(({ at }) => at >= since);
   const [next, ...rest] = marks.slice(mostMarks);
   if (next === undefined) return marks;
-  // State the omission, so that the faults do not appear to have stopped.
+  // Adds a mark that counts the omitted faults, so that the timeline does not suggest that they stopped.
   const more = { ...next, says: `and ${String(1 + rest.length)} more that are not shown` };
   return [...marks.slice(0, mostMarks), more];
 }

@@ -73,13 +73,14 @@ function runner(
   { identity, home }: { readonly identity: string; readonly home: string },
 ) {
   const { config, release, cloud, stateBucket, interrupts } = session;
-  // A defined cluster has no release program, and `apply` cannot reach an environment that is not in its file.
+  // A defined cluster is upgraded by a helper program, because it has no release program and `apply` knows only the environments in
+  // `moult.config.ts`.
   const order = service.own === undefined ? null : runnerOrder(session, identity);
   const { file, execArgv } = startedBy(
     order === null ? `infra/${release.name.replace('infra-', '')}/src/main` : 'e2e/src/own/runner-main',
   );
   return execa('node', [...execArgv, file, 'upgrade'], {
-    // Not the workspace, whose moult.config.ts may have hooks.
+    // Runs in the program's own folder, because the workspace may have a moult.config.ts with hooks.
     cwd: dirname(file),
     env: {
       ...sourcesEnvironment(process.env),

@@ -26,7 +26,7 @@ beforeAll(async () => {
   made = { machines, snapshots: savedIn(run.entries), volumes };
 });
 
-/** The snapshots according to the journal's intents, because the response with the snapshot id may be lost. */
+/** Derives the created snapshots from the calls that the journal announced, because the response with the snapshot id may be lost. */
 function savedIn(entries: readonly Entry[]): CreatedResources['snapshots'] {
   return entries.flatMap(({ fact }) =>
     fact.kind === 'effect-intended' && fact.effect.kind === 'snapshot-volume'
@@ -35,7 +35,7 @@ function savedIn(entries: readonly Entry[]): CreatedResources['snapshots'] {
   );
 }
 
-/** Converts an entry into one of the creation run, which launched the same number of other instances. */
+/** Rewrites a journal entry as if it belonged to the run that created the cluster, with other instance ids. */
 function asCreation(entry: Entry): Entry {
   const { fact } = entry;
   if (fact.kind !== 'effect-done' || fact.result['instance'] === undefined) return entry;

@@ -39,7 +39,7 @@ export async function listCreated(client: EC2Client, environment: string): Promi
   return { machines, snapshots, volumes };
 }
 
-/** Empty for the clients' instance, which belongs to no node. */
+/** Returns the instance's id if it belongs to a node, and an empty list for the clients' instance. */
 function nodeInstanceId({ InstanceId = '', Tags = [] }: Instance): readonly string[] {
   return Tags.some(({ Key }) => Key === tagKeys.node) ? [InstanceId] : [];
 }

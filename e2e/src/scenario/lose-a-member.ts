@@ -46,7 +46,7 @@ async function play(stage: ScenarioContext): Promise<ScenarioResult> {
     failed.abort();
     throw error;
   });
-  // Wait for both, so that the upgrade does not outlive its cluster.
+  // Waits for both the upgrade and the fault injection, so that the upgrade is not still running when its cluster is removed.
   const [end, away] = await Promise.allSettled([ended, lost]);
   if (end.status === 'rejected') throw end.reason;
   const run = await runOf(stage);

@@ -24,7 +24,7 @@ export function replacementFirst({ plan, entries }: Pick<RunRead, 'plan' | 'entr
   return [{ name, held: 'yes', evidence }];
 }
 
-/** A reopened step counts only once it has passed again. */
+/** Whether a node has passed a step according to the journal. A reopened step counts only once it has passed again. */
 function hasPassed(entries: readonly Entry[], node: string, step: string): boolean {
   const last = entries.findLast(
     ({ fact }) =>

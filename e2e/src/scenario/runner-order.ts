@@ -16,7 +16,7 @@ export interface RunnerOrder {
   readonly previous: ReleaseData;
 }
 
-/** The order to upgrade a defined cluster as the session would. */
+/** Builds the instructions with which another process upgrades a defined cluster exactly as this session would. */
 export function runnerOrder(
   { config, checks, release, stateBucket }: ClusterSession,
   identityFile: string,
@@ -32,7 +32,7 @@ export function runnerOrder(
   };
 }
 
-/** Restores the target release of an order. */
+/** Rebuilds the target release from the JSON instructions, by loading its service's code again. */
 export async function orderedRelease({ service, release, previous }: RunnerOrder): Promise<ClusterRelease> {
   const code = { service: await loadService(service), synthesise: synthesiseCluster };
   return { ...release, ...code, previous: { ...previous, ...code } };

@@ -24,7 +24,7 @@ export interface ScenarioContext {
   readonly created: RunRead;
   readonly watch: RunWatch;
   readonly voters: Voters;
-  /** Null on AWS. */
+  /** The local cloud, for injecting faults; null on AWS. */
   readonly cloud: LocalCloud | null;
   /** The SSH private key, as text. */
   readonly privateKey: string;
@@ -56,7 +56,10 @@ export interface Scenario {
   /** `local` if the scenario needs the local cloud's fault injection. */
   readonly where: 'anywhere' | 'local';
   readonly expected: ExpectedEnd;
-  /** `planned` if only the upgrade affects the leader. The default is `disturbed`. */
+  /**
+   * `planned` if the leader changes only because of the upgrade, so that elections can be counted. The default, `disturbed`, skips that
+   * check.
+   */
   readonly leadership?: 'planned';
   /** Overrides the target release. */
   readonly to?: (service: RehearsedService) => InfraRelease;

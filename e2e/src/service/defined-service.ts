@@ -16,7 +16,7 @@ import { rehearsals } from './built-in.js';
 import { issueAccess } from './issue-access.js';
 import { neverHealthy } from './never-healthy.js';
 
-/** The two sides of a change, after substitutions, and the engine's settings. */
+/** The old and new cluster definitions as a rehearsal runs them, and the engine's settings. */
 interface DefinedChange {
   readonly from: ClusterSource;
   readonly to: ClusterSource;
@@ -27,7 +27,7 @@ interface DefinedChange {
 /** The keys of a definition that flags and scenarios override. */
 export type Layout = Pick<ResolvedCluster, 'nodes' | 'strategy'>;
 
-/** The subject of a rehearsal for two definitions that differ only in the service's version, and otherwise have the defaults. */
+/** Builds a rehearsal from one service version to another, using default values for the rest of the cluster definition. */
 export async function serviceBetween(
   { name, from, to }: VersionRehearsal,
   { nodes, strategy }: Layout = { nodes: 3, strategy: 'swap' },
@@ -40,7 +40,7 @@ export async function serviceBetween(
 }
 
 /**
- * The subject of a rehearsal for a defined cluster.
+ * Builds the rehearsal of a cluster from `moult.config.ts`: its releases, images and workload.
  * @throws {CommandFailed} if its service lacks the capability `workload`.
  */
 export async function definedService(
@@ -53,7 +53,7 @@ export async function definedService(
   const [before, after] = [change.from.definition, change.to.definition];
   const first = await imageDefinition(change.from, images, { folder, substitute: true });
   const second = await imageDefinition(change.to, images, { folder, substitute: true });
-  // The builder accepts 32 characters, and the end of a version identifies its recipe.
+  // An image version may have at most 32 characters, so this keeps only the last ten, which identify the recipe.
   const version = `unhealthy-${second.definition.version.slice(-10)}`;
   const unhealthy = neverHealthy(second, { unit: service.name, version });
   const release = ({ definition }: ClusterSource, image: LoadedDefinition, name: string): InfraRelease => {
@@ -68,7 +68,7 @@ export async function definedService(
   // The release name is in the launch template, so another name replaces every node even if the image is the same.
   const suffix = before.service.version === after.service.version ? '-next' : '';
   const name = `${after.name}-${after.service.version}${suffix}`;
-  // An upgrade does not enable authentication, so the start decides whether clients log in.
+  // Clients need credentials only if the starting definition has authentication, because an upgrade does not enable it.
   const login = before.authentication ? issueAccess : undefined;
   const admit: RehearsedService['admit'] =
     prepare === undefined ? login : (_, connection) => prepare(connection);
@@ -87,7 +87,10 @@ export async function definedService(
   };
 }
 
-/** A data conversion has downtime, for which the service's built-in rehearsals declare a limit (ms). */
+/**
+ * Returns the write pause limits (ms) of the service's built-in rehearsals if this upgrade converts data, which needs downtime. Otherwise
+ * empty.
+ */
 function conversionLimits({ service }: DefinedCluster, { from, to }: DefinedChange): readonly number[] {
   const [before, after] = [from.definition.service.version, to.definition.service.version];
   const path = service.rules(noMembersSeen, after).versionPath(before, after, []);

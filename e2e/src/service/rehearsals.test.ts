@@ -53,7 +53,7 @@ test('campaigns replace the default rehearsal with the one that needs no older i
 
 test('a service without a workload is refused by naming the capability', async () => {
   const { to } = await loadRehearsal('etcd');
-  // A copy of a `Service` is one written by hand, which cannot declare a workload.
+  // Spreading a built-in `Service` makes it count as hand-written, and a hand-written service cannot declare a workload.
   const load = () => Promise.resolve({ ...to, service: { ...to.service } });
   await expect(rehearsedService({ name: 'own', release: to.name, load })).rejects.toMatchObject({
     reasons: ['not-supported'],

@@ -17,7 +17,10 @@ export const rehearsalNames: readonly string[] = [...rehearsals, ...versionRehea
 /** The value of `--service` if it is omitted. */
 export const defaultRehearsal: string = rehearsals.find((one) => one.default)?.name ?? '';
 
-/** The rehearsal of the same releases that starts from the released image instead of an older one; `name` itself if there is none. */
+/**
+ * Returns the name of the rehearsal that uses the same releases but starts from the release's own image instead of an older one; `name`
+ * itself if there is none.
+ */
 export function withReleasedImages(name: string): string {
   const { release, olderImage } = rehearsals.find((one) => one.name === name) ?? {};
   if (olderImage === undefined) return name;
@@ -43,7 +46,7 @@ export async function loadWorkload(way: {
   return { service, workload: await requireCapability(service, 'workload')() };
 }
 
-/** Loads a built-in rehearsal by name. `layout` applies to one of two versions, whose definitions contain it. */
+/** Loads a built-in rehearsal by name. `layout` sets the node count and strategy, and applies only to a service without ready-made releases. */
 export async function loadRehearsal(name: string, layout?: Layout): Promise<RehearsedService> {
   const versions = versionRehearsals.find((one) => one.name === name);
   if (versions !== undefined) return serviceBetween(versions, layout);
@@ -82,7 +85,7 @@ export async function rehearsedService(rehearsal: Rehearsal): Promise<RehearsedS
       if (wanted === unhealthy.image.version)
         return neverHealthy(await load(version), { unit: service.name, version: wanted });
       if (wanted !== to.image.version) return load(wanted);
-      // After a rebuild, only the version differs from the release's own image.
+      // The target image is the release's own image, relabelled with the requested version if the rehearsal rebuilds it.
       const loaded = await load(version);
       return { ...loaded, definition: { ...loaded.definition, version: wanted } };
     },

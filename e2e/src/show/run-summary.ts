@@ -1,7 +1,7 @@
 import { leadershipOf, printedPlan } from '@moult/cli';
 import type { Fact, ServiceSeen, StepName } from '@moult/rolling-upgrade';
 
-/** The steps that the short output names, and how. `says` is the step's evidence. */
+/** The steps that appear in the short output, each with a function that formats its line from the step's result text. */
 const milestones: Partial<Record<StepName, (says: string) => string>> = {
   'test-replacement': (says) => `new instance ready: ${says}`,
   'take-down': () => 'stopped; its volume and address move to the new instance',

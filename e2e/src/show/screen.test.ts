@@ -43,7 +43,7 @@ test('without a terminal, the status is printed as plain lines every ten seconds
     '   0.0 s ── upgrade\n',
     ...['  10.0 s    kv-1 leader   term 4\n', '  10.0 s    writes 25/s\n'],
     ...['  20.0 s    kv-1 leader   term 4\n', '  20.0 s    writes 25/s\n'],
-    // After that, the silent phase itself is reported as the wait.
+    // Once the status is no longer watched, the screen reports the phase itself as the thing being waited for.
     '  30.0 s    ... upgrade (30 s): writes 25/s\n',
   ]);
 });
@@ -58,7 +58,7 @@ test('a wait is named after five seconds, whatever else is printed meanwhile', (
   pass(4_000);
   wait[Symbol.dispose]();
   pass(4_000);
-  // The phase does not repeat the finished step beside or right after the wait.
+  // While a wait is reported, and right after it, the phase prints no progress line that repeats the finished step.
   expect(written).toEqual([
     '   0.0 s ── bake\n',
     '   3.0 s    image v2: done\n',

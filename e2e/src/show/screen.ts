@@ -187,7 +187,8 @@ export class Screen implements Show {
   }
 
   #reportWaits(): void {
-    // A named wait or a watched cluster is reported already; the phase's last line would only repeat a finished step.
+    // Suppresses the phase's own progress line while a wait or the cluster status is being reported, because it would only repeat a
+    // finished step.
     const isCovered = this.#watched !== null || this.waits.lines().length > 0;
     if (isCovered) this.#silence?.mentioned();
     for (const line of [...this.waits.due(), ...this.#silences.due()])
@@ -202,7 +203,10 @@ export class Screen implements Show {
     this.summarize(`... ${activity}`);
   }
 
-  /** The named waits or, without any, the latest detail that was not printed. */
+  /**
+   * Returns the lines that describe the current activity: the active waits or, if there are none, the latest verbose message that was not
+   * printed.
+   */
   #activity(): readonly string[] {
     const waits = this.waits.lines();
     return waits.length > 0 || this.#verbose || this.#lastDetail === '' ? waits : [this.#lastDetail];

@@ -14,7 +14,7 @@ export interface Show extends Disposable {
   say(line: string): void;
   /** A line for `--verbose` and the log file. */
   detail(line: string): void;
-  /** A line that stands in for details, so it is omitted where the details are shown. */
+  /** Prints a summary line for the short output. It is omitted with `--verbose`, which prints the details instead. */
   summarize(line: string): void;
   /** A line that is printed even with `--quiet`, and without a prefix, so that it can be copied. */
   announce(line: string): void;
@@ -22,7 +22,7 @@ export interface Show extends Disposable {
   readonly waits: Pick<Waits, 'begin'>;
   /** Sets the status that is shown at the bottom of a terminal; null removes it. */
   watch(now: Now | null): void;
-  /** Every phase so far, the last one up to now. */
+  /** Returns the duration of each phase. The current phase is measured up to this moment. */
   phases(): readonly PhaseTime[];
 }
 

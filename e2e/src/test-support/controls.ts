@@ -14,7 +14,7 @@ export function verdictOf(
 
 const everybody = ['kv-1', 'kv-2', 'kv-3', ...Object.values(parties)];
 
-/** A host on which every process waited all the time. It excuses only slowness. */
+/** A host load in which every process waited all the time. It may excuse a slow upgrade, but never an unsafe one. */
 export const busyHost: HostSeen = {
   measured: everybody,
   waits: everybody.map((who) => ({

@@ -1,7 +1,7 @@
 import { pathToFileURL } from 'node:url';
 import { chromium, type Page } from 'playwright-core';
 
-/** The browser that bootstrap found. If the variable is empty, Debian's Chromium is used. */
+/** The path of the browser that the bootstrap script found. If the variable is empty, Debian's Chromium is used. */
 const named = process.env['MOULT_CHROMIUM'] ?? '';
 const executablePath = named === '' ? '/usr/bin/chromium' : named;
 

@@ -10,7 +10,7 @@ const nodes = ['kv-1', 'kv-2', 'kv-3'];
 const ids = nodes.map((node) => `id-of-${node}`);
 const keys = 10;
 
-/** How often the simulated service changes. */
+/** The interval at which the simulated service changes state (ms). */
 const tickMs = 250;
 
 /** Faults to inject into the simulated run. */
@@ -27,7 +27,7 @@ export async function material({ faults }: Disturbed = {}): Promise<Evidence> {
   const samples: QuorumSample[] = [];
   let due = world.time.now + tickMs;
   world.time.everyTick(() => {
-    // The service changes only at a tick, and members are sampled more often than that.
+    // Takes several samples per tick of the simulation, because the sampling interval is shorter than a tick.
     for (; due < world.time.now + tickMs; due += defaultSampling.everyMs)
       for (const node of nodes) samples.push(sampleOf(scenario, node, due));
   });

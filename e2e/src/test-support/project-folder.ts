@@ -7,7 +7,7 @@ import { execa } from 'execa';
 import { onTestFinished } from 'vitest';
 import { toolEnvironment } from '../cloud/started-with.js';
 
-/** A temporary folder with a team's files, which is removed when the test ends. */
+/** A temporary folder with a user's project files, which is removed when the test ends. */
 export class ProjectFolder {
   readonly root: string;
   /** The folder of `moult.config.ts`. */

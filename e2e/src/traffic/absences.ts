@@ -20,7 +20,8 @@ export function absencesOf(
   window: Stretch,
   of: 'service' | 'vote' = 'service',
 ): readonly Stretch[] {
-  // Only a leader's own report counts, because followers keep naming a dead leader until they time out.
+  // Collects the times at which another member reported itself as leader. Followers' reports are ignored, because they keep naming a dead
+  // leader until they time out.
   const followed = samples
     .filter((one) => one.node !== node && reportsItselfLeader(one))
     .map(({ answered }) => answered)

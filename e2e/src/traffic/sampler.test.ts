@@ -12,7 +12,7 @@ interface World {
   readonly down: Set<string>;
   readonly alone: Set<string>;
   readonly learners: Set<string>;
-  /** Members that have not yet noticed the loss of the leader. */
+  /** Members that have not yet noticed the loss of the leader, mapped to the leader that they still report. */
   readonly loyal: Map<string, string>;
 }
 
@@ -107,7 +107,7 @@ describe('the sampler', () => {
     const stopped = sampler.stop();
     await clock.pass(2_000);
     const kinds = (await stopped).map(({ answer }) => answer.kind);
-    // The stall cut off the earlier queries; the later ones had their full deadline.
+    // The first four queries overlapped the sampler's stall and count as not sampled; the later ones timed out normally.
     expect(kinds.slice(0, 4)).toEqual(Array.from({ length: 4 }, () => 'not-sampled'));
     expect(new Set(kinds.slice(4))).toEqual(new Set(['silent']));
   });

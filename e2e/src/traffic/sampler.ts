@@ -19,7 +19,7 @@ export interface SamplerSettings {
   /** Interval between queries to one member, in milliseconds. */
   readonly everyMs: number;
   readonly deadlineMs: number;
-  /** Sampling stops after this many, because all are kept in memory until they are summarised. */
+  /** The maximum number of samples, limited because all are kept in memory until they are summarised. */
   readonly mostSamples: number;
 }
 
@@ -92,7 +92,10 @@ export class Sampler {
     });
   }
 
-  /** After a stall, timers fire before pending responses are read, so a late deadline does not mean an unreachable member. */
+  /**
+   * Classifies a query's result. A timeout that fired late counts as not sampled instead of unreachable, because after a stall of this
+   * process, timers fire before pending responses are read.
+   */
   #answerOf(said: Answer<QuorumAnswer>, tookMs: number): QuorumSample['answer'] {
     if (said.kind === 'ok') return { kind: 'answered', ...said.result };
     const lateMs = tookMs - this.#settings.deadlineMs - graceMs;

@@ -4,7 +4,7 @@ import { ascending, percentile } from './percentiles.js';
 
 /** About as many buckets as the report's chart can show. */
 const mostBuckets = 240;
-/** A shorter bucket would hold too few writes for a percentile. */
+/** The minimum width of a bucket (ms). A shorter one would hold too few writes for a percentile. */
 const leastMs = 250;
 
 /**
@@ -29,7 +29,7 @@ export function seriesOf(operations: readonly Operation[], { from, to }: Schedul
 }
 
 function bucketOf(row: readonly Operation[]): Omit<TrafficBucket, 'from' | 'to'> {
-  // A refused compare-and-set counts too, because the cluster served it.
+  // A refused compare-and-set counts as answered, because the cluster served it.
   const answered = row.filter((one) => one.outcome === 'ok');
   const waits = answered.filter(isAcknowledgedWrite).map(({ due, start, end }) => end - (due ?? start));
   const sorted = ascending(waits);

@@ -12,7 +12,10 @@ export interface TrafficSettings {
   readonly writeEveryMs: number;
   /** Interval between consistent reads, across all clients. */
   readonly readEveryMs: number;
-  /** There is no verdict if the rate of sent writes falls below this over any span as long as the allowed write pause. */
+  /**
+   * The minimum rate of sent writes. If it is missed over any span as long as the allowed write pause, an outage could go unnoticed, so the
+   * rehearsal has no verdict.
+   */
   readonly minimumPerSecond: number;
   readonly deadlineMs: number;
   /** The traffic stops after this time, even if the caller never stops it. */
@@ -48,7 +51,7 @@ interface Client {
 /** One scheduled operation. */
 export interface Slot {
   readonly number: number;
-  /** The number of earlier operations of this client on the same track. */
+  /** How many operations of this type (read or write) this client was given before. */
   readonly turn: number;
   readonly kind: 'read' | 'write' | 'compare-and-set';
   readonly client: Client;

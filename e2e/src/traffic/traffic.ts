@@ -64,7 +64,7 @@ export class Traffic {
       { kind: 'write', everyMs: writeEveryMs, next: 0 },
       { kind: 'read', everyMs: readEveryMs, next: 0 },
     ];
-    // Twice the pending operations of a full outage. More accumulate only after this process has stalled.
+    // Limits pending operations to twice the number that a full outage causes. More accumulate only after this process has stalled.
     this.#mostInFlight = 2 * Math.ceil(deadlineMs / writeEveryMs + deadlineMs / readEveryMs);
     this.#tick();
   }

@@ -7,7 +7,7 @@ export interface RunRead {
   readonly run: string;
   readonly intent: RunRecord['intent'];
   readonly plan: Plan;
-  /** Empty only if no run was started. */
+  /** The run's journal entries; empty only if no run was started. */
   readonly entries: readonly Entry[];
 }
 
@@ -33,7 +33,7 @@ export class RunFollower {
     this.#intent = intent;
   }
 
-  /** The entries since the last call; none while the cluster's last run has another intent. */
+  /** Returns the journal entries written since the last call; none if the cluster's last run is not of the followed kind, such as `upgrade`. */
   async news(): Promise<readonly Entry[]> {
     const record = await currentOf(this.#where);
     if (record === null || record.intent !== this.#intent) return [];

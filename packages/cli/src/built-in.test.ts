@@ -88,7 +88,7 @@ test.each([
       instanceType: 't4g.small',
       base: { name: x86.base.name.replace('amd64', 'arm64') },
     });
-    // Patroni and ydiff are Python, so one package serves every architecture.
+    // Patroni and ydiff need no arm64 build, because they are written in Python.
     const compiled = ({ sources }: ImageDefinition): ImageDefinition['sources'] =>
       sources.filter(({ name }) => !['patroni', 'ydiff'].includes(name));
     expect(arm.sources.map(({ variants }) => variants.length)).toEqual(x86.sources.map(() => 1));

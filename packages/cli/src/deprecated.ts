@@ -75,6 +75,6 @@ export {
   type AccessDialog as AccessTalk,
 } from '@moult/operator';
 export {
-  /** @deprecated A refresh counts as an update. Use `ClusterSession.onApplied` with `withAppliedChanges`. */
+  /** @deprecated This function counts a Terraform refresh as an update. Use `ClusterSession.onApplied` with `withAppliedChanges`. */
   stackChanges,
 } from '@moult/operator';

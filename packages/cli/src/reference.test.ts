@@ -21,7 +21,7 @@ const tables: readonly (readonly [page: string, name: string, made: () => string
   ['commands', 'exit-codes', exitCodeTable],
 ];
 
-/** Without the blank lines, column padding and escapes that a formatter adds. */
+/** Normalizes a Markdown table by removing the blank lines, column padding and escapes that the formatter adds. */
 function plain(table: string): string {
   return table
     .split('\n')
@@ -57,7 +57,7 @@ async function sources(folders: readonly string[]): Promise<readonly string[]> {
 const pageOf = (name: string): Promise<string> =>
   readFile(new URL(`../../../docs/reference/${name}.md`, import.meta.url), 'utf8');
 
-/** Set by the targets of this workspace, and by a build for the scripts of its image. */
+/** Internal variables that need no documentation: Nx targets and the image builder set them for their own child processes. */
 const internal = ['MOULT_NX', 'MOULT_IMAGE', 'MOULT_VERSION'];
 
 test('docs/reference/configuration.md names every variable that the commands and the image builder read', async () => {

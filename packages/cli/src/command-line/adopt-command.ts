@@ -72,7 +72,7 @@ export function adoptCommand(
   for (const option of options) command.addOption(option);
   command.addHelpText('after', exampleText('moult', 'adopt', 'orders --tag Role=orders'));
   withConfigFlags(command, adoptedSettings).action(async (name: string, typed: AdoptOptions) => {
-    // Loaded on demand, to keep `--help` fast.
+    // The command's implementation is loaded on demand, to keep `--help` fast.
     const { runAdoptCommand: adoptWork } = await import('./run-adopt-command.js');
     ended(await adoptWork(name, { ...invocation, options: typed }));
   });

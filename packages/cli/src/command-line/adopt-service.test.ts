@@ -4,7 +4,7 @@ import { moultProgram } from './moult-program.js';
 
 const ledger = { contractVersion: 1, name: 'ledger' } as ServiceDefinition;
 
-// No instances are named, so a command that got past the service would end with a usage error.
+// These commands name no instances, so they would fail with a usage error if the service were not checked first.
 test.each([
   ['ledger', 'The service ledger lacks the capability "adoption"'],
   ['./ledger.js', 'The service ./ledger.js is unknown'],

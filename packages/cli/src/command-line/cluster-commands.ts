@@ -44,7 +44,7 @@ const version = new Option(
   'version of the service in the image; default: the running version',
 );
 
-/** `finalize`, for adopted and defined clusters. */
+/** The definition of the `finalize` command, shared by adopted and defined clusters. */
 export const finalizeCommand: {
   readonly name: 'finalize';
   readonly says: string;
@@ -133,7 +133,7 @@ const commands: readonly {
 
 /** How `moult` was started. */
 export interface MoultInvocation {
-  /** Everything after `moult`, verbatim. */
+  /** The command-line arguments after `moult`, verbatim. */
   readonly args: readonly string[];
   readonly environment: NodeJS.ProcessEnv;
   readonly services: readonly ServiceEntry[];
@@ -156,7 +156,7 @@ export function clusterCommands(
     if (operands !== undefined) command.argument(operands.are, operands.says);
     command.action(async (cluster: string) => {
       const typed: Readonly<Record<string, unknown>> = command.opts();
-      // Loaded on demand, to keep `--help` fast.
+      // The command's implementation is loaded on demand, to keep `--help` fast.
       const { runClusterCommand: clusterWork } = await import('./run-cluster-command.js');
       ended(
         await clusterWork(name, {

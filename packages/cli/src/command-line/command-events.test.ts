@@ -5,7 +5,7 @@ import { commandEventSchema, commandResultSchema } from './command-events.js';
 
 const page = await readFile(new URL('../../../../docs/reference/json-output.md', import.meta.url), 'utf8');
 
-/** The names in code spans, by row and column, of the table whose first heading is `heading`. */
+/** Finds the reference page's table whose first heading is `heading`, and returns the backquoted names in each of its cells. */
 function table(heading: string): readonly (readonly (readonly string[])[])[] {
   const block = page.split('\n\n').find((one) => one.startsWith(`| ${heading} `)) ?? '';
   const namesIn = (cell: string): string[] => [...cell.matchAll(/`(\w+)`/g)].map(([, name = '']) => name);

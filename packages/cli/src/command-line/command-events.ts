@@ -3,7 +3,7 @@ import { z } from 'zod';
 /** The version of the result document and the events. Adding a field or an event type does not change it. */
 export const outputVersion = 1;
 
-/** The document that `--json` prints for a command without a document of its own. */
+/** The generic result that `--json` prints for a command that has no command-specific JSON output. */
 export interface CommandResult {
   readonly version: typeof outputVersion;
   readonly command: string;
@@ -32,7 +32,7 @@ export type EventBody =
 /** A line of `--events`. `time` is in ISO 8601. */
 export type CommandEvent = { readonly version: typeof outputVersion; readonly time: string } & EventBody;
 
-/** An entry as `journal --json` prints it. A fact's other fields depend on its kind. */
+/** A journal entry as `journal --json` prints it. The other fields of `fact` depend on its `kind`. */
 interface JournalEntry {
   readonly seq: number;
   readonly id: string;
@@ -55,7 +55,7 @@ const common = { version, time: z.iso.datetime() };
 const result = {
   command: z.string(),
   exitCode: z.int(),
-  // Not an enum: a later version may add codes.
+  // Reason codes are plain strings instead of an enum, because a later Moult version may add codes.
   reasons: z.array(z.string()),
   message: z.string().nullable(),
   next: z.string().nullable(),

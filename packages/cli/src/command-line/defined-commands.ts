@@ -103,7 +103,7 @@ export function definedCommands(
     withConfigFlags(command, accessKeys)
       .addHelpText('after', exampleText('moult', name, name === 'plan' ? 'prod --out plan.json' : 'prod'))
       .action(async (environment: string) => {
-        // Loaded on demand, to keep `--help` fast.
+        // The command's implementation is loaded on demand, to keep `--help` fast.
         const { runDefinedCommand } = await import('./run-defined-command.js');
         const typed: Readonly<Record<string, unknown>> = command.opts();
         ended(

@@ -14,8 +14,8 @@ interface UmbrellaPackage {
 }
 
 /**
- * If both packages are installed, npm links only one `moult`. Delegates the umbrella package's commands to it, and returns whether it did. `from` is the
- * entry module.
+ * Passes a command that belongs to `@moult/moult` on to that package, and returns whether it did. This is needed because npm links only one
+ * `moult` binary if both packages are installed. `from` is the entry module.
  */
 export async function delegateCommand(first: string | undefined, from: string): Promise<boolean> {
   if (first !== undefined && own.includes(first)) return false;
@@ -31,7 +31,7 @@ export async function delegateCommand(first: string | undefined, from: string): 
   return true;
 }
 
-/** Null if the umbrella package is not installed, or not built in a checkout. */
+/** Returns the folder of `@moult/moult`; null if that package is not installed, or not built in a checkout. */
 function folderOf(from: string): string | null {
   try {
     const folder = dirname(createRequire(from).resolve(`${umbrellaPackage}/package.json`));

@@ -10,7 +10,7 @@ export function sayError(error: unknown): ExitCode {
   for (const line of lines) say(line);
   recordFailure(lines.filter((line) => !/^(reason|next): /.test(line)).join('\n'));
   const stack = process.env['MOULT_DEBUG'] !== undefined && error instanceof Error ? (error.stack ?? '') : '';
-  // Indented, so that quoted text in the stack cannot pass for Moult's own output.
+  // Stack lines are indented, so that text quoted in them cannot be mistaken for Moult's own output.
   for (const line of stack === '' ? [] : stack.split('\n')) say(`  ${line}`);
   return exitCode;
 }
@@ -60,7 +60,7 @@ export function reportOf(error: unknown): { readonly exitCode: ExitCode; readonl
 
 function reasonOf(error: Error): Reason {
   if (error instanceof BuildRefused) return error.kind;
-  // The probes cannot import CommandFailed, so they set the code on a plain error.
+  // The service probe packages cannot import CommandFailed, so they set the reason code on a plain Error.
   if ('reason' in error && error.reason === 'secret-missing') return error.reason;
   return error instanceof ConfigUnreadable ? 'invalid-input' : 'unexpected-error';
 }

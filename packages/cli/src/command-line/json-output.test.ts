@@ -39,7 +39,7 @@ const eventsOf = ({ stdout }: CapturedOutput): CommandEvent[] =>
     .split('\n')
     .map((line) => commandEventSchema.parse(JSON.parse(line)));
 
-/** Runs `work` as a long command. */
+/** Runs `work` as a command that supports `--json` and `--events`, and captures its output. */
 function longCommand(flag: string, work: () => number, interrupt?: AbortSignal): Promise<CapturedOutput> {
   const build = (ended: (code: number) => void): Command =>
     new Command('program').addCommand(

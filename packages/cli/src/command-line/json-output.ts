@@ -48,7 +48,7 @@ function summaryOf(lines: readonly string[]): Pick<CommandResult, 'message' | 'n
   };
 }
 
-/** A document that is a list, such as that of `backup list`, becomes the field `items`. */
+/** Merges more output into the result's `data`. An array, such as the output of `backup list`, is stored in the field `items`. */
 function merged(data: CommandResult['data'], more: unknown): CommandResult['data'] {
   const fields: object = Array.isArray(more) ? { items: more } : (more as object);
   const entries = Object.entries(fields).map(([key, value]: [string, unknown]): [string, unknown] => {
@@ -58,7 +58,10 @@ function merged(data: CommandResult['data'], more: unknown): CommandResult['data
   return { ...data, ...Object.fromEntries(entries) };
 }
 
-/** Converts an event of the engine. Null for observations, and for successful calls, which the journal records. Pure. */
+/**
+ * Converts an engine event to an event of `--events`. Returns null for observations, and for successful calls, which the journal records.
+ * Pure.
+ */
 export function eventBody(event: RunEvent): EventBody | null {
   switch (event.kind) {
     case 'looked':
@@ -81,7 +84,10 @@ export function eventBody(event: RunEvent): EventBody | null {
   }
 }
 
-/** The engine repeats a wait on every observation, so an event that equals the previous one is omitted. */
+/**
+ * Returns a function that prints events. It skips an event that equals the previous one, because the engine repeats a wait on every
+ * observation.
+ */
 function eventPrinter(): (body: EventBody | null) => void {
   // A reader that closes the pipe must not crash a run while a node is out of service.
   process.stdout.off('error', ignoreError).on('error', ignoreError);

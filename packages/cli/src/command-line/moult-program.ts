@@ -11,8 +11,8 @@ import { runProgram } from './run-program.js';
 import { availableDescriptions, describedEntry, serviceCommands } from './service-commands.js';
 
 /**
- * `moult`: the commands that belong to no release. `definitions` are further services whose clusters it can adopt; each replaces a built-in
- * or described service of the same name.
+ * Runs the `moult` command line, and returns the exit code. `definitions` are additional services whose clusters it can adopt; each
+ * replaces a built-in or described service of the same name.
  */
 export async function moultProgram(
   args: readonly string[],
@@ -35,7 +35,7 @@ export async function moultProgram(
   );
 }
 
-/** Without `addImageCommands`, help shows only the heading of the image commands. */
+/** Builds the `moult` command tree. Without `addImageCommands`, the `image` group lacks the image builder's subcommands. */
 function moultCommand(
   typed: MoultInvocation,
   ended: (code: number) => void,

@@ -9,10 +9,10 @@ export const alwaysJsonOption: Option = new Option('--json', 'no effect: the out
 /** `--events` for a long command: `runProgram` prints the events. */
 export const eventsOption: Option = new Option('--events', 'stream events and the result as JSON Lines');
 
-/** The options of a long command that has no JSON document of its own. */
+/** The `--json` and `--events` options for a long-running command that has no command-specific JSON output. */
 export const resultAndEvents: readonly Option[] = [resultOption, eventsOption];
 
-/** What `runProgram` prints to standard output. */
+/** The machine-readable format that `runProgram` prints to standard output: an event stream or one result. */
 export type OutputFormat = 'events' | 'result';
 
 /** The format that the given options select. Null if the command prints its own output. Pure. */

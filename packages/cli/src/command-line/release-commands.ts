@@ -7,9 +7,9 @@ export interface ReleaseCommand {
   readonly name: ReleaseCommandName;
   /** The description in the help text. */
   readonly says: string;
-  /** Its options in addition to the common ones. */
+  /** The command's options in addition to the common ones. */
   readonly options: readonly Option[];
-  /** Its operands, if any, in Commander's syntax: `<name>`, `[command...]`. */
+  /** The command's operands, if any, in Commander's syntax: `<name>`, `[command...]`. */
   readonly operands?: { readonly are: string; readonly says: string };
 }
 

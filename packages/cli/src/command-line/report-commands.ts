@@ -8,7 +8,7 @@ export function reportCommands(
   ended: (code: ExitCode) => void,
   print?: (text: string) => void,
 ): void {
-  // Loaded on demand, to keep `--help` fast.
+  // The commands' implementation is loaded on demand, to keep `--help` fast.
   const work = () => import('@moult/operator/report');
   program
     .command('open <report>')

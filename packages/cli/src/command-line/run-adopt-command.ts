@@ -23,7 +23,7 @@ import type { AdoptOptions } from './adopt-command.js';
 import type { MoultInvocation } from './cluster-commands.js';
 import { CommandFailed, type ExitCode } from '@moult/service';
 
-/** Size limit of a Terraform state (MiB). That of a large account has a few megabytes. */
+/** Size limit of a Terraform state file (MiB). Even a large account's state has only a few megabytes. */
 const longestState = 256;
 
 /** The invocation of `moult adopt`. */
@@ -64,7 +64,8 @@ export async function runAdoptCommand(
       const checked = await checkBeforeMove(account, adoption, before);
       const moved = await moveRootData(account, { name, survey: checked.survey, confirm });
       if (moved !== 0) return moved;
-      // Do not prompt again. The given state predates the new volumes, so it is not checked again either.
+      // Keeps the user's answer about Terraform, so that the adoption does not prompt again. The given Terraform state predates the new
+      // volumes, so it is not checked again either.
       terraform = checked.terraform;
     }
     const request = {
@@ -121,7 +122,7 @@ export function instanceSelection({
 }
 
 /**
- * The survey's options for files. Pure.
+ * Converts `--carry` and the `--yes-missing-*` flags into the options for inspecting the instances' files. Pure.
  * @throws {CommandFailed} (1) if a path of `--carry` is not absolute, or is the root directory.
  */
 export function fileOptions({

@@ -155,7 +155,8 @@ export function runClusterCommand(
       const record = await adoptedCluster(account, cluster);
       const routed = await withSavedRoute(account, cluster);
       const checked = await withDefinedChecks(routed, cluster, process.cwd()).catch((error: unknown) => {
-        // A mistake in the definition must not block a rollback. A resumed run that lacks its checks pauses between nodes.
+        // An invalid moult.config.ts fails only `plan` and `upgrade`, so that it cannot block a rollback. A run that is resumed without its
+        // configured checks pauses between nodes.
         if (command === 'plan' || command === 'upgrade') throw error;
         return routed;
       });

@@ -99,7 +99,7 @@ export async function runDefinedCommand(
     if (code === 130) return code;
     codes.push(code);
   }
-  // A failure outranks pending changes.
+  // With several clusters, the exit code of a failure takes precedence over 2, which means pending changes.
   return codes.find((code) => code !== 0 && code !== 2) ?? Math.max(...codes);
 }
 
@@ -174,7 +174,8 @@ function runAdopted(cluster: DefinedCluster, { name, operands }: Verb): Promise<
       ),
     );
   }
-  // Safety rule: `destroy` is not among them, because the cluster's resources belong to its owner.
+  // Refuses commands that adopted clusters do not support. Safety rule: this includes `destroy`, because Moult does not own the cluster's
+  // resources.
   if (!Object.hasOwn(adoptedWorks, name)) {
     const because = `${cluster.definition.name} is adopted, so ${name} does not apply: its resources and secrets belong to their owner. moult cluster release ${cluster.adopted ?? ''} deletes the adoption record.`;
     throw CommandFailed.of('not-supported', 4, because);
@@ -200,7 +201,7 @@ function withAdopted(
   const adopted = cluster.adopted ?? '';
   return withAccount(
     {
-      // As options, the definition's settings override variables, and flags override them.
+      // The definition's settings are passed as options, so that they override environment variables, while flags still override them.
       options: { ...accessSettings(cluster.access), ...options },
       typed: cluster.hints,
       environment,

@@ -28,7 +28,7 @@ export async function runProgram(
         output = await startOutput(namedCommand(program, args), ({ flags }) => args.includes(flags));
       output?.rejectUsage(error.message);
     } else {
-      // Loaded on demand, to keep `--help` fast.
+      // The error formatter is loaded on demand, to keep `--help` fast.
       const { sayError } = await import('./error-report.js');
       code = sayError(error);
     }
@@ -44,7 +44,7 @@ async function startOutput(
 ): Promise<JsonOutput | undefined> {
   const format = outputFormat(command, isGiven);
   if (format === null) return undefined;
-  // Loaded on demand, to keep `--help` fast.
+  // The JSON output module is loaded on demand, to keep `--help` fast.
   const { startJsonOutput } = await import('./json-output.js');
   return startJsonOutput(pathOf(command).join(' '), format);
 }

@@ -59,17 +59,17 @@ interface Keeping {
   readonly keepOnFailure: Flag;
 }
 
-/** Returns Moult's exit code, or that of a program that it ran. */
+/** A command's implementation. It returns Moult's exit code, or that of a program that it ran. */
 type Work = (invocation: Invocation) => Promise<number>;
 
-/** `Typed` is the type of the parsed options. */
+/** A command's implementation that receives a session or its options (`Where`) and the parsed command-line options (`Typed`). */
 type WorkIn<Where, Typed> = (where: Where, typed: Typed) => Promise<ExitCode>;
 
 /** Prints a command's result if `--json` is given, and otherwise records it for `--events`. */
 const resultPrinter = ({ json }: Json): ((data: unknown) => void) =>
   json === true ? printJson : recordResult;
 
-/** The session of a command that replaces nodes. */
+/** Configures a session for a command that replaces nodes: it writes a report, and test keys unless `--no-writes` is given. */
 const rolling = (session: ClusterSession, { writes }: Rolling): ClusterSession => ({
   ...session,
   writes: writes ? 'tried' : 'left',
@@ -101,13 +101,13 @@ const control = (kind: 'abort' | 'pause' | 'resume'): Work =>
     controlRun(await readProvisioned(rolling(session, typed)), { kind, because: typed.because }),
   );
 
-/** Placeholders: throwaway environments generate their own name and key pair. */
+/** Placeholders for required settings, because throwaway environments generate their own name and key pair. */
 const throwaway: Readonly<Partial<Config>> = { environment: 'throwaway', keyPair: 'throwaway' };
 
 /** Milliseconds after which a sweep may remove a throwaway environment. */
 const lifeMs = 2 * 3_600_000;
 
-/** Ends on Ctrl-C, or when its child program exits. The child receives Ctrl-C itself. */
+/** The `connect` command. It ends on Ctrl-C, or when its child program exits. The child receives Ctrl-C itself. */
 const connecting: Work = ({ operands = [], ...invocation }) =>
   withSession({ ...invocation, interrupts: 'unsaid' }, (session) =>
     connect(session, {
@@ -118,7 +118,7 @@ const connecting: Work = ({ operands = [], ...invocation }) =>
     }),
   );
 
-/** The confirmation prompt of a command that is repeated with `--yes`. */
+/** Creates a command's confirmation prompt. Without a terminal, the prompt fails and suggests repeating the command with `--yes`. */
 const promptOf = ({ typed, interrupts }: ClusterSession, yes: Flag): ReturnType<typeof confirmer> =>
   confirmer({ yes: yes === true, next: `${typed.again} --yes` }, terminalOf(interrupts.first));
 

@@ -9,13 +9,13 @@ import { exampleText } from './examples.js';
 import type { CheckOptions } from './run-service-command.js';
 import { alwaysJsonOption, resultOption } from './output-options.js';
 
-/** The descriptions in the working folder, and the shipped ones that they do not replace. */
+/** Lists the service description files in the working folder, plus the built-in ones that they do not override. */
 export function availableDescriptions(): readonly DescriptionFile[] {
   const all = [...shippedDescriptions(), ...descriptionsIn(process.cwd())];
   return [...new Map(all.map((file) => [file.name, file])).values()];
 }
 
-/** The service of a description. The file is read when a command needs the service. */
+/** Creates the service entry for a description file. The file is read only when a command needs the service. */
 export function describedEntry(file: DescriptionFile): ServiceEntry {
   return {
     name: file.name,
@@ -38,7 +38,7 @@ export function serviceCommands(
     .description('work with services that are described in a file NAME.moult.yaml')
     .addHelpText('after', exampleText('moult', 'service', 'check NAME --tag Role=orders'))
     .exitOverride();
-  // Loaded on demand, to keep `--help` fast.
+  // The commands' implementation is loaded on demand, to keep `--help` fast.
   const work = (): Promise<typeof import('./run-service-command.js')> => import('./run-service-command.js');
   const check = service
     .command('check <service>')

@@ -32,7 +32,7 @@ export async function setupProgram(
       .addOption(resultOption)
       .addOption(eventsOption)
       .action(async (typed: SetupOptions) => {
-        // Loaded on demand, to keep `--help` fast.
+        // The command's implementation is loaded on demand, to keep `--help` fast.
         const { runSetupCommand } = await import('./run-setup-command.js');
         ended(await runSetupCommand(typed, given));
       });

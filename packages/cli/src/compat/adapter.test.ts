@@ -45,7 +45,8 @@ test('a method that a program assigns to a built-in service is used', () => {
   });
 });
 
-// Safety rule: a copy that lost these checks would put an image without authentication into a cluster that requires it.
+// Safety rule: a service that a program copies with spread syntax must keep its feature checks. Otherwise an image without authentication
+// could be rolled into a cluster that requires it.
 test.each([
   [{ 'acl-mode': 'deny', 'rpc-tls': 'require' }, ['authentication', 'rpc-tls']],
   [{ 'acl-mode': 'off', 'rpc-tls': 'use' }, ['rpc-tls']],

@@ -3,10 +3,13 @@ import { type Provisioning, requireCapability, type ServiceDefinition } from '@m
 import { clusterValues, observerOf } from '@moult/operator';
 import type { Service } from './service.js';
 
-/** The built-in services with their original members. An unchanged one maps back to its definition, which has more capabilities. */
+/**
+ * Remembers the original properties and the `ServiceDefinition` of each built-in `Service`. An unmodified service maps back to that
+ * definition, which has more capabilities.
+ */
 const builtIn = new WeakMap<Service, { readonly members: Service; readonly definition: ServiceDefinition }>();
 
-/** The definition behind a `Service`. A definition is returned as it is. */
+/** Converts a legacy `Service` to a `ServiceDefinition`. A `ServiceDefinition` is returned unchanged. */
 export function serviceDefinition(service: Service | ServiceDefinition): ServiceDefinition {
   if ('contractVersion' in service) return service;
   const known = builtIn.get(service);
@@ -65,7 +68,7 @@ function provisioningOf(service: Service): Provisioning {
   };
 }
 
-/** A built-in definition as a `Service`, for the released programs that read or spread one. */
+/** Converts a built-in `ServiceDefinition` to the legacy `Service` interface, for existing programs that read or spread one. */
 export function asService(definition: ServiceDefinition): Service {
   const { name, rotations = {}, access, client } = definition;
   const provisioning = requireCapability(definition, 'provisioning');

@@ -1,4 +1,5 @@
-// The operator's functions for programs whose releases have a `Service`. Each one adapts its first argument.
+// Wrappers of the functions of `@moult/operator`, for programs whose releases use the legacy `Service` interface. Each wrapper converts its
+// first argument.
 import * as operator from '@moult/operator';
 import { serviceDefinition } from './adapter.js';
 import { clusterRelease, type InfraRelease } from './release.js';
@@ -12,7 +13,7 @@ type Adapted<Command> = Command extends (first: infer First, ...rest: infer Rest
   ? (first: WithRelease<First>, ...rest: Rest) => Result
   : never;
 
-/** A command's cluster, account and operator. */
+/** The context of a command: its cluster, AWS account and operator. */
 export type ClusterSession = WithRelease<operator.ClusterSession>;
 
 /** The input of {@link openSession}. */

@@ -2,14 +2,14 @@ import type { ClusterRelease } from '@moult/operator';
 import { serviceDefinition } from './adapter.js';
 import type { Service } from './service.js';
 
-/** A release whose service is a `Service`. */
+/** A release whose service implements the legacy `Service` interface. */
 export interface InfraRelease extends Omit<ClusterRelease, 'previous' | 'service'> {
   readonly service: Service;
   /** The release that an upgrade starts from and a rollback returns to. */
   readonly previous?: InfraRelease;
 }
 
-/** A release and its predecessors with service definitions. */
+/** Converts the services of a release and of all its predecessors to `ServiceDefinition`. */
 export function clusterRelease({
   service,
   previous,

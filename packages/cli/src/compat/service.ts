@@ -22,7 +22,7 @@ export type ServiceReach = ClusterConnection;
 export interface Members {
   /** Rejects if a value is not acknowledged. */
   write(values: ReadonlyMap<string, string>): Promise<void>;
-  /** `KEY on NODE` for each value that a member's own copy lacks. */
+  /** Returns `KEY on NODE` for each value that is missing from a member's local data. */
   missing(values: ReadonlyMap<string, string>): Promise<readonly string[]>;
 }
 
@@ -32,7 +32,7 @@ interface KeyWriter {
   deleteKey(key: string, limits?: RequestLimits): Promise<void>;
 }
 
-/** The operator passes these classes where the contract has structural types, and a `Service` may rely on that. */
+/** Maps the service contract's structural types to the concrete classes that Moult passes, which a legacy `Service` may rely on. */
 type Concrete<Value> = Value extends SecretStore
   ? ClusterSecrets
   : Value extends ClusterLayout
@@ -50,8 +50,8 @@ type ConcreteMethod<Member> = Member extends (...args: infer Args) => infer Resu
 type ConcreteMethods<Capability> = { readonly [Key in keyof Capability]: ConcreteMethod<Capability[Key]> };
 
 /**
- * A service as the first releases describe it. New services implement `ServiceDefinition` of `@moult/service`, whose members document
- * these.
+ * The legacy interface for a service. New services implement `ServiceDefinition` of `@moult/service`, which documents the corresponding
+ * properties.
  */
 export interface Service {
   readonly name: string;

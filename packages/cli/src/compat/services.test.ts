@@ -114,8 +114,8 @@ test('psql gets the addresses of all members, and connects to the primary', () =
   expect(files).toMatchObject({ password: 'secret' });
 });
 
-// Fails if the rules are derived from the target version: the leader is upgraded last, and would be asked for a transfer that it does not
-// support.
+// The rules must come from the running version, not the target: the leader is upgraded last, and would be asked for a leadership transfer
+// that its old version does not support.
 test("an old leader is not asked to transfer leadership, and the bake time follows the members' election timeout", () => {
   const { traits } = consulService.rules(seen('1.14.11', '1.15.0'), '1.15.0');
   expect(traits).toMatchObject({ leadership: 'election', electionTimeoutMs: 5_000 });

@@ -124,7 +124,10 @@ ${signIn}
         run: npx moult apply "$ENVIRONMENT" plan.json --cluster "$CLUSTER" --rehearsal rehearsal.json
 `;
 
-/** The GitHub workflows by path. There are two, because only a called workflow lets each cluster skip its approval when nothing changes. */
+/**
+ * The GitHub workflow files by path. The per-cluster jobs are a separate, reusable workflow, because only then can each cluster skip its
+ * approval when nothing changes.
+ */
 export const githubWorkflows: Readonly<Record<string, string>> = {
   '.github/workflows/moult.yml': everyCluster,
   '.github/workflows/moult-cluster.yml': oneCluster,

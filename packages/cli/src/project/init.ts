@@ -41,7 +41,7 @@ export async function init(invocation: DefinedInvocation, service: string | unde
     );
     throw CommandFailed.of('invalid-input', 1, sentences);
   }
-  // Moult's local folder holds logs, and snapshots with the service's data.
+  // Keeps `.moult` out of Git, because it holds logs and snapshots with the service's data.
   const ignore = existsSync(join(folder, '.moult/.gitignore')) ? {} : { '.moult/.gitignore': '*\n' };
   for (const [path, text] of Object.entries({ ...files, ...ignore })) {
     await mkdir(dirname(join(folder, path)), { recursive: true });
@@ -54,7 +54,7 @@ export async function init(invocation: DefinedInvocation, service: string | unde
   return 0;
 }
 
-/** The definition to write, validated like one that was read. */
+/** Builds the new cluster definition from the options, and validates it as if it had been read from `moult.config.ts`. */
 async function newDefinition(
   invocation: DefinedInvocation,
   given: string | undefined,
@@ -82,7 +82,7 @@ function installedPackage(folder: string): string {
   return packages.find((name) => paths.some((path) => existsSync(join(path, name)))) ?? packages[0];
 }
 
-/** The values were validated, so none of them needs escaping. */
+/** Returns the text of a new `moult.config.ts`. The values were validated, so none of them needs escaping. */
 function configText({ name, service, region }: ClusterDefinition, from: string): string {
   return `import { defineCluster } from '${from}';
 

@@ -14,7 +14,7 @@ import { markdownTable } from './markdown-table.js';
 
 const invocation = { args: [], environment: {}, services: [] };
 
-/** The page explains these options once, and the settings have a page of their own. */
+/** The options to omit from the command tables: the commands page explains them once, and the settings have their own page. */
 const commonOptions: ReadonlySet<string | undefined> = new Set([
   '--json',
   '--events',
@@ -29,7 +29,7 @@ export function definedCommandTable(): string {
   return tableOf(definedProgram().commands);
 }
 
-/** The table of a release's commands. Those that a defined cluster has too are only named. */
+/** The table of a ready-made release's commands. Commands that are identical for a defined cluster are listed by name only. */
 export function releaseCommandTable(): string {
   const program = new Command('');
   for (const { name, says, options, operands } of releaseCommands) {
@@ -51,7 +51,7 @@ export function moultCommandTable(): string {
   return tableOf(program.commands.flatMap(({ commands }) => commands));
 }
 
-/** The table of the commands for adopted clusters. Those that a defined cluster has too are only named. */
+/** The table of the commands for adopted clusters. Commands that are identical for a defined cluster are listed by name only. */
 export function adoptedCommandTable(): string {
   const program = new Command('');
   adoptCommand(program, invocation, () => undefined);

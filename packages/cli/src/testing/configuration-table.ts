@@ -32,7 +32,7 @@ export function configurationTable(): string {
     ['key in `moult.config.ts`', 'flag', 'variable', 'default', 'meaning'],
     keys.map((key) => {
       const { flag, variable } = sources[key];
-      // The default has a column of its own.
+      // Strips the default from the description, because the table has a separate column for it.
       const [meaning = ''] = meanings[key].split('; default: ');
       return [`\`${key}\``, `\`${flag}\``, `\`${variable}\``, given[key] ?? '', meaning];
     }),

@@ -14,7 +14,7 @@ export interface CloudAccess {
   readonly env: Readonly<Record<string, string>>;
   /** Settings of terraform's S3 backend that this cloud needs. */
   readonly backend: readonly string[];
-  /** Tells the operator which credentials are used if two sources are set. */
+  /** A message that tells the operator which AWS credentials are used, if the environment has two sets. */
   readonly notice?: string;
 }
 
@@ -25,7 +25,7 @@ export interface LocalEndpoint {
   readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string };
 }
 
-/** Backend settings for endpoints other than AWS. The skipped checks pass only on AWS, and none concerns safety. */
+/** Settings of Terraform's S3 backend for endpoints other than AWS. The skipped checks pass only on AWS, and none concerns safety. */
 const elsewhere = [
   'use_path_style=true',
   'skip_credentials_validation=true',

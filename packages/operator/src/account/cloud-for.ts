@@ -31,7 +31,10 @@ export async function cloudFor(
   );
 }
 
-/** Imported lazily: the package is needed only here and would take half of a command's startup time. */
+/**
+ * Lists the local clouds running on this machine. `@moult/local-cloud` is imported lazily, because loading it would take half of a
+ * command's startup time.
+ */
 async function runningHere(): Promise<readonly LocalEndpoint[]> {
   const { runningClouds } = await import('@moult/local-cloud');
   return runningClouds();

@@ -21,7 +21,7 @@ export async function configOf(sources: SettingSources): Promise<Config> {
   return (await readSettings(sources)).config;
 }
 
-/** Like {@link configOf}, and also returns the file's key `checks`, unvalidated. It has no flag and no variable. */
+/** Like {@link configOf}, but also returns the unvalidated `checks` setting, which can only be set in the configuration file. */
 export async function readSettings({
   options,
   environment,

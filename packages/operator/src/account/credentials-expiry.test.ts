@@ -25,7 +25,7 @@ async function known(credentials: typeof keys, typed: readonly string[] | null) 
   return { access, said, left: answers.length };
 }
 
-// Safety rule: otherwise the credentials count as permanent, and may expire while a node is out of service.
+// Safety rule: without a known expiry, temporary credentials count as permanent, and may expire while a node is out of service.
 test('the expiry of pasted session credentials is prompted for, and applies to the whole run', async () => {
   const { access, said } = await known(pasted, ['soon', '45m']);
   expect(access.client.credentials).toEqual({ ...pasted, expiration: new Date(2030, 0, 1, 12, 45) });

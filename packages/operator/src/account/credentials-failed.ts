@@ -3,7 +3,7 @@ import { errorMessage } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import type { CloudAccess } from './cloud-access.js';
 
-/** The failure for an error of the first AWS request. */
+/** Converts an error from a command's first AWS request into a failure that blames either the network or the credentials. */
 export function credentialsFailed(error: unknown, cloud: CloudAccess): CommandFailed {
   const because = errorMessage(error);
   const where = cloud.client.endpoint ?? 'AWS';
@@ -20,7 +20,7 @@ export function credentialsFailed(error: unknown, cloud: CloudAccess): CommandFa
   );
 }
 
-/** Whether AWS responded or no credentials were found. Any other error is a network error. */
+/** Whether an error concerns the credentials: AWS rejected the request, or no credentials were found. Any other error is a network error. */
 function isAboutCredentials(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   const { $metadata } = error as { readonly $metadata?: { readonly httpStatusCode?: number } };

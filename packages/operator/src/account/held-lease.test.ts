@@ -64,7 +64,7 @@ test("the error includes the holder's start time if its name contains one", asyn
 const byGrace: LeaseAnswer = { kind: 'taken', by: 'grace', until: 1e15 };
 const removed: string[] = [];
 
-/** Removes three things, and sleeps before the second. */
+/** Test work that removes three items, checking the lease before each, and sleeps before the second. */
 async function removeThree({ still }: HeldLease): Promise<void> {
   removed.length = 0;
   for (const thing of ['instance', 'subnet', 'vpc']) {

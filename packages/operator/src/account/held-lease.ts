@@ -3,10 +3,10 @@ import { clockText, dateTimeText, type Held, type Lease } from '@moult/rolling-u
 import { CommandFailed } from '@moult/service';
 import { heldSince, waitForStaleLease } from './stale-lease.js';
 
-/** Matches the engine's lease: another runner can take over a minute after one dies. */
+/** The duration of a lease (ms), the same as the engine's. Another process can take over one minute after the holder dies. */
 const leaseMs = 60_000;
 
-/** A third of the lease, which tolerates two lost heartbeats. */
+/** The renewal interval (ms): a third of the lease's duration, which tolerates two lost heartbeats. */
 const heartbeatMs = leaseMs / 3;
 
 /** The process that acquires a lease, and the commands for its messages. */
@@ -19,7 +19,7 @@ export interface LeaseHolder {
   readonly again: string;
   /** The command that shows the cluster's state after the lease was lost. */
   readonly look: string;
-  /** Milliseconds; must count the time a computer sleeps. */
+  /** The current time (ms). The clock must keep advancing while the computer sleeps. */
   readonly now: () => number;
   /** The renewal interval (ms). Default: a third of the lease's duration. */
   readonly heartbeatMs?: number;
@@ -52,7 +52,7 @@ export async function withLease<Value>(
   try {
     return await work({ lost: holding.lost, still: () => holding.still() });
   } catch (error) {
-    // The lost lease is the cause, not the work's abort error.
+    // If the lease was lost, that is reported as the cause instead of the resulting abort error.
     throw holding.lost.aborted ? holding.lost.reason : error;
   } finally {
     holding.end();
@@ -61,7 +61,10 @@ export async function withLease<Value>(
   }
 }
 
-/** Names the holder, its start time and the lease's expiry. The start time helps to tell a stuck run from a recent one. */
+/**
+ * Formats the message that another process holds the lease. It includes the holder's start time, which helps to tell a stuck run from a
+ * recent one.
+ */
 function takenLine({ by, until }: { readonly by: string; readonly until: number }): string {
   const started = heldSince(by);
   const since = started === null ? '' : ` since ${dateTimeText(started.getTime())}`;
@@ -101,7 +104,10 @@ class Holding {
     }
   }
 
-  /** No other runner can hold the lease before it expires by the local clock: the store considers it expired later than this process does. */
+  /**
+   * Rejects if the lease was lost. It renews the lease only once it has expired by the local clock; until then no other process can hold
+   * it, because the store considers it expired later than this process does.
+   */
   async still(): Promise<void> {
     this.lost.throwIfAborted();
     if (this.#hasRunOut()) await this.#renew();
@@ -112,7 +118,7 @@ class Holding {
     return this.#who.now() >= this.held.until;
   }
 
-  /** Concurrent callers share one renewal. */
+  /** Renews the lease. Concurrent callers share one request. */
   #renew(): Promise<void> {
     this.#renewing ??= this.#renewOnce().finally(() => (this.#renewing = undefined));
     return this.#renewing;

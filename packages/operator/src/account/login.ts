@@ -140,7 +140,8 @@ async function keyIn(
   for (const path of files) {
     const key = await readKeyFile(path).catch(() => null);
     if (key === null || (wanted !== null && key.publicHalf !== wanted)) continue;
-    // The wanted key is unknown, so skip unusable ones.
+    // If EC2 does not return the key pair's public key, any key might be the right one, so an unusable key file is skipped instead of
+    // reported.
     if (wanted === null && key.kind !== 'private') continue;
     if (key.kind === 'private') return { kind: 'key', privateKey: key.privateKey, file: path };
     const where = `The key of key pair ${keyPair} is in ${path}`;

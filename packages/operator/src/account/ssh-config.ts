@@ -6,7 +6,7 @@ import { readSaved } from '../program/read-saved.js';
 /** The user's SSH key locations: `IdentityFile` and `IdentityAgent` of all hosts. */
 export interface SshKeyPaths {
   readonly files: readonly string[];
-  /** Socket paths. */
+  /** The socket paths of SSH agents. */
   readonly agents: readonly string[];
 }
 
@@ -35,7 +35,7 @@ export async function sshKeyPaths(home: string): Promise<SshKeyPaths> {
   };
 }
 
-/** Expands `~/x` and `%d/x`. Empty if the value is not a path or depends on the host. */
+/** Expands `~`, `%d` and `%u` in an SSH configuration value. Returns an empty list if the value is not a path or depends on the host. */
 function pathOf(value: string, home: string): readonly string[] {
   // `none`, `SSH_AUTH_SOCK` and `$VARIABLE` are not paths.
   const path = value
@@ -65,7 +65,7 @@ async function settingsIn(
   return (await Promise.all(all)).flat();
 }
 
-/** `Keyword value` or `Keyword=value`, the value quoted or not. */
+/** Parses one line of an SSH configuration: `Keyword value` or `Keyword=value`, with or without quotes around the value. */
 function settingOf(line: string): readonly Setting[] {
   const [, keyword = '', value = ''] = /^\s*([A-Za-z]+)(?:\s*=\s*|\s+)(.*?)\s*$/.exec(line) ?? [];
   if (value === '') return [];

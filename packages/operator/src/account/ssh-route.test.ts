@@ -4,7 +4,8 @@ import { sshRoute } from './ssh-route.js';
 const auth = { kind: 'agent', socket: '/tmp/agent' } as const;
 const asked = { region: 'eu-central-1', user: 'admin', auth };
 
-// Safety rule: a corporate network may use the same addresses, and its bastion would route there.
+// Safety rule: a corporate network may use the same addresses as a local cloud, so a connection through its bastion could reach a real
+// machine.
 test('local instances are never reached through a bastion; those on AWS follow the SSH configuration', () => {
   expect(sshRoute({ ...asked, cloud: { kind: 'local' } })).toEqual({
     reachedAt: 'private',

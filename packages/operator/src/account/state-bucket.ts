@@ -34,7 +34,10 @@ export async function requireBucket(
   );
 }
 
-/** A caller that may not check for the bucket may still read its objects, so a 403 is left to the first read. */
+/**
+ * Whether the bucket exists. A 403 counts as existing, because a caller without permission for HeadBucket may still be allowed to read
+ * objects.
+ */
 async function isThere(s3: Clients['s3'], name: string): Promise<boolean> {
   try {
     return await bucketExists(s3, name);
@@ -44,7 +47,7 @@ async function isThere(s3: Clients['s3'], name: string): Promise<boolean> {
   }
 }
 
-/** A HEAD response has no body, so the SDK reports only its status. */
+/** Whether an error is an HTTP 403. It checks the status, because a HEAD response has no body with an error code. */
 function isForbidden(error: unknown): boolean {
   const { $metadata: { httpStatusCode = 0 } = {} } = error as {
     readonly $metadata?: { readonly httpStatusCode?: number };

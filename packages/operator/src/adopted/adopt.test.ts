@@ -96,7 +96,8 @@ test('without confirmation nothing is written', async () => {
   expect(store.objects.size).toBe(0);
 });
 
-// Safety rule: two records would have two leases, and two runners could each take out a node.
+// Safety rule: an instance belongs to one adopted cluster. Two records would have two leases, so two upgrades could each take a node down
+// at once.
 test('a name that is taken, and instances of another adopted cluster, are refused', async () => {
   const { store } = await adopted();
   await expect(adopted({}, store)).rejects.toThrow('An adopted cluster named kv already exists.');
@@ -149,7 +150,7 @@ test('--via is saved beside the record, which stays as released versions read it
   expect(await withSavedRoute(account, 'other')).not.toHaveProperty('via');
 });
 
-// Safety rule: the saved route reaches ssh on the machine of every operator.
+// Safety rule: a saved `--via` value must be validated, because it is passed to ssh on every operator's machine.
 test.each(['-oProxyCommand=id', '$(id),bastion'])('a saved route %s is refused', async (via) => {
   const store = new MemoryObjects();
   store.objects.set('moult/_adopted/kv/route.json', JSON.stringify({ version: 1, via }));

@@ -33,7 +33,7 @@ export interface AdoptRequest {
   readonly terraform: AdoptedCluster['terraform'] | null;
   /** Terraform's state, if it was given. */
   readonly state: TerraformSeen | null;
-  /** The data was just moved to volumes that Terraform does not know yet. */
+  /** Set if `--move-data` has just moved the data to new volumes, which are not yet in Terraform's state. */
   readonly dataMoved?: true;
   /** Terraform's state from before the data was moved. */
   readonly stateBefore?: TerraformSeen | null;
@@ -146,7 +146,10 @@ export async function checkBeforeMove(
   };
 }
 
-/** @throws {CommandFailed} (1) if the name is invalid, (4) if it is taken. */
+/**
+ * Validates a cluster name, and returns it if no adopted cluster has it.
+ * @throws {CommandFailed} (1) if the name is invalid, (4) if it is taken.
+ */
 async function freeName({ clients, stateBucket, typed }: Account, text: string): Promise<string> {
   const parsed = clusterName.safeParse(text);
   if (!parsed.success)
@@ -164,7 +167,7 @@ async function freeName({ clients, stateBucket, typed }: Account, text: string):
   );
 }
 
-/** Findings from other sources than the machines and EC2: other records, the node count and Terraform's state. */
+/** Checks what the survey of the instances does not: overlap with other adopted clusters, the node count and Terraform's state. */
 async function furtherFindings(
   { clients, stateBucket }: Account,
   { instances, found, isLeaderless }: ClusterSurvey,
@@ -185,7 +188,10 @@ async function furtherFindings(
   ];
 }
 
-/** Two records would have two leases, and two runners could take out a node each. Pure. */
+/**
+ * Refuses instances that belong to another adopted cluster. Two records would have two leases, so two upgrades could each take a node down
+ * at once. Pure.
+ */
 function takenBy(other: AdoptedCluster | null, instances: readonly string[]): readonly Finding[] {
   const taken = (other?.nodes ?? []).filter(({ instance }) => instances.includes(instance));
   return taken.length === 0 || other === null
@@ -262,7 +268,7 @@ function newVolumeLines(
   ];
 }
 
-/** Pins the host keys first, because the cluster can be upgraded as soon as the record exists. */
+/** Writes the adoption record. The SSH host keys are pinned first, because the cluster can be upgraded as soon as the record exists. */
 async function write(account: Account, cluster: AdoptedCluster, survey: ClusterSurvey): Promise<void> {
   await pinHostKeys(account, cluster.name, survey);
   await writeAdopted(account.clients.s3, account.stateBucket, cluster);

@@ -9,7 +9,7 @@ interface AdoptedCommand {
   readonly name: string;
   /** Flags that every such command needs: `--region eu-central-1`. */
   readonly flags: Readonly<Record<string, string>>;
-  /** Everything after `moult`, verbatim. */
+  /** The command-line arguments after `moult`, verbatim. */
   readonly args: readonly string[];
   /** The launcher of `moult`, such as `npx moult`. */
   readonly starter: string | undefined;
@@ -26,7 +26,7 @@ function adoptedCommandHints({ name, flags, args, starter }: AdoptedCommand): Co
   const typed: CommandHints = {
     again: line(...args.map(shellWord)),
     other,
-    // Adopted clusters have no releases: the command names an image.
+    // Ignores the release argument, because an adopted cluster is upgraded to an image and has no releases.
     by: (_, command, more) => other(command, more),
     within: () => typed,
   };

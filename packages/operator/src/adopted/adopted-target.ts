@@ -38,7 +38,8 @@ export function adoptedTarget(
   const { image } = wanted;
   return {
     observe: async ({ intent, last, maxObservations }) => {
-      // A rollback restores each node's old root volume, on which user data has run already.
+      // Only an upgrade is checked for blockers such as unsafe user data. A rollback restores each node's old root volume, on which user
+      // data has already run.
       if (intent === 'upgrade') await refuseObstacles(account, cluster);
       const seen = await observeAdopted(session, maxObservations);
       refuseUnreachable(account, seen);
@@ -51,7 +52,7 @@ export function adoptedTarget(
         cluster: cluster.name,
         release: image.name,
         image,
-        // A placeholder: adopted clusters launch no instances.
+        // The launch template is a placeholder, because Moult launches no instances for an adopted cluster.
         template: { id: 'none', version: 1 },
         serviceVersion,
         strategy,
@@ -93,7 +94,8 @@ export function adoptedDeployment(session: AdoptedSession): Deployment {
       ];
       const checked = refusingChangedUserData(ports.guests, { intent: plan.intent, obstacles, cluster });
       const guests = suspendingBeforeStop(checked, account, cluster);
-      // A service may first have to create a table, which the write probe would report as downtime.
+      // Opens the write probe's client before the run starts: some services first create a table for it, and that delay would be reported
+      // as downtime.
       if (plan.intent === 'upgrade')
         await opened.writer?.(cluster.nodes[0]?.name ?? '').catch(() => undefined);
       const ended = await withGroupsSuspended(account, cluster, {
@@ -145,7 +147,10 @@ function nodesOf({ nodes }: AdoptedCluster): readonly NodeSpec[] {
   return nodes.map(({ name, zone, volume, address }) => ({ name, zone, volume, address }));
 }
 
-/** @throws {CommandFailed} (4) with the blockers that the owner has to fix first. */
+/**
+ * Checks the instances and their Auto Scaling groups for blockers of an upgrade.
+ * @throws {CommandFailed} (4) with the blockers that the owner has to fix first.
+ */
 async function refuseObstacles(account: Account, cluster: AdoptedCluster): Promise<void> {
   const obstacles = [
     ...(await findObstacles(account, cluster)),
@@ -155,8 +160,8 @@ async function refuseObstacles(account: Account, cluster: AdoptedCluster): Promi
 }
 
 /**
- * Without any answer the planner cannot tell a cluster that is down from one that this machine does not reach.
- * @throws {CommandFailed} (4) with the reason for each member, if none answers.
+ * Refuses to plan if no member responds, because the planner cannot tell a cluster that is down from one that this machine cannot reach.
+ * @throws {CommandFailed} (4) with the reason for each member.
  */
 function refuseUnreachable({ typed, via }: Account, { service, guests }: Observation): void {
   const silent = service.members.flatMap(({ node, answer }) =>
@@ -175,7 +180,7 @@ function refuseUnreachable({ typed, via }: Account, { service, guests }: Observa
   throw CommandFailed.of('ssh-failed', 4, [...lines, advice], typed.other('status'));
 }
 
-/** The one version that all members report. */
+/** Returns the service version that all members report. Throws if they disagree or none responds. */
 function runningVersion({ service }: Observation): string {
   const versions = new Set(
     service.members.flatMap(({ answer }) => (answer.kind === 'answered' ? [answer.version] : [])),

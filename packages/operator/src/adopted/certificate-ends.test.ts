@@ -61,7 +61,7 @@ test('the certificates on the API ports of an adopted cluster are checked for ex
   const node = (name: string) => ({ name, address: '127.0.0.1', api });
   const reach = {
     nodes: [node('etcd-1')],
-    // Only the first member is reachable, and it completes only the handshake.
+    // In this fake connection, only the first member is reachable, and its server completes only the TLS handshake.
     forward: (name: string) =>
       name === 'etcd-1'
         ? Promise.resolve(() => Promise.resolve(connect({ host: '127.0.0.1', port })))

@@ -57,7 +57,7 @@ export async function certificateExpiry(
   if (opening !== undefined) stream.write(opening);
   const socket = connectTls({
     socket: stream,
-    // Expired certificates must be visible too. No data is sent on this connection.
+    // Verification is off, so that the expiry date of an expired certificate can be read too. No data is sent on this connection.
     rejectUnauthorized: false,
     ...(cert !== undefined && { cert }),
     ...(key !== undefined && { key }),
@@ -66,7 +66,7 @@ export async function certificateExpiry(
     await once(socket, 'secureConnect', { signal: AbortSignal.timeout(shownMs) });
     return Date.parse(socket.getPeerCertificate().valid_to);
   } finally {
-    // The server may still reject the client certificate.
+    // Ignores later socket errors, because the server may still reject the client certificate after the handshake.
     socket.on('error', () => undefined);
     socket.destroy();
   }

@@ -16,8 +16,8 @@ import {
 import { modelNode, pollTrial, withTrial, withTrialLease } from './trial.js';
 
 /**
- * Boots an image twice beside the cluster, where it reaches no member. Without a data volume the service must not start; with a copy
- * of a node's data it must come up by itself. Returns 4 if it does not. `snapshot`: an existing copy of a data volume to use.
+ * Tests an image on two trial instances that cannot reach the members. Without a data volume, the service must not start; with a copy of a
+ * node's data, it must start by itself. Returns 4 if either test fails. `snapshot` is an existing snapshot of a data volume to use.
  */
 export async function checkImage(
   account: Account,
@@ -29,7 +29,8 @@ export async function checkImage(
   return withTrialLease(account, cluster, async (leased) => {
     const owner = snapshot === undefined ? cluster : await startingWithOwnerOf(leased, cluster, snapshot);
     const verdict = await bootWithoutData(leased, candidate).catch((error: unknown) => {
-      // The boot may hang on the missing volume, so only the second trial can declare the machine unreachable.
+      // An unreachable first trial instance is not a failure yet, because its boot may hang on the missing data volume. The second trial
+      // decides.
       if (!isUnreachable(error)) throw error;
       return { kind: 'undecided', because: errorMessage(error) } as const;
     });
@@ -38,7 +39,10 @@ export async function checkImage(
   });
 }
 
-/** Puts first the node whose data the snapshot has: the trial needs that node's address, user data and file system. */
+/**
+ * Reorders the nodes so that the one that the snapshot was taken from comes first. The trial instance copies the first node's address, user
+ * data and file system.
+ */
 async function startingWithOwnerOf(
   { clients }: Account,
   cluster: AdoptedCluster,
@@ -56,7 +60,10 @@ async function startingWithOwnerOf(
   return { ...cluster, nodes: [node, ...cluster.nodes.filter((other) => other !== node)] };
 }
 
-/** The trial machine gets the node's files from this process's memory, because the node's data volume has no archive while it serves. */
+/**
+ * Reads the node's carried files over SSH, for the trial instance. They cannot come from the data volume's snapshot, which has no archive
+ * of them while the node is in service.
+ */
 async function filesOfModelNode(account: Account, cluster: AdoptedCluster): Promise<string> {
   const node = modelNode(cluster);
   if (node.files === undefined) return '';
@@ -90,7 +97,7 @@ async function bootWithData(
     account.say(`✓ ${cluster.unit} starts on the existing data`);
     return 0;
   }
-  // A refused login is the image's fault; no answer at all may be the network's.
+  // A refused SSH login is blamed on the image, but a trial instance that never responded may be a network problem.
   if (!wasReached && answer.kind !== 'refused') throw trialUnreachable(answer.because);
   account.say(`✗ ${answer.because}`);
   sayReasons(account, 'image-check-failed');

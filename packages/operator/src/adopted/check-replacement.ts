@@ -17,7 +17,8 @@ export async function checkReplacement(
   purpose: 'preview' | 'run',
 ): Promise<void> {
   const nodes = cluster.nodes.filter(({ name }) => moves.some(({ node }) => node === name));
-  // A rollback restores a volume or a snapshot, and its image may be gone: only the permission counts.
+  // For a rollback, the dry run checks only the permission, because a rollback restores a volume or a snapshot and the old image may no
+  // longer exist.
   const source = intent === 'rollback' ? undefined : image.id;
   const answers = await Promise.all(
     nodes.map(async ({ name, instance }) => ({

@@ -8,7 +8,7 @@ import type { AdoptedCluster } from './cluster/record.js';
 /** An image, and the version that members must report with it. */
 export interface RolloutTarget {
   readonly image: Image;
-  /** Default: the running version. */
+  /** The service version in the image. Default: the version that the members run now. */
   readonly serviceVersion?: string;
 }
 

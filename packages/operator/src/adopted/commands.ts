@@ -44,7 +44,7 @@ export async function releaseAdopted(
   await resumeGroups(account, cluster);
   await removeSentinels(account, cluster);
   await leaveSnapshots(account, cluster, snapshots);
-  // The service's own snapshots contain all its data, including tokens.
+  // The service's snapshots on this machine contain all its data, including tokens, so they are deleted too or the user is told about them.
   const own = join(account.folder, cluster.name, 'snapshots');
   if (snapshots === 'remove') await rm(own, { recursive: true, force: true });
   else if (await isThere(own))

@@ -7,8 +7,9 @@ import type { AdoptedCluster } from './cluster/record.js';
 import { type AdoptableService, adoptableService } from './cluster/services.js';
 
 /**
- * Points the service's command line at the tunnels. Certificates and logins stay as the shell has them. Pure.
- * @throws {CommandFailed} (1) if the service does not say how.
+ * Returns the environment variables that point the service's CLI at the local tunnels. The shell's variables for certificates and
+ * credentials are left unchanged. Pure.
+ * @throws {CommandFailed} (1) if the service definition does not name these variables.
  */
 export function adoptedSettings(
   { name, adoption }: AdoptableService,
@@ -25,7 +26,7 @@ export function adoptedSettings(
   return { variables: adoption.clientVariables(urls, first.api), files: {} };
 }
 
-/** Lets clients on this machine reach an adopted cluster, as long as a program runs or until it is stopped. */
+/** Opens tunnels to an adopted cluster for clients on this machine, until the given program exits or the user interrupts. */
 export async function connectAdopted(
   account: Account,
   cluster: AdoptedCluster,

@@ -82,7 +82,8 @@ test('data is not moved off root volumes while another runner holds the lease', 
   });
 });
 
-// Safety rule: the engine does not stop such a node, so its files would not be saved.
+// Safety rule: a node's files are saved when the engine stops its service. The engine skips that step for an unhealthy node, so the files
+// could be lost.
 test.each([
   ['upgrade', 'unhealthy', { kind: 'silent' }, true],
   ['upgrade', 'unhealthy', { kind: 'answered', volume: { kind: 'unmounted' } }, true],

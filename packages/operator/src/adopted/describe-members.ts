@@ -25,14 +25,17 @@ function describeMember(node: string, answer: MemberSeen['answer']): string {
   return `${answer.version}, ${answer.leader === node ? 'leader' : answer.healthy ? 'healthy' : 'not healthy'}`;
 }
 
-/** Why a member that is out must not count as healthy, whatever it reports; null if it has not started without its data. */
+/**
+ * Returns the status text for a member that started without its data during a run, and so is unhealthy whatever it reports. Null for any
+ * other member.
+ */
 function emptyStartOf(
   { guests }: Observation,
   instance: string,
   subject: Progress['subjects'][string] | undefined,
 ): string | null {
   const guest = guests.find((one) => one.instance === instance)?.answer;
-  // An old root may hold such files from long before the run.
+  // Signs of an empty start count only on a new root volume, because the old one may hold such files from long before the run.
   if (guest?.kind !== 'answered' || subject?.stage !== 'out' || guest.root === subject.root?.old) return null;
   return guest.emptyStart === undefined ? null : `not healthy: ${guest.emptyStart}`;
 }

@@ -39,7 +39,7 @@ test('a member is stopped only while its user data is safe, however often the ru
   expect((await run('rollback').stopService(effect('i-1'), call)).kind).toBe('done');
   changed = false;
   expect((await first.stopService(effect('i-2'), call)).kind).toBe('done');
-  // A stop that has already begun is completed.
+  // Once a member's stop has begun, it is completed even if the user data becomes unsafe.
   changed = true;
   expect((await first.stopService(effect('i-2'), call)).kind).toBe('done');
   expect(stopped).toEqual(['i-1', 'i-2', 'i-2']);

@@ -31,7 +31,10 @@ export async function findGroupBlockers(
   return findings;
 }
 
-/** A second cluster in the group would resume it during this cluster's run, and any other instance would lose its automatic replacement. */
+/**
+ * Refuses an Auto Scaling group that also has instances outside this cluster. Another cluster's run could resume the group too early, and
+ * any other instance would lose its automatic replacement.
+ */
 function otherInstances({ name, instances }: ScalingGroupState, { nodes }: Nodes): readonly Finding[] {
   const others = instances
     .filter(
@@ -51,8 +54,9 @@ function otherInstances({ name, instances }: ScalingGroupState, { nodes }: Nodes
 }
 
 /**
- * Suspending `Terminate` protects only instances that are in service, and one that is marked unhealthy is replaced when it resumes:
- * https://docs.aws.amazon.com/autoscaling/ec2/userguide/suspend-resume-considerations.html. A group leaves instances on standby alone.
+ * Refuses nodes that their Auto Scaling group may terminate. Suspending `Terminate` protects only instances that are in service, and an
+ * unhealthy one is replaced when the group resumes:
+ * https://docs.aws.amazon.com/autoscaling/ec2/userguide/suspend-resume-considerations.html. Instances on standby are safe.
  */
 function leavingNodes({ name, instances }: ScalingGroupState, { nodes }: Nodes): readonly Finding[] {
   return instances.flatMap(({ id, lifecycle, healthy }): readonly Finding[] => {
@@ -69,7 +73,10 @@ export function markHealthyCommand(instance: string): string {
   return `aws autoscaling set-instance-health --health-status Healthy --instance-id ${instance}`;
 }
 
-/** A suspended refresh continues when it is resumed, and replaces the nodes without their data. */
+/**
+ * The blocker for a running instance refresh. Suspending the group only delays the refresh, which would then replace the nodes without
+ * their data.
+ */
 function refreshRunning(name: string): Finding {
   return {
     kind: 'refused',

@@ -1,7 +1,7 @@
 import { type AdoptedNode, savedFilesName } from '@moult/aws';
 import type { AdoptedCluster } from './cluster/record.js';
 
-/** The companions and carried files of all nodes: one image has to suit each of them. Pure. */
+/** Merges the companion services and carried files of all nodes, because one image has to suit every node. Pure. */
 export function ofAllNodes({
   nodes,
 }: Pick<AdoptedCluster, 'nodes'>): Required<Pick<AdoptedNode, 'companions' | 'files'>> {

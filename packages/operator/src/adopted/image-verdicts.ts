@@ -10,13 +10,19 @@ import { modelNode } from './trial.js';
 export interface ImageVerdict {
   readonly kind: 'safe' | 'unsafe' | 'undecided';
   readonly because: string;
-  /** The image's files that carried files replace. Absent if none are carried, or the trial machine did not tell. */
+  /**
+   * The files of the image that the node's carried files overwrite. Absent if no files are carried, or the trial instance did not report
+   * them.
+   */
   readonly overwritten?: readonly string[];
 }
 
 /** The stored verdict on one image for one cluster. */
 export interface StoredVerdict {
-  /** Null if there is none, or it is damaged, or the user data has changed since: then the trial is repeated. */
+  /**
+   * The stored result of the image's trial boot. Null if none is stored, it is damaged, or the user data has changed since; the trial is
+   * then repeated.
+   */
   readonly verdict: ImageVerdict | null;
   readonly write: (verdict: ImageVerdict) => Promise<void>;
 }
@@ -29,11 +35,11 @@ const verdictSchema: z.ZodType<ImageVerdict> = z.object({
 
 const schema = z.object({
   version: z.literal(1),
-  /** SHA-256 of the user data, which may start or guard the service as well. */
+  /** SHA-256 of the user data during the trial. The result depends on it, because user data may also start the service or prevent its start. */
   userData: z.string(),
 });
 
-/** Reads `images/IMAGE.json` beside the cluster's record. */
+/** Reads the stored result of an image's trial boot from `images/IMAGE.json`, beside the cluster's record in the state bucket. */
 export async function storedVerdict(
   { clients, stateBucket }: Pick<Account, 'clients' | 'stateBucket'>,
   cluster: AdoptedCluster,

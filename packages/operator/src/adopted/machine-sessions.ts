@@ -4,7 +4,10 @@ import { hostOf } from '../account/host-of.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
 
-/** SSH sessions to the machines of an adopted cluster, as its record says how to log in. `pins` has host keys by root volume. */
+/**
+ * Creates a pool of SSH sessions to an adopted cluster's instances, with the login settings from its record. `pins` holds the host keys by
+ * root volume.
+ */
 export async function machineSessions(
   account: Pick<Account, 'clients' | 'cloud' | 'login' | 'region' | 'via'>,
   { login: { user, keyPair, reachedAt } }: Pick<AdoptedCluster, 'login'>,

@@ -27,7 +27,7 @@ import { suspensionLines, resumeGroups } from './suspended-groups.js';
 
 /** The options of a command for an adopted cluster. */
 export interface AdoptedOptions {
-  /** An id, a name or an SSM parameter. Without it, `upgrade` can only resume a run. */
+  /** The target image: an AMI id, an AMI name or an SSM parameter. Without it, `upgrade` can only resume a run. */
   readonly image?: string;
   readonly serviceVersion?: string;
   /** False turns the write probe off. */
@@ -71,7 +71,7 @@ export async function readManagedAdopted(
   const last = await currentRun(records);
   const wanted = memoize(() => namedTarget({ account, cluster }, options));
   const record = runUnderWay(last);
-  // The image takes the place of a release. A command that names none continues the unfinished run.
+  // An adopted cluster's target is an image, not a release. Without --image, the unfinished run continues.
   const named = record === null || options.image === undefined ? undefined : (await wanted()).image.id;
   const isOtherImage = named !== undefined && named !== last.progress.plan?.image.id;
   const managed: ManagedCluster = {
@@ -90,7 +90,7 @@ export async function readManagedAdopted(
       environment: cluster.name,
       state: `s3://${records.place.bucket}/${records.place.prefix}`,
       typed,
-      // The release of a rollback is the id of its image.
+      // An unfinished rollback records its image's id as the release name, so `upgrade --image` with that id finishes it.
       finishRollback: (image) => typed.other('upgrade', `--image ${image}`),
     },
     preview: async () => ({
@@ -158,7 +158,7 @@ async function namedTarget(
   };
 }
 
-/** `plan` makes the checks of {@link prepare} as far as they need no trial machine. */
+/** Returns the target for `plan`, which runs those checks of {@link prepare} that need no trial instance. */
 function previewed(session: AdoptedSession, wanted: RolloutTarget): Target {
   const { account, cluster } = session;
   const target = adoptedTarget(session, wanted);
@@ -173,7 +173,10 @@ function previewed(session: AdoptedSession, wanted: RolloutTarget): Target {
   };
 }
 
-/** The root volumes to restore are known only after the unfinished run is aborted, so until then only the versions are checked. */
+/**
+ * Checks that a rollback is possible, and returns its target. While a run is unfinished, it checks only the versions and returns null,
+ * because the root volumes to restore are known only after that run is aborted.
+ */
 async function checkRollback(
   session: AdoptedSession,
   wanted: Required<RolloutTarget>,

@@ -8,9 +8,9 @@ import type { MemberNode } from './cluster/record.js';
 const everyMs = 1_000;
 
 /**
- * Attaches a data volume to a node and moves its data there. AWS calls are fenced only by the account's clients. `still` is awaited right before every
- * script, and rejects once the lease is lost.
- * @throws {CommandFailed} (3) with the machine's reason if it did not move the data.
+ * Attaches a data volume to a node and moves its data there. The account's AWS clients must check the lease themselves. `still` is awaited
+ * before every SSH script, and rejects once the lease is lost.
+ * @throws {CommandFailed} (3) with the instance's reason if it did not move the data.
  */
 export async function moveNode(
   { clients, interrupts, say }: Pick<Account, 'clients' | 'interrupts' | 'say'>,

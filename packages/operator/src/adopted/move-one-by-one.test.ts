@@ -81,7 +81,7 @@ test('a member whose identity was unknown before the move does not count as unch
   await expect(moveOneByOne(['a'], turns)).rejects.toThrow('came back as member ?, and was ?');
 });
 
-// Safety rule: only one of two runners may stop members.
+// Safety rule: only the process that holds the lease may stop members.
 test('a runner that has lost the lease stops no member', async () => {
   const { turns, moved } = cluster(own);
   const lost = { ...turns, still: () => Promise.reject(new Error('somebody else is at work')) };

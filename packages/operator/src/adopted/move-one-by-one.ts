@@ -74,7 +74,7 @@ async function allHealthy({ look, all, stop, settleMs = 0 }: MoveSteps): Promise
   throw CommandFailed.of('member-unhealthy', 3, `${because}, so no other member is stopped.`);
 }
 
-/** Without a leader, a member must also be up in the view of every peer, and have caught up. */
+/** Whether a member is healthy. In a leaderless service, every peer must also see it as up, and it must have caught up. */
 function isReady({ node, answer }: MemberSeen, { members, waitsFor = [] }: ServiceSeen): boolean {
   if (answer.kind === 'silent' || !answer.healthy) return false;
   const views = members.map((peer) => (peer.answer.kind === 'answered' ? peer.answer.sees : undefined));

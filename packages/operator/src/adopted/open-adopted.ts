@@ -24,7 +24,7 @@ import { connectionOf, memberObserver, type MemberReach } from './cluster/member
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
 import { recordedService } from './cluster/services.js';
 
-/** Retention of two weeks (ms). Once the new version has written data, a snapshot is the only way to go back. */
+/** How long volume snapshots are kept (ms): two weeks. Once the new version has written data, a snapshot is the only way to roll back. */
 const keepSnapshotsMs = 14 * 86_400_000;
 
 /** SSH timeout (ms). A running machine accepts a login within a second; after this the member counts as unreachable. */
@@ -38,9 +38,9 @@ export interface SeenAdopted extends AsyncDisposable {
   rules(seen: ServiceSeen, version: string): ServiceRules;
   /** The engine's ports for the named run. `rules` are the service rules of its plan. */
   ports(run: string, rules: ServiceRules): Ports;
-  /** Absent if the service lacks the capability `keyValue`. */
+  /** Opens a client for test writes on a node. Absent if the service lacks the capability `keyValue`. */
   readonly writer?: (node: string) => Promise<Pick<KeyValueClient, 'delete' | 'write'>>;
-  /** SSH sessions to its machines. */
+  /** SSH sessions to the cluster's instances. */
   readonly sessions: RootSshPool;
   /** Tunnels to an address as seen from a node's own machine. */
   readonly forward: MemberReach['forward'];
@@ -70,7 +70,7 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
     now,
     forward: async (node, { host, port }) => {
       await sessionOf(node);
-      // Reopens a session that has ended in the meantime.
+      // Each connection looks up the SSH session again, which reopens a session that has ended in the meantime.
       return async () => (await sessionOf(node)).forward(host, port);
     },
     run: async (node, script) => runScript(await sessionOf(node), script),
@@ -83,7 +83,7 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
   const observer = new AdoptedObserver({ ...inside, ec2Reads });
   const roots = new Ec2Roots({ ...parts, site }, { keepSnapshotsMs });
   const members = memberObserver(service, connection);
-  // Checked once, however often a plan observes the members, and never during a run.
+  // Certificate expiry is checked only once, however often a plan observes the members, and never during a run.
   const ending = memoize(() => certificateCautions(adoption, nodes, reach, connection));
   const withCautions = async (seen: ServiceSeen): Promise<ServiceSeen> => {
     const more = await ending();

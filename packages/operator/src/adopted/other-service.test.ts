@@ -88,7 +88,7 @@ function ledgerAccount(): Account & { readonly lines: readonly string[] } {
   };
 }
 
-/** A machine whose server is found only if the survey is given the pattern of the service. */
+/** A fake SSH session to an instance. It reports a server process only if the survey searches with this service's process pattern. */
 function sessionTo(id: string, stop: string): SshSession {
   const server = {
     service: 'ledger',
@@ -200,7 +200,7 @@ test.each([
   expect((await surveyLedger({ ...ledgerAccount(), services })).isLeaderless).toBe(expected);
 });
 
-// Safety rule: a server that leaves on stop would not come back as a member.
+// Safety rule: a server that leaves the cluster when its unit stops would not come back as a member.
 test('a unit that runs the leave command of the service is refused', async () => {
   const account = ledgerAccount();
   expect(await adoptLedger(account, 'argv[]=/bin/ledgerctl --now resign')).toBeNull();
@@ -217,7 +217,7 @@ test('a program without the definition refuses the record', async () => {
   });
 });
 
-// Safety rule: the team's own checks are never replaced unnoticed.
+// Safety rule: the checks in the user's own service description are never silently replaced by built-in ones.
 test("a cluster that was adopted with the team's own description needs it", async () => {
   const shipped = ledgerAccount();
   const own = { ...shipped, services: shipped.services.map((one) => ({ ...one, isOwnDescription: true })) };

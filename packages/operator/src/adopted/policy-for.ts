@@ -7,7 +7,10 @@ import type { AdoptedCluster } from './cluster/record.js';
 import { adoptableService } from './cluster/services.js';
 import { groupsOf } from './group-blockers.js';
 
-/** The least permissions for upgrading the cluster. `images`: whether they include `check-image`. */
+/**
+ * Returns the least-privilege IAM policy for upgrading the cluster. If `images` is `checked`, it includes the permissions for
+ * `check-image`.
+ */
 export async function policyFor(
   { id, region, stateBucket, environment, services, checks }: Account,
   { name, nodes, unit, service }: AdoptedCluster,

@@ -22,7 +22,8 @@ export async function requireDowngradable(
   const written = await writtenVersions(opened.look, progress);
   if (isOver && written.size === 0) return;
   const seen = await opened.look.driver.look(cluster.nodes.map(({ name }) => name));
-  // After the run, the rollback plan checks the members that respond.
+  // If the upgrade has finished and every member that ran the new version responds, no check is needed here: the rollback plan checks those
+  // members.
   if (isOver && !seen.members.some(({ node, answer }) => answer.kind === 'silent' && written.has(node)))
     return;
   const more = isOver ? [] : ['The upgrade is not aborted.'];
@@ -30,8 +31,8 @@ export async function requireDowngradable(
 }
 
 /**
- * The nodes that an upgrade left out on a new root, with the version that may have written to their data. A member can serve and crash
- * between two observations, so its machine is asked too.
+ * Finds the nodes that an unfinished upgrade left out of service on a new root volume, with the service version that may have written to
+ * their data. The instance is queried too, because a member can serve and crash between two observations.
  */
 export async function writtenVersions(
   look: LookPorts,

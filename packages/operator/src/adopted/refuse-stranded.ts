@@ -11,10 +11,10 @@ export async function refuseStranded(
   progress: Progress,
   hints: CommandHints,
 ): Promise<void> {
-  // A running or paused run finishes the current node before it aborts.
+  // Only a halted run is checked, because a running or paused run finishes the current node before it aborts.
   const names = progress.phase.kind === 'halted' ? strandedNodes(progress) : [];
   if (names.length === 0) return;
-  // The member may have been started by hand.
+  // Queries the members, because an operator may have restarted a stopped one by hand.
   const { members } = await look.driver.look(names);
   const stopped = members.flatMap(({ node, answer }) =>
     answer.kind === 'answered' && answer.healthy ? [] : [node],

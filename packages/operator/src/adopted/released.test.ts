@@ -8,8 +8,8 @@ import { resumeGroups } from './suspended-groups.js';
 import { withSavedRoute } from './cluster/saved-route.js';
 import { type AdoptedCluster, listAdopted, readAdopted } from './cluster/record.js';
 
-// Users have such files in their state buckets, and a version that cannot read them could not manage their clusters. The record has the
-// fields of the first version; the suspension note was written by a command on a local cloud.
+// These tests read state files from earlier Moult versions, which users still have in their buckets. The record has the fields of the first
+// version; the list of suspended Auto Scaling groups was written by a command on a local cloud.
 const prefix = 'moult/_adopted/kv/';
 
 function stored(): MemoryObjects {
@@ -46,7 +46,7 @@ test('a saved route of version 1 is read', async () => {
 
 const released = join(import.meta.dirname, '../../../../tools/testdata/released');
 
-/** b7c8857 could not adopt clusters. */
+/** Skips the released commit b7c8857, which had no `adopt` command. */
 const commits = readdirSync(released).filter((commit) => commit !== 'b7c8857');
 
 test.each(commits)('the record that `adopt` of %s wrote is read without losing a field', async (commit) => {

@@ -11,7 +11,7 @@ const node = { instance: 'i-1', mount: { at: '/var/lib/etcd', type: 'xfs' } };
 const cluster = { name: 'kv', unit: 'etcd', nodes: [node], login: {} } as unknown as AdoptedCluster;
 const candidate = { cluster, image: { id: 'ami-1', name: 'new' } as Image };
 
-/** An account with the permissions of the released policy, which allows no trial. */
+/** A fake account with the IAM policy of earlier Moult versions, which does not allow launching a trial instance. */
 function withoutTrials(store = new MemoryObjects(), userData = 'YQ==') {
   const denied = named('UnauthorizedOperation', 'not allowed');
   const known: Record<string, object> = {

@@ -26,7 +26,7 @@ export async function requireSafeImage(account: Account, candidate: Candidate): 
   const withoutTrial = async (error: unknown): Promise<ImageVerdict> => {
     if (account.interrupts.first.aborted || (error instanceof CommandFailed && !isUnreachable(error)))
       throw error;
-    // The trial may have stored its verdict and failed only to remove its machine.
+    // Reads the stored result again, because the trial may have succeeded and failed only to terminate its instance.
     return (await stored()) ?? { kind: 'undecided', because: trialFailureReason(account, error) };
   };
   const verdict =
@@ -38,7 +38,7 @@ export async function requireSafeImage(account: Account, candidate: Candidate): 
 }
 
 /**
- * For `plan`, which starts no machine: applies a stored verdict, or says that `upgrade` will get one.
+ * The image check for `plan`, which launches no instance: it reports a stored trial result, or announces that `upgrade` will run the trial.
  * @throws {CommandFailed} (4) if the image is known to be unsafe.
  */
 export async function previewImageCheck(account: Account, candidate: Candidate): Promise<void> {
@@ -98,8 +98,8 @@ export function trialUnreachable(because: string): CommandFailed {
 }
 
 /**
- * Prints a verdict.
- * @throws {CommandFailed} (4) if it is `unsafe`.
+ * Prints the result of booting an image without its data volume.
+ * @throws {CommandFailed} (4) if the image is `unsafe`.
  */
 export function applyVerdict(
   { say }: Pick<Account, 'say'>,
@@ -137,7 +137,10 @@ function carriedLines(
   return [...carried, ...list(`they overwrite these files of ${image.id}:`, overwritten)];
 }
 
-/** The condition works for every node. Their file systems have different UUIDs, so a shared fstab line needs a label. */
+/**
+ * Returns the configuration that keeps an image's service from starting without its data. The suggested fstab line uses a label, because
+ * each node's file system has a different UUID.
+ */
 function linesToAdd(cluster: AdoptedCluster): readonly string[] {
   const { at, type } = modelNode(cluster).mount;
   return [

@@ -3,7 +3,7 @@ import type { ServiceRules, ServiceSeen } from '@moult/rolling-upgrade';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
 
-/** Warns of each step from a running version to `target` that `rollback` will refuse once all members have made it. Pure. */
+/** Returns a warning for each running version that `rollback` can no longer restore after the upgrade to `target`. Pure. */
 export function rollbackCautions(
   { members }: ServiceSeen,
   rules: ServiceRules,
@@ -13,7 +13,7 @@ export function rollbackCautions(
     members.flatMap(({ answer }) => (answer.kind === 'answered' ? [answer.version] : [])),
   );
   return [...running].flatMap((version) => {
-    // The service's facts are omitted, because they describe the cluster before the upgrade.
+    // The rollback rules get no observed facts about the service, because those describe the cluster before the upgrade.
     if (
       version === target ||
       rules.wayBack({ from: target, to: version, spread: 'upgraded' }).kind === 'allowed'
@@ -25,7 +25,10 @@ export function rollbackCautions(
   });
 }
 
-/** For a refused rollback: the snapshots of the data volumes that the plan with this hash took, and where the steps are described. */
+/**
+ * Returns the advice for a refused rollback: the data volume snapshots that the plan with this hash took, and a link to the restore
+ * procedure.
+ */
 export async function restoreLines(
   { clients }: Pick<Account, 'clients'>,
   { name, nodes }: AdoptedCluster,

@@ -15,7 +15,7 @@ import { runRecordsOf } from './managed-adopted.js';
 const rollbackAdopted = async (session: AdoptedSession) => rollBackCluster(await managedOf(session));
 
 const alive = holderName('operator', new Date(0));
-// No process has an id above the kernel's limit of 2^22.
+// The lease holder name of a dead process: its process id is above the kernel's limit of 2^22, so it cannot exist.
 const killed = alive.replace(`-${String(process.pid)}-`, '-4194305-');
 
 function consulSession(nodes: readonly object[], look: object): AdoptedSession {

@@ -16,9 +16,9 @@ import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
 import { groupsOf, markHealthyCommand } from './group-blockers.js';
 
-/** An entry of `held-groups.json`. */
+/** An entry of `held-groups.json`, the list of Auto Scaling processes that Moult has suspended. */
 interface NotedGroup extends SuspendedGroup {
-  /** The last command that relied on the suspension. Released versions do not write it. */
+  /** The lease holder name of the last command that relied on the suspension. Earlier Moult versions do not write it. */
   readonly holder?: string | undefined;
 }
 
@@ -32,7 +32,10 @@ const noteSchema: z.ZodType<readonly NotedGroup[]> = z.array(
  */
 const recovery = { least: 300, most: 900 };
 
-/** The time that Auto Scaling gets to mark a node unhealthy, while it cannot yet replace it (s). AWS documents no interval for its checks. */
+/**
+ * How long to wait (s) after resuming health checks, so that Auto Scaling can mark a node unhealthy while it still cannot replace it. AWS
+ * documents no interval for its checks.
+ */
 const verdictSeconds = 120;
 
 /** Waits for so many milliseconds. Rejects once the signal is aborted. */
@@ -118,7 +121,7 @@ export async function resumeGroups(
   if (noted.length === 0) return;
   using client = new GroupSuspension(account.cloud.client);
   const names = noted.map(({ name }) => name);
-  /** Returns false if another run has begun meanwhile. That run needs the suspension, and ends it. */
+  /** Waits, and returns false if another run has begun meanwhile. The groups then stay suspended, and that run resumes them. */
   const wait = async (seconds: number, reason: string): Promise<boolean> => {
     account.say(`waiting ${String(seconds)} s ${reason}`);
     await pause(seconds * 1000, account.interrupts.first).catch(() => {
@@ -138,14 +141,15 @@ export async function resumeGroups(
   }
   const groups = await client.describe(names);
   refuseUnhealthy(groups, cluster, noted);
-  // A group may have been deleted since.
+  // Resumes only the groups that still exist, because one may have been deleted since it was suspended.
   await client.letGo(noted.filter(({ name }) => groups.some((group) => group.name === name)));
   await removeObject(account.clients.s3, noteAt(account, cluster));
   account.say(`Auto Scaling is resumed for ${names.join(', ')}`);
 }
 
 /**
- * A group's grace period is its owner's estimate of how long a node needs after a boot, but AWS does not apply it when processes resume:
+ * Returns how long to wait for a load balancer: the groups' health check grace period, within limits. That period is the owner's estimate
+ * of a node's boot time, but AWS does not apply it when processes resume:
  * https://docs.aws.amazon.com/autoscaling/ec2/userguide/health-check-grace-period.html. Pure.
  */
 function recoverySeconds(groups: readonly ScalingGroupState[]): number {

@@ -23,7 +23,7 @@ const lifeMs = 2 * 3_600_000;
 /** Deadline for a trial machine's result (ms). */
 const patienceMs = 300_000;
 
-/** Runs trials under a lease: two at once would remove each other's machine. */
+/** Runs an image's trial boots under a lease, because two concurrent trials would terminate each other's instance. */
 export function withTrialLease<Value>(
   account: Account,
   cluster: AdoptedCluster,

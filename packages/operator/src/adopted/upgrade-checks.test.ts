@@ -15,7 +15,7 @@ import type { SeenAdopted } from './open-adopted.js';
 import { adoptedTarget } from './adopted-target.js';
 import { imageFor } from './choose-image.js';
 
-// The checks between `plan`, `upgrade` or `rollback` and the first change, on a cluster of one node.
+// These tests cover the checks that `plan`, `upgrade` and `rollback` run before their first change, on a cluster with this one node.
 
 const node = {
   name: 'kv-1',
@@ -37,7 +37,7 @@ const cluster: AdoptedCluster = {
 };
 const image = { id: 'ami-2', name: 'kv-2', version: '2', status: 'released' } as const;
 
-/** An account whose instance and image fit each other, except for what is given. */
+/** A fake account whose instance and image are compatible, unless the arguments override their attributes. */
 function accountWith({ instance = {}, ami = {}, ...answers }: Readonly<Record<string, object>> = {}) {
   const both = { UsageOperation: 'RunInstances', EnaSupport: true };
   const described = {
@@ -62,7 +62,7 @@ function accountWith({ instance = {}, ami = {}, ...answers }: Readonly<Record<st
   return { ...adoptedAccount(), clients };
 }
 
-/** The cluster with a member of this version; null: neither the machine nor the member answers. */
+/** A fake connection to a cluster whose member reports this version. With null, neither the instance nor the member responds. */
 function openedWith(version: string | null): SeenAdopted {
   const silent = { kind: 'silent', because: 'timed out' } as const;
   const volume = { kind: 'mounted', cluster: 'kv', node: 'kv-1' } as const;
@@ -136,7 +136,7 @@ const failure = (reason: string, text: string): Partial<Record<keyof CommandFail
 
 const product = { ProductCodes: [{ ProductCodeId: 'abc' }] };
 
-// Safety rule: EC2 refuses these images only after the member was stopped.
+// Safety rule: Moult must refuse these incompatible images itself, because EC2 would do so only after the member was stopped.
 test.each([
   [
     { instance: { UsageOperation: 'RunInstances:0010' } },
@@ -178,7 +178,7 @@ test('another boot mode is only a warning if the policy does not allow DescribeI
   expect(account.lines).toEqual([expect.stringContaining('changes the boot mode to uefi')]);
 });
 
-/** EC2 gives this answer to a dry run. */
+/** Fake EC2 responses in which a dry run of the root volume replacement fails with this error. */
 const dryRun = (error: Error): AwsAnswers => ({
   CreateReplaceRootVolumeTaskCommand: ({ DryRun }: { readonly DryRun?: boolean }) =>
     DryRun === true ? error : {},

@@ -45,7 +45,7 @@ test('a second image check of the same cluster is refused, and removes nothing',
   expect(grace.sent).toEqual([]);
 });
 
-// Safety rule: only one of two runners may make changes.
+// Safety rule: only the process that holds the lease may make changes.
 test('a runner that has lost the lease creates no volume and opens no SSH session', async () => {
   const store = new MemoryObjects();
   const { account, sent } = operator(store, 'ada');

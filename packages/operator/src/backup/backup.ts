@@ -15,7 +15,7 @@ import { backUpVolume } from './volume-backup.js';
 
 /** The operands and options of `backup`. */
 export interface BackupRequest {
-  /** None, `list`, or `delete ID`. */
+  /** The command's operands: none to take a backup, `list`, or `delete ID`. */
   readonly operands: readonly string[];
   readonly keepDays: string | undefined;
   readonly confirm: (question: string) => Promise<boolean>;
@@ -50,7 +50,10 @@ export async function backup(session: ClusterSession, request: BackupRequest): P
   return 0;
 }
 
-/** Safety rule: a cluster that a restore has only created is empty. Its backup would become the newest, and let the real one expire. */
+/**
+ * Refuses to continue during an unfinished restore. Safety rule: the cluster may still be empty, and its backup would become the newest and
+ * let the real one expire.
+ */
 async function requireNoRestore(session: ClusterSession): Promise<void> {
   const entry = await unfinishedRestore(session);
   if (entry !== null) throw restoreUnfinished(session, entry);
@@ -63,7 +66,7 @@ async function take(leased: LeasedSession, stack: ClusterDescription, days: numb
   await using opened = await openObservedCluster(session, stack);
   const now = session.now();
   const { node, version } = await leaderOf(session, opened.eyes, stack);
-  // After an aborted upgrade, the stack names an image that the leader does not run.
+  // Records the image that the leader actually runs, because after an aborted upgrade the Terraform stack names another one.
   const leader = (await runningMembers(opened.eyes, stack)).find(({ name }) => name === node);
   const imageId = leader?.image ?? stack.imageId;
   const id = timeId(now);
@@ -89,14 +92,15 @@ async function take(leased: LeasedSession, stack: ClusterDescription, days: numb
     snapshot,
     saved: await support.secrets({ secrets, operators }),
   });
-  // A failure is only a warning: the backup can be restored with any image of the same minor version.
+  // Protects the backup's image from `image prune`. A failure is only a warning, because any image of the same minor version can restore
+  // the backup.
   await keepImageUntil(session.clients.ec2Reads, imageId, manifest.expires).catch((error: unknown) => {
     session.say(`warning: ${imageId} is not protected from image prune: ${errorMessage(error)}`);
   });
   return manifest;
 }
 
-/** Runs only after a new backup is stored, so that expiry never deletes the last one. */
+/** Deletes expired and incomplete backups. It runs only after a new backup is stored, so that the last one is never deleted. */
 async function deleteExpired(session: ClusterSession): Promise<void> {
   const { complete, incomplete } = await backupsOf(session).list();
   const expired = complete.filter(({ expires }) => Date.parse(expires) < session.now().getTime());

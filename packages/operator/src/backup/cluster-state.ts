@@ -18,7 +18,8 @@ export interface RespondingMember {
 }
 
 /**
- * The stack of a cluster that has instances and no unfinished run. A run changes settings that a snapshot would preserve.
+ * Returns the cluster's Terraform stack. It requires running instances and no unfinished run, because a run temporarily changes service
+ * settings that a backup would preserve.
  * @throws {CommandFailed} (4)
  */
 export async function settledStack(session: ClusterSession): Promise<ClusterDescription> {
@@ -38,7 +39,7 @@ export async function settledStack(session: ClusterSession): Promise<ClusterDesc
 /** Opens SSH to this machine if its address has changed. Call it before taking the lease. */
 export async function openSsh(session: ClusterSession): Promise<void> {
   const { situation, stack } = await readProvisioned(session);
-  // Applying another release would change the launch template.
+  // Terraform is applied only for the cluster's own release, because applying another one would change the launch template.
   if (stack?.release !== session.release.name || isOngoing(situation)) return;
   if (await isLockedOut(session, stack)) await applyStack(session);
 }

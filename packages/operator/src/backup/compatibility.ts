@@ -8,7 +8,7 @@ const minorOf = (version: string): string => version.split('.').slice(0, 2).join
 interface Target {
   readonly serviceVersion: string;
   readonly volumeGiB: number;
-  /** Whether it has yet to be created. */
+  /** Whether the cluster has yet to be created. */
   readonly isNew?: boolean;
   /** Whether the cluster requires authentication. Absent if that is unknown. */
   readonly requiresLogin?: boolean;

@@ -10,7 +10,7 @@ import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-
 import { keptMs } from '../rollout/local-snapshots.js';
 import { completedSnapshot } from './volume-backup.js';
 
-/** EC2 can take several minutes to delete a volume (ms). */
+/** Timeout for deleting the volumes (ms). EC2 can take several minutes to delete one. */
 const deletionMs = 1_800_000;
 
 interface DataVolume {
@@ -20,13 +20,13 @@ interface DataVolume {
 }
 
 /**
- * Gives a cluster without instances blank volumes, because members may be unable to start from the data that is left. Its addresses and
- * CAs stay. Idempotent.
+ * Replaces the data volumes of a cluster without instances by blank ones, because members may be unable to start from the old data. The
+ * cluster keeps its addresses and CAs. Idempotent.
  */
 export async function replaceVolumes(session: ClusterSession, restore: string): Promise<void> {
   const { stack } = await readProvisioned(session);
   const hasVolumes = (await dataVolumes(session)).length > 0;
-  // Only the volumes know the addresses of a destroyed cluster, so the stack is applied while they exist.
+  // A destroyed cluster's IP addresses are recorded only on its volumes, so the Terraform stack is applied before they are deleted.
   const description = stack ?? (hasVolumes ? (await applyStack(session)).description : null);
   await withClusterLease(session, (leased) => discardData(leased, description, restore));
   if (description !== null) await applyStack(session);
@@ -64,7 +64,7 @@ async function discardVolumes(
   }
   for (const snapshot of snapshots) await completedSnapshot(leased, snapshot);
   for (const { id } of volumes) await removeResource(ec2, { kind: 'volume', id }, signals.leave);
-  // Terraform would keep a volume that is still being deleted.
+  // Waits until the volumes are gone, because Terraform would not recreate one that is still being deleted.
   await poll(
     async () =>
       (await dataVolumes(session)).length === 0

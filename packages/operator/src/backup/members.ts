@@ -38,7 +38,10 @@ export async function runningMembers(
   });
 }
 
-/** Runs scripts on a member while the lease is held. SSH bypasses the clients that check it. */
+/**
+ * Returns an SSH target for running scripts on a member. It checks the lease before each session, because otherwise only the AWS clients
+ * do.
+ */
 export function scriptTarget(
   leased: LeasedSession,
   target: PooledTarget,

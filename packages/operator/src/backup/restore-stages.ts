@@ -78,7 +78,7 @@ export class RestoreStages implements AsyncDisposable {
     this.#cluster = openCluster({ ...this.#target, ...run });
   }
 
-  /** Refuses before any member is stopped, if a later stage could not succeed. */
+  /** Checks that every instance is reachable, and healthy if the loader needs that, so that a restore fails before any member is stopped. */
   async check(): Promise<void> {
     for (const member of await this.#members()) await this.#scripts(member).open();
     if (this.#support.loader.kind === 'offline' || (await this.#unhealthy()).length === 0) return;
@@ -127,7 +127,7 @@ export class RestoreStages implements AsyncDisposable {
       manifest: { data },
     } = this.#job;
     const members = await this.#members();
-    // A node that has rebooted since the last stage runs its member again.
+    // Stops all members again, because a node that has rebooted since the previous stage has restarted its member.
     for (const member of members) await this.#stop(member);
     const ageMs = this.#leased.session.now().getTime() - Date.parse(this.#job.manifest.at);
     const load = async (member: Member): Promise<void> => {
@@ -169,7 +169,7 @@ export class RestoreStages implements AsyncDisposable {
     this.#leased.session.say('the members are running with the data of the backup');
   }
 
-  /** Repairs logins, and waits until every member is healthy. */
+  /** Repairs the service's credentials after the load, and waits until every member is healthy. */
   async finish(): Promise<void> {
     await this.#retry('the members to accept logins', () => this.#support.repairLogins(this.#context()));
     await this.#retry('every member to be healthy', async () => {
@@ -256,7 +256,7 @@ export class RestoreStages implements AsyncDisposable {
     });
   }
 
-  /** SSH bypasses the clients that check the lease. */
+  /** Rejects after an interrupt or if the lease was lost. SSH calls need this, because only the AWS clients check the lease themselves. */
   async #proceed(): Promise<void> {
     this.#leased.signals.leave.throwIfAborted();
     await this.#leased.still();

@@ -24,12 +24,12 @@ import { upgradeCopies } from './upgrade-copies.js';
 
 /** The operand and options of `restore`. */
 export interface RestoreRequest {
-  /** Default: the backup of an unfinished restore, or else the newest. */
+  /** The id of the backup to restore. Default: the backup of an unfinished restore, or else the newest. */
   readonly id: string | undefined;
   /** The environment that has the backup. Default: the session's. */
   readonly from: string | undefined;
   readonly confirm: (question: string) => Promise<boolean>;
-  /** How a defined cluster is created if it has no instances. A release creates it by itself. */
+  /** Creates a defined cluster that has no instances. Omit for a ready-made release, which uses its `create` command. */
   readonly creator?: () => Promise<Creator>;
 }
 
@@ -127,13 +127,14 @@ async function checkTarget(
   const { clients, release, config, typed } = creator.session;
   const { serviceVersion } = await chooseImage(clients.ec2Reads, release, config.imageId ?? null, typed);
   const volumeGiB = config.dataVolumeGiB ?? defaults.dataVolumeGiB;
-  // An interrupted creation may have written only some of its secrets.
+  // The authentication setting is not compared when a restore resumes, because an interrupted creation may have written only some of its
+  // secrets.
   const login = request.unfinished === null ? { requiresLogin: await willRequireLogin(creator.session) } : {};
   refuseIncompatible(creator.session, backup, { serviceVersion, volumeGiB, isNew, ...login });
   return { ...creator, isNew };
 }
 
-/** Whether the new cluster will require authentication: kept secrets decide, or else the release. */
+/** Whether the new cluster will require authentication. Secrets that remain from an earlier cluster decide; without any, the release does. */
 async function willRequireLogin(session: ClusterSession): Promise<boolean> {
   const { nodes: secrets, operators } = secretsOf(session);
   const { service, access } = session.release;
@@ -141,7 +142,10 @@ async function willRequireLogin(session: ClusterSession): Promise<boolean> {
   return access === 'tokens' && (await secrets.list()).length === 0;
 }
 
-/** A release has no setting for authentication, so the new cluster gets that of the backup. */
+/**
+ * Returns a creator for the cluster of a ready-made release. A release has no setting for authentication, so it is enabled only if the
+ * backup had it.
+ */
 function releaseCreator(given: ClusterSession, { manifest }: Restorable): Creator {
   const { access: _, ...release } = given.release;
   const session = manifest.requiresLogin ? given : { ...given, release };
@@ -166,16 +170,17 @@ async function checkCluster(session: ClusterSession, backup: Omit<Restorable, 'r
   });
 }
 
-/** Each stage is recorded before it begins, and is repeated as a whole after a kill. */
+/** Runs the stages of a restore. Each stage is recorded before it begins, and is repeated from its start if the command was killed. */
 async function runStages(
   leased: LeasedSession,
   job: RestoreJob & Pick<RestoreEntry, 'backup'>,
 ): Promise<void> {
   const { session } = leased;
-  // Read again under the lease, because another command may have run since the prompt.
+  // Reads the restore's state again under the lease, because another command may have run since the confirmation prompt.
   const entry = await unfinishedRestore(session);
   if (entry !== null && entry.restore !== job.restore) throw restoreUnfinished(session, entry);
-  // Members that load a snapshot online have served the old data since `start`, so their volumes need new snapshots.
+  // A service that loads its backup while running resumes from `stop` instead of `start`: its members may have accepted writes since, so
+  // their volumes need new snapshots.
   const isOnline = requireCapability(session.release.service, 'backup').loader.kind === 'online';
   const reached = isOnline && entry?.stage === 'start' ? 'stop' : entry?.stage;
   const resumeAt = stages.findIndex((stage) => stage === reached);
@@ -185,7 +190,7 @@ async function runStages(
   for (const stage of stages.slice(Math.max(resumeAt, 0))) {
     await record(session, job, stage);
     await members[stage]().catch(async (error: unknown) => {
-      // No member has been touched yet, so nothing needs to be resumed.
+      // A failure in `prepare` abandons the restore, because no member has been touched and there is nothing to resume.
       if (stage === 'prepare') await record(session, job, 'abandoned');
       throw error;
     });

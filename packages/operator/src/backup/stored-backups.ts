@@ -11,13 +11,13 @@ import { CommandFailed, requireCapability } from '@moult/service';
 import { clusterPrefix } from '../provisioned/engine/open-cluster.js';
 import { clusterId, type ClusterSession } from '../provisioned/session/cluster-session.js';
 
-/** A backup, or a copy that an upgrade took. */
+/** Data that can be restored: a backup, or a safety copy that an upgrade took before replacing a node. */
 export interface Restorable {
   readonly manifest: BackupManifest;
   readonly isCopy?: true;
-  /** For a copy: the version that its upgrade installed. */
+  /** For an upgrade's safety copy: the service version that the upgrade installed. */
   readonly upgradedTo?: string;
-  /** Rejects if the content is damaged or inaccessible. */
+  /** Reads the backup's content. Rejects if it is damaged or inaccessible. */
   readonly read: () => Promise<BackupContent>;
 }
 

@@ -13,20 +13,21 @@ import type { Restorable } from './stored-backups.js';
 interface Copy {
   readonly plan: string;
   readonly node: string;
-  /** Milliseconds since the epoch. */
+  /** When the copy was taken, in milliseconds since the epoch. */
   readonly at: number;
   readonly data: BackupManifest['data'];
   readonly path?: string;
 }
 
-/** The ID of a backup, or the start of a copy's ID. Pure. */
+/** Formats a time as `YYYYMMDD-HHMMSS`, which is a backup's ID and the prefix of a safety copy's ID. Pure. */
 export function timeId(time: Date): string {
   return time.toISOString().slice(0, 19).replace(/[-:]/g, '').replace('T', '-');
 }
 
 /**
- * The copies that upgrades and restores took, oldest first: the service's snapshots on this machine, or else EBS snapshots. They use the
- * environment's current secrets. A copy whose journals are gone is left out, because its secrets went with them.
+ * Lists the safety copies of the data that upgrades and restores took, oldest first: the service's snapshots on this machine, or else EBS
+ * snapshots. They are restored with the environment's current secrets. A copy whose journals were deleted is omitted, because its secrets
+ * were deleted with them.
  */
 export async function upgradeCopies(
   session: ClusterSession,
@@ -62,7 +63,10 @@ export async function upgradeCopies(
     });
 }
 
-/** A copy has the version of the run before its own, and the version of its own run can read it too. Pure. */
+/**
+ * Builds the manifest of a safety copy. Its service version is the one that the previous run installed; the version that its own run
+ * installed can read it too. Pure.
+ */
 function describeCopy(
   { plan, node, at, data }: Copy,
   plans: readonly AcceptedPlan[],
@@ -72,7 +76,7 @@ function describeCopy(
   const before = earlier.findLast((one) => one.plan.hash !== plan)?.plan;
   if (before === undefined) return null;
   const own = earlier.findLast((one) => one.plan.hash === plan)?.plan;
-  // Safety rule: the volume of a node that was out may be days older than its snapshot.
+  // Safety rule: the volume snapshot of a node that was already down is not offered, because its data may be days older than the snapshot.
   const wasOut = own?.moves.some((one) => one.node === node && isOut(one)) === true;
   if (data.kind === 'volume' && wasOut) return null;
   const manifest: BackupManifest = {

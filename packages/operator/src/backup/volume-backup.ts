@@ -16,7 +16,7 @@ import type { LeasedSession } from '../provisioned/stack/with-cluster-lease.js';
 import { leaderOf } from './cluster-state.js';
 import { runningMembers, scriptTarget, sourceVolumesOf, stepMs } from './members.js';
 
-/** The first snapshot of a large volume can take many hours (ms). */
+/** Timeout for an EBS snapshot to complete (ms). The first snapshot of a large volume can take many hours. */
 const completionMs = 24 * 3_600_000;
 
 /** Takes an EBS snapshot of the leader's volume, waits until it is complete, and verifies it on a follower. */
@@ -34,7 +34,8 @@ export async function backUpVolume(
   const site = { ...stack, tags: target.tags };
   const of = { node, volume: stack.nodes.find(({ name }) => name === node)?.volumeId ?? '' };
   const snapshot = await startSnapshot(session.clients.ec2, site, { ...of, tags: { [tagKeys.backup]: id } });
-  // Safety rule: a former leader may have been rewinding its data when the snapshot was taken.
+  // Safety rule: the backup fails if the leader has changed, because a former leader may have been rewinding its data when the snapshot was
+  // taken.
   if ((await leaderOf(session, opened.eyes, stack)).node !== node) {
     const because = 'The leader changed during the backup.';
     throw CommandFailed.of('member-unhealthy', 4, because, session.typed.again);

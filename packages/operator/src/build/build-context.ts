@@ -19,11 +19,11 @@ import { say } from '../program/say.js';
 /** The settings of a build that depend on the definition. */
 export type BakeSettings = Pick<BuildSettings, 'ec2' | 'kmsKey' | 'onSources' | 'tags'>;
 
-/** The effects of `moult build` on the cloud. */
+/** The cloud operations that `moult build` needs. */
 export interface BuildContext {
-  /** The account of the credentials. */
+  /** The id of the AWS account that the credentials belong to. */
   readonly account: string;
-  /** A client that retries. Every call that `build` makes with it is idempotent. */
+  /** Returns an EC2 client for a region. It retries, which is safe because every call that `build` makes with it is idempotent. */
   readonly ec2: (region: string) => Promise<EC2Client>;
   /** Builds and boot-tests the image of a definition, or finds it unchanged. */
   readonly bake: (
@@ -73,7 +73,7 @@ export async function openBuildContext(
 }
 
 /**
- * The account of the credentials.
+ * Returns the id of the AWS account that the credentials belong to.
  * @throws {CommandFailed} (1) if they are missing or rejected.
  */
 export async function accountOf(cloud: CloudAccess): Promise<string> {

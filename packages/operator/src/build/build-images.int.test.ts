@@ -28,7 +28,8 @@ const ec2 = ({ endpoint, region, credentials }: LocalCloud) =>
   new EC2Client({ endpoint, region, credentials });
 
 async function boot(cloud: LocalCloud, ImageId: string): Promise<string> {
-  // The clouds of one machine cannot use the same address block, so the default VPC is avoided.
+  // Each cloud gets a VPC with its own CIDR block instead of the default VPC, because two local clouds on one host cannot use the same
+  // block.
   const CidrBlock = cloud === home ? '10.213.1.0/24' : '10.213.2.0/24';
   const { Vpc } = await ec2(cloud).send(new CreateVpcCommand({ CidrBlock }));
   const { Subnet } = await ec2(cloud).send(new CreateSubnetCommand({ VpcId: Vpc?.VpcId, CidrBlock }));
@@ -81,7 +82,7 @@ const as = (first: LocalCloud, second = first): BuildCloud => ({
   bake,
 });
 
-/** The image that `apply` would take in a cloud. */
+/** Returns the image that `apply` would use in a cloud. */
 async function imageIn(cloud: LocalCloud, project: BuildProject): Promise<string> {
   const [pinned] = await project.pins();
   const place = { account: cloud.accountId, region: cloud.region };

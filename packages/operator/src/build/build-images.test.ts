@@ -238,7 +238,7 @@ test.each(['js', 'ts'])(
     );
     await use("environments: { prod: { service: { version: '3.5.30' } } }");
     await expect(project.build(cloud)).rejects.toThrow('repository of that package');
-    // The package's only pin is now unused.
+    // After this edit, no environment uses the image that the installed package's lock file pins.
     await use(`environments: { prod: { service: { version: '3.5.30' } },
     local: { image: { folder: '.', scripts: [] } } }`);
     await project.build(cloud, 'local');

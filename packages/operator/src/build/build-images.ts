@@ -25,10 +25,10 @@ import {
 /** One run of `moult build`. */
 export interface BuildRequest {
   readonly invocation: DefinedInvocation;
-  /** Default: every environment. */
+  /** The environment to build for. Default: every environment. */
   readonly environment: string | undefined;
   readonly say: (line: string) => void;
-  /** Called once, with the first environment that needs the cloud. */
+  /** Opens the cloud context. It is called once, with the first environment that needs the cloud. */
   readonly open: (first: DefinedCluster) => Promise<BuildContext & Disposable>;
 }
 
@@ -50,7 +50,8 @@ export async function buildImages({ invocation, environment, say, open }: BuildR
     cluster: options.cluster,
     environment,
   });
-  // All environments are resolved, because the others also decide where an image is built and which pins are in use.
+  // Resolves every environment, not only the selected one, because the others also decide where an image is built and which pinned images
+  // are in use.
   const clusters = await Promise.all(
     chosen.map((written) =>
       Promise.all(Object.keys(written.environments).map((name) => definedCluster(invocation, written, name))),
@@ -71,7 +72,7 @@ export async function buildImages({ invocation, environment, say, open }: BuildR
       if (options.locked !== true) await dropUnusedPins(run, provisioned);
     }
   } finally {
-    // Also after a failure: the next run finds the pin, and would not mention the file.
+    // The changed lock file is reported even after a failure, because the next build would find the image pinned and not mention the file.
     if (run.changed.size > 0)
       say(`${lockFileName} has changed. Commit it, so that every environment runs these images.`);
   }
@@ -89,7 +90,10 @@ function isSelected(cluster: DefinedCluster, environment: string | undefined): b
   return environment === undefined || cluster.environment === environment;
 }
 
-/** Returns the selected environments that need the credentials of another account. */
+/**
+ * Builds a recipe's image if needed, and copies or shares it. Returns the selected environments that need the credentials of another
+ * account.
+ */
 async function buildRecipe(run: Run, recipe: Recipe): Promise<readonly DefinedCluster[]> {
   const { context, options, environment } = run;
   const selected = recipe.filter((one) => isSelected(one, environment));
@@ -105,7 +109,8 @@ async function buildRecipe(run: Run, recipe: Recipe): Promise<readonly DefinedCl
     const request = pinned === null ? null : { cluster, pinned, tags: imageTagsFor(recipe, cluster) };
     if (request !== null && isCovered(cluster, context.account)) await provideImage(context, request);
     else if (request?.pinned.account === context.account) await shareWith(context, request);
-    // These credentials can do nothing for the environment, which is an error if it was named.
+    // The current credentials belong to neither the environment's account nor the image's. That is an error only if the user named this
+    // environment.
     else if (environment !== undefined) requireAccount(cluster, context.account);
   }
   return selected.filter((one) => !isCovered(one, context.account));

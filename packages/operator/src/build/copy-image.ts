@@ -9,10 +9,10 @@ import type { PinnedImage } from '../definition/lock-file.js';
 import { imageIdentity } from '../definition/resolved.js';
 import type { BuildContext } from './build-context.js';
 
-/** AWS gives no upper bound for a copy between regions. A later run resumes the wait. */
+/** Timeout for copying an image between regions (ms). AWS gives no upper bound; after a timeout, the next build resumes the wait. */
 const copyMs = 3_600_000;
 
-/** A copy that an environment needs. */
+/** A request to copy a pinned image into an environment's region and account. */
 export interface CopyRequest {
   readonly cluster: DefinedCluster;
   readonly pinned: PinnedImage;
@@ -57,10 +57,10 @@ export async function ensureCopy(
 function copyCommand({ cluster, pinned, tags }: CopyRequest, now: Date): CopyImageCommand {
   const { imageId, region, sources, vpcBlocks, refreshed } = pinned;
   const { definition, access } = cluster;
-  // After `--refresh`, only the pin has the new time.
+  // Takes the time of the last `--refresh` from the lock file, because it is part of the image's version but not of the definition.
   const image = { ...definition.image, ...(refreshed === undefined ? {} : { refreshed }) };
   const { name, version } = imageIdentity({ ...definition, image });
-  // The request sets the tags, so the next run finds the copy even if this one is killed before the response.
+  // The tags are set in the CopyImage request itself, so the next build finds the copy even if this one is killed before the response.
   const Tags = tagList({
     ...tags,
     Name: `${name} ${version}`,
@@ -78,7 +78,8 @@ function copyCommand({ cluster, pinned, tags }: CopyRequest, now: Date): CopyIma
     Description: `Copy of ${imageId} in ${region}, by Moult`,
     Encrypted: true,
     ...(access.kmsKey === undefined ? {} : { KmsKeyId: access.kmsKey }),
-    // Covers the SDK's retries. A token derived from the pin would keep returning a failed or deleted copy.
+    // A random idempotency token covers the SDK's retries. A token derived from the source image would keep returning a failed or deleted
+    // copy.
     ClientToken: randomUUID(),
     TagSpecifications: [
       { ResourceType: 'image', Tags },

@@ -18,7 +18,7 @@ export async function pinImage(
   const { account } = context;
   const { region } = locationOf(builder);
   requireUsableKey(recipe, builder, { account, region });
-  // The time is part of the image's version, so the builder cannot find the previous image unchanged.
+  // `--refresh` adds the current time to the image's version, so that the builder does not reuse the previous image.
   const refreshed = refresh ? { refreshed: context.now().toISOString() } : {};
   const definition = { ...builder.definition, image: { ...builder.definition.image, ...refreshed } };
   const { name, service } = definition;
@@ -45,7 +45,7 @@ export async function pinImage(
     ...(vpcBlocks === undefined ? {} : { vpcBlocks }),
     ...refreshed,
   };
-  // Read only now, because a build takes minutes and another command may have changed the file.
+  // The lock file is read only after the build, which takes minutes in which another command may have changed it.
   const lock = await readLockFile(builder.imageFolder);
   const pins = { ...lock[name], [recipeDigest(definition)]: pinned };
   await writeLockFile(builder.imageFolder, { ...lock, [name]: pins });

@@ -51,7 +51,8 @@ async function usableOriginal(context: BuildContext, { cluster, pinned }: CopyRe
   const image = await publishedImage(await context.ec2(region), imageId, context.signal);
   const isOwn = account === context.account;
   if (image?.State === 'available') {
-    // Another account's tags are invisible. Its image is listed only while it is shared, and revoking it ends that.
+    // Only an image in this account has its status tag checked, because another account's tags are invisible. Revoking a shared image stops
+    // sharing it, so it would not be listed.
     if (isOwn) requireTested(image, cluster);
     return image;
   }
@@ -60,7 +61,10 @@ async function usableOriginal(context: BuildContext, { cluster, pinned }: CopyRe
   throw CommandFailed.of('image-not-found', 4, because, cluster.hints.other('build'));
 }
 
-/** Reads are eventually consistent, so an image that was published a moment ago may still be listed as a candidate. */
+/**
+ * Describes an image, waiting while it is tagged as a candidate: EC2 reads are eventually consistent, so a just-published image may still
+ * show that tag.
+ */
 function publishedImage(ec2: EC2Client, imageId: string, signal: AbortSignal): Promise<Image | undefined> {
   return poll<Image | undefined>(
     async () => {
@@ -84,7 +88,10 @@ function unusable(problem: string, { hints }: DefinedCluster): CommandFailed {
   return CommandFailed.of('image-not-found', 4, because, hints.other('build', '--refresh'));
 }
 
-/** Makes no change if the image has the tags, so that a pipeline needs only read access for an unchanged image. */
+/**
+ * Adds the user's tags to an image and its snapshots. It makes no call if they are present, so that a pipeline needs only read access for
+ * an unchanged image.
+ */
 async function addTags(ec2: EC2Client, image: Image, tags: CopyRequest['tags']): Promise<void> {
   const present = tagRecord(image.Tags);
   if (Object.entries(tags).every(([key, value]) => present[key] === value)) return;

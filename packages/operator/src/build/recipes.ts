@@ -29,7 +29,7 @@ export function isCovered({ access }: DefinedCluster, account: string): boolean 
   return (access.account ?? account) === account;
 }
 
-/** Whether a folder belongs to an installed package. The next installation would discard a change to it. Pure. */
+/** Whether a folder is inside `node_modules`, where the next installation would discard any change. Pure. */
 export function isInstalled(folder: string): boolean {
   return folder.split(sep).includes('node_modules');
 }
@@ -70,7 +70,7 @@ export function requireUsableKey(
 }
 
 /**
- * EC2 accepts an unusable key at first and fails minutes later, so the key's region is checked here. Pure.
+ * Checks that the environment's KMS key is in its region, because EC2 accepts an unusable key at first and fails only minutes later. Pure.
  * @throws {CommandFailed} (1)
  */
 export function requireKeyIn(cluster: DefinedCluster, region: string): void {
@@ -94,7 +94,7 @@ export function imageTagsFor(recipe: Recipe, { access }: DefinedCluster): Readon
   );
 }
 
-/** The lock without those pins of a cluster that none of these environments uses. Pure. */
+/** Returns the lock file's content without the cluster's pinned images that none of these environments uses. Pure. */
 export function withoutUnusedPins(
   lock: ImageLock,
   name: string,

@@ -11,19 +11,28 @@ import { polled } from './polled.js';
 
 const minute = 60_000;
 
-/** Metrics of a replaced node are missing for a few periods. An alarm without data for longer (ms) pauses the run. */
+/**
+ * An alarm that has no data for longer than this (ms) pauses the run. A shorter gap is normal, because a replaced node's metrics are
+ * missing for a few periods.
+ */
 const noDataMs = 5 * minute;
 
 /** CloudWatch evaluates an alarm once a minute. */
 const evaluationMs = minute;
 
-/** The default watch time (ms) for a composite alarm, whose periods are unknown, and the limit of the default for all others. */
+/**
+ * How long alarms are watched after a node by default (ms): `compositeMs` for a composite alarm, whose periods are unknown, and at most
+ * `maxMs` for any alarm.
+ */
 const defaultWatch = { compositeMs: 5 * minute, maxMs: 15 * minute };
 
-/** Reads the named alarms. Those that do not exist are absent. */
+/** Reads the states of the named CloudWatch alarms. Alarms that do not exist are omitted from the result. */
 export type ReadAlarms = (names: readonly string[], signal: AbortSignal) => Promise<readonly AlarmState[]>;
 
-/** CloudWatch alarms as a check: before each node, during its bake time, and afterwards until they would have fired. */
+/**
+ * Creates a check of CloudWatch alarms. It runs before each node, during the node's bake time, and afterwards for as long as an alarm could
+ * take to fire.
+ */
 export function alarmCheck(options: AlarmOptions, read: ReadAlarms): Check {
   const names = [...new Set(options.names)].sort();
   let noDataSince = new Map<string, number>();
@@ -46,7 +55,7 @@ export function alarmCheck(options: AlarmOptions, read: ReadAlarms): Check {
     deadlineMs: minute,
     retryMs: 5_000,
     freshMs: 10_000,
-    // The watch time and the limit for missing data end every wait before this.
+    // This overall timeout is never reached, because the watch time and the limit for missing data end every wait earlier.
     waitMs: 48 * 60 * minute,
     start: (event) => polled((signal) => check(event, signal)),
   };
@@ -73,7 +82,7 @@ function noData(since: ReadonlyMap<string, number>, now: number): CheckResult | 
     : { kind: 'wait', says: `no data yet: ${[...since.keys()].join(', ')}` };
 }
 
-/** The bake time is shorter than an alarm's period, so the alarms are watched for longer after a node. */
+/** Keeps watching the alarms after a node is replaced, because the bake time is shorter than an alarm needs to fire. */
 function watched(
   alarms: readonly AlarmState[],
   { watchSeconds }: AlarmOptions,

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { CheckedRun } from '../testing/checked-run.js';
 import { approvalCheck } from './approval.js';
 
-/** An approval whose prompts get these answers. Null: there is no terminal. */
+/** Creates an approval check whose prompts get these answers. With null, there is no terminal. */
 function approval(when: 'canary' | 'every-node', answers: string[] | null) {
   return approvalCheck(when, {
     holder: 'ops@laptop',

@@ -18,7 +18,7 @@ export interface Approver {
 /** An unanswered prompt holds the cluster's lease, so the run pauses after this long (ms). */
 const promptMs = 30 * 60_000;
 
-/** Long enough (ms) to read a terminal's buffered input. */
+/** How long (ms) the terminal's buffered input is read and discarded before a prompt. */
 const discardMs = 200;
 
 /** Asks for approval on the terminal. Without one, it pauses the run, and `resume` approves. */
@@ -41,7 +41,7 @@ async function approve(
   signal: AbortSignal,
 ): Promise<CheckResult> {
   const approvedBy = async (by: string, how: string): Promise<CheckResult> => {
-    // The credentials are those of this process, and say nothing about another one.
+    // The journal records the AWS identity only if this process's user approved, because the credentials of another process are unknown.
     const arn = by === holder ? await caller().catch(() => null) : null;
     return { kind: 'continue', says: `approved by ${by}${arn === null ? '' : ` as ${arn}`}${how}` };
   };

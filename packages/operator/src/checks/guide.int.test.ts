@@ -16,7 +16,7 @@ test("the guide's hooks post to a chat, silence each node, and wait for the erro
     void text(request).then((body) => {
       const earlier = bodies.get(request.url ?? '') ?? [];
       bodies.set(request.url ?? '', [...earlier, body]);
-      // The first query fails and the second is empty.
+      // The fake metrics server fails the first query and returns no result for the second.
       const result = earlier.length < 2 ? [] : [{ value: [0, '0.002'] }];
       response.statusCode = request.url === '/api/v1/query' && earlier.length === 0 ? 503 : 200;
       response.end(JSON.stringify({ data: { result } }));

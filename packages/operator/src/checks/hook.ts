@@ -6,7 +6,7 @@ import { type Check, type CheckEvent, type CheckResult, errorMessage } from '@mo
 import type { HookOptions } from '../config/define-cluster.js';
 import { polled } from './polled.js';
 
-/** `EX_TEMPFAIL` of sysexits.h: try again later. */
+/** The exit code with which a hook asks to be run again later: `EX_TEMPFAIL` of sysexits.h. */
 const waitCode = 75;
 
 /** Only the end of a hook's output is kept, so that a flood costs no memory. */
@@ -24,7 +24,7 @@ export interface HookSubject {
   readonly cluster: string;
 }
 
-/** A command as a check. It runs in the working folder, with this process's variables. */
+/** Creates a check that runs a user's hook command in the working folder, with this process's environment variables. */
 export function hookCheck(hook: HookOptions, subject: HookSubject): Check {
   const { name, on, command, timeoutSeconds = 60, waitMinutes = 30 } = hook;
   return {
@@ -74,14 +74,14 @@ async function runHook(
   input: object,
   signal: AbortSignal,
 ): Promise<CheckResult> {
-  // Its own process group keeps Ctrl-C away, and lets a cancellation reach its children.
+  // The hook gets its own process group, so that Ctrl-C does not reach it and a cancellation can signal its children too.
   const child = spawn(program, args, { detached: true, stdio: 'pipe' });
   let output = '';
   for (const stream of [child.stdout, child.stderr])
     stream
       .setEncoding('utf8')
       .on('data', (text: string) => (output = (output + text).slice(-tailCharacters)));
-  // A hook need not read its input.
+  // Write errors are ignored, because a hook need not read its standard input.
   child.stdin.on('error', () => undefined).end(`${JSON.stringify(input)}\n`);
   signal.addEventListener('abort', () => void terminate(child));
   const closed = once(child, 'close').catch(() => undefined);
@@ -111,6 +111,6 @@ async function terminate({ pid }: ChildProcess): Promise<void> {
     await sleep(killAfterMs);
     process.kill(-pid, 'SIGKILL');
   } catch {
-    // The process group has exited.
+    // Sending a signal fails if the process group has already exited.
   }
 }

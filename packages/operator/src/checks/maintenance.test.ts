@@ -56,7 +56,7 @@ test.each([
     const checks: Check[] = [
       { ...window, start: (event) => window.start({ ...event, now: event.now + offset }) },
     ];
-    // The canary has time to start, and the second node has not.
+    // Sets the clock so that the window has enough time left for the canary, but not for the second node.
     let offset = Date.parse(closes) - 45 * minute - 12_000 - time.now;
     expect(await run.run(checks)).toMatchObject({
       kind: 'paused',

@@ -5,10 +5,13 @@ import { weekdays } from './schema.js';
 const minute = 60_000;
 const minutesPerDay = 24 * 60;
 
-/** A run waits this long (ms) for a window. It pauses for a later one, because waiting holds the lease and a CI job. */
+/**
+ * The longest time (ms) that a run waits for a maintenance window to open. For a later window it pauses, because waiting holds the lease
+ * and a CI job.
+ */
 const waitMs = 10 * minute;
 
-/** Two weeks, because a weekly window may fall into the hour that daylight saving time skips. */
+/** How far ahead to search for a window: two weeks, because a weekly window may fall into the hour that daylight saving time skips. */
 const searchMinutes = 15 * minutesPerDay;
 
 /** A wall-clock time: the index into `weekdays`, and minutes since midnight. */
@@ -79,7 +82,7 @@ function localTime(format: Intl.DateTimeFormat, at: number): LocalTime {
   };
 }
 
-/** A window that passes midnight belongs to the day on which it starts. */
+/** Whether a local time is inside a maintenance window. A window that passes midnight belongs to the day on which it starts. */
 function contains({ days = weekdays, start, end }: WindowOptions, { day, minutes }: LocalTime): boolean {
   const startsOn = (index: number): boolean => days.some((one) => one === weekdays[(index + 7) % 7]);
   const [from, to] = [minutesOf(start), minutesOf(end)];
@@ -92,7 +95,10 @@ function minutesOf(time: string): number {
   return hours * 60 + minutes;
 }
 
-/** The configured time plus the bake, or the slowest node of this runner. Earlier nodes may include the time of a halt. */
+/**
+ * Estimates how long the next node or conversion takes: the configured time plus the bake time, or the slowest node measured by this
+ * process if that is longer. Earlier nodes are ignored, because their times may include a halt.
+ */
 function expectedMs(
   { nodeMinutes = 10, conversionMinutes = 60 }: MaintenanceOptions,
   { at, node, plan, progress }: CheckEvent,

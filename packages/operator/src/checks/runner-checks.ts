@@ -11,18 +11,18 @@ import { checksSchema } from './schema.js';
 
 /** A command's checks, and everything that they need. */
 export interface CheckSetup extends Pick<Approver, 'caller' | 'holder'> {
-  /** The key `checks` of the local configuration. It is validated on use, so that a mistake in it never blocks a repair. */
+  /** The `checks` setting of `moult.config.ts`. It is validated only when used, so that a mistake in it never blocks a repair. */
   readonly given: unknown;
   readonly subject: HookSubject;
   readonly client: ClientOptions;
 }
 
 /**
- * Validates the key `checks`. Undefined counts as empty.
+ * Validates the `checks` setting of `moult.config.ts`. Undefined counts as empty.
  * @throws {CommandFailed} (1) with every mistake.
  */
 export function parseChecks(given: unknown): CheckOptions {
-  // The round trip drops keys whose value is undefined, and the checks that an environment turns off.
+  // Converting to JSON and back drops keys whose value is undefined, and the checks that an environment sets to `false`.
   const text = JSON.stringify(given ?? {}, (key, value: unknown) =>
     value === false && (key === 'alarms' || key === 'maintenance') ? undefined : value,
   );
@@ -36,8 +36,8 @@ export function parseChecks(given: unknown): CheckOptions {
 }
 
 /**
- * The configured checks, in the order in which they run at each point. Hooks follow windows and alarms, so that a hook silences a node only
- * once it may begin.
+ * Creates the configured checks, in the order in which they run. Hooks come after maintenance windows and alarms, so that a hook mutes a
+ * node's alerts only once its replacement may begin.
  * @throws {CommandFailed} (1) if the configuration is invalid.
  */
 export function configuredChecks(setup: CheckSetup | undefined): readonly Check[] {
@@ -52,7 +52,7 @@ export function configuredChecks(setup: CheckSetup | undefined): readonly Check[
 }
 
 /**
- * The part of an IAM policy's scope that the key `checks` determines.
+ * Returns whether the operator's IAM policy must allow reading CloudWatch alarms, according to the `checks` setting.
  * @throws {CommandFailed} (1) if the configuration is invalid.
  */
 export function alarmScope(given: unknown): { readonly readsAlarms?: true } {

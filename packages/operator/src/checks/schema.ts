@@ -47,7 +47,7 @@ const day = lowerCase
   .transform((name) => (/^(sun|mon|tues|wednes|thurs|fri|satur)day$/.test(name) ? name.slice(0, 3) : name))
   .pipe(z.enum(weekdays, `must be one of ${weekdays.join(', ')}`));
 
-/** An offset such as +01:00 is accepted too. Abbreviations are not, because they are ambiguous: ICU reads BST as Bangladesh. */
+/** Whether a name is an IANA time zone or an offset such as +01:00. Abbreviations are refused as ambiguous: ICU reads BST as Bangladesh. */
 function isTimeZone(name: string): boolean {
   if (/^[a-z]+$/i.test(name) && !/^(utc|gmt)$/i.test(name)) return false;
   try {

@@ -30,23 +30,23 @@ export interface Account {
   readonly clients: Clients;
   readonly cloud: CloudAccess;
   readonly region: string;
-  /** The only source of service definitions. */
+  /** The services that this program supports. Service definitions are never loaded from anywhere else. */
   readonly services: readonly ServiceEntry[];
-  /** The route to the machines, if the operator gave one. */
+  /** The SSH route to the instances (`--via`), if the operator gave one. */
   readonly via?: string;
-  /** Twelve digits. */
+  /** The twelve-digit AWS account id. */
   readonly id: string;
   readonly stateBucket: string;
   /** Cache of journal entries. They are immutable, so only newer ones are fetched. */
   readonly entries: Map<string, readonly Entry[]>;
   /** Overrides of the engine's settings. */
   readonly settings: Readonly<Record<string, unknown>>;
-  /** The key `checks` of the local configuration, unvalidated. */
+  /** The `checks` setting of `moult.config.ts` (hooks, alarms, approval and maintenance windows), not yet validated. */
   readonly checks?: unknown;
   /** The cluster's name and environment in `moult.config.ts`, if it is defined there. */
   readonly definedAs?: { readonly cluster: string; readonly environment: string };
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Folder of adopted clusters on this machine. */
+  /** The local folder for the reports and snapshots of adopted clusters. */
   readonly folder: string;
   readonly say: (line: string) => void;
   readonly interrupts: Interrupts;

@@ -6,7 +6,7 @@ import { adoptable } from '../../testing/adopted-account.js';
 import { awsClients, named } from '../../testing/aws-clients.js';
 import { accessParameter, memberAccess } from './member-access.js';
 
-/** An account without parameters: a token in a variable or a file needs none. */
+/** Fake AWS clients without any SSM parameter, which a token from a variable or a file does not need. */
 const clients = awsClients({});
 
 let folder: string;

@@ -10,7 +10,10 @@ import {
 import { readSaved } from '../../program/read-saved.js';
 import type { Account } from './account.js';
 
-/** The operator's credentials. They are read from the variables of the service's own command line, and never stored. */
+/**
+ * The operator's credentials for the service. They are read from the environment variables that the service's own CLI uses, and are never
+ * stored.
+ */
 export interface MemberAccess extends Pick<AdoptedConnection, 'login'> {
   readonly tls: ClientTls;
   /** The values of the `AdoptionSupport.secrets` variables that are set. */
@@ -54,7 +57,10 @@ async function secretsOf(
   return secrets;
 }
 
-/** The SSM parameter with the token or password; undefined if a variable or a file has it. */
+/**
+ * Returns the name of the SSM parameter that holds the service's token or password; undefined if an environment variable or a file supplies
+ * it.
+ */
 export function accessParameter(
   variables: LoginVariables | undefined,
   environment: Environment,
@@ -118,7 +124,7 @@ async function secretOf(
   }
 }
 
-/** Editors end a file with a line break, which is not part of the password. */
+/** Removes the trailing line break that editors add to a file, which is not part of the password. */
 function withoutLineEnd(text: string): string {
   return text.replace(/\r?\n$/, '');
 }

@@ -46,7 +46,7 @@ test('the clients of an adopted Consul cluster use the recorded port and the tok
   expect(requests).toEqual(['/v1/kv/k t-1']);
 });
 
-// Safety rule: the shortest bake time derives from the election timeout.
+// Safety rule: an election timeout must always be known, because the minimum bake time is derived from it.
 test('an adopted Consul cluster has the default election timeout until its members report one', () => {
   const { traits } = adoptable.consul.rules({ members: [], guard: { kind: 'unread' }, unsafe: [] }, '1.15.0');
   expect(traits.electionTimeoutMs).toBe(5_000);

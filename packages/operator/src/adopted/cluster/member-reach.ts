@@ -12,7 +12,10 @@ export interface MemberReach {
   readonly now: () => number;
 }
 
-/** The connection that a service receives. Reuse it: a service may cache its login per connection. */
+/**
+ * Creates the `ClusterConnection` through which a service's code reaches the members. Callers should reuse it, because a service may cache
+ * its login per connection.
+ */
 export function connectionOf(reach: MemberReach): ClusterConnection {
   const { tls, login, secrets = new Map<string, string>() } = reach.access;
   return {
@@ -39,7 +42,10 @@ export function connectionOf(reach: MemberReach): ClusterConnection {
 
 const noMembersSeen: ServiceSeen = { members: [], guard: { kind: 'unread' }, unsafe: [] };
 
-/** Observes members outside a run. Observing reads no rules and writes no snapshot. */
+/**
+ * Creates an observer of the members for use outside a run. If a driver serves as the observer, it gets placeholder rules and no snapshot
+ * folder, because observing uses neither.
+ */
 export function memberObserver(
   service: ServiceDefinition,
   connection: ClusterConnection,

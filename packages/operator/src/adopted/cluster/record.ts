@@ -11,13 +11,16 @@ export interface AdoptedCluster {
   readonly name: string;
   /** The name of a service definition. */
   readonly service: string;
-  /** Present if the team's own file described the service. The file itself stays in their working folder. */
+  /**
+   * Set if the service is described by the user's own `NAME.moult.yaml`. That file stays in the user's working folder and is not stored
+   * here.
+   */
   readonly ownDescription?: true;
-  /** Its systemd unit, without `.service`. */
+  /** The service's systemd unit, without `.service`. */
   readonly unit: string;
   readonly login: {
     readonly user: string;
-    /** The EC2 key pair that its instances were launched with; null if none. */
+    /** The EC2 key pair that the cluster's instances were launched with; null if none. */
     readonly keyPair: string | null;
     readonly reachedAt: 'private' | 'public';
   };
@@ -29,7 +32,7 @@ export interface AdoptedCluster {
 /** A node and its member's API endpoint. */
 export interface MemberNode extends AdoptedNode {
   readonly api: MemberApi;
-  /** The Auto Scaling group of its instance, if any. */
+  /** The Auto Scaling group of the node's instance, if any. */
   readonly group?: string;
 }
 

@@ -5,7 +5,10 @@ import { z } from 'zod';
 import type { Account } from './account.js';
 import { adoptedPlace } from './record.js';
 
-/** The value reaches `ssh` on other operators' machines, so it must contain nothing that a shell would expand. */
+/**
+ * The schema of a saved `--via` route. The value is passed to `ssh` on other operators' machines, so it must contain nothing that a shell
+ * would expand.
+ */
 const routeSchema = z.object({
   version: z.literal(1),
   via: z
@@ -14,7 +17,7 @@ const routeSchema = z.object({
     .refine((text) => readVia(text) !== null),
 });
 
-/** A separate object, because released versions refuse a `cluster.json` with an unknown field. */
+/** The S3 location of the saved route. It is separate from `cluster.json`, because earlier Moult versions reject unknown fields there. */
 function locationOf(
   { stateBucket }: Account,
   name: string,

@@ -62,7 +62,7 @@ export async function adoptableServices(
     .map(forAdoption);
 }
 
-/** The record's note of where the description of a service came from. Pure. */
+/** Returns the adoption record's `ownDescription` field, which is set if the user's own file describes the service. Pure. */
 export function descriptionSource(
   services: readonly ServiceEntry[],
   name: string,
@@ -72,7 +72,8 @@ export function descriptionSource(
 
 /**
  * Loads the service of an adopted cluster.
- * @throws {CommandFailed} (1) if a shipped service would stand in for the team's own description, whose checks may be stricter.
+ * @throws {CommandFailed} (1) if the cluster was adopted with the user's own description file and that file is missing. A built-in service
+ * is no substitute, because the user's checks may be stricter.
  */
 export async function recordedService(
   services: readonly ServiceEntry[],

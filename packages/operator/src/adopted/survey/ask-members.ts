@@ -6,11 +6,14 @@ import type { AdoptableService } from '../cluster/services.js';
 import type { Finding } from './finding.js';
 import { reasonOf } from './member-api.js';
 
-/** The first observation may come too soon after an election. */
+/** How often the members' health is queried before problems are reported, because the first query may come too soon after an election. */
 const looks = 3;
 const pauseMs = 1_500;
 
-/** Why a member that responds does not report its name. `configuration`: the files that its command line names. Pure. */
+/**
+ * Builds the finding for a member that responds but does not report its name. `configuration` lists the configuration files on its command
+ * line. Pure.
+ */
 export function identityFailure(
   adoption: AdoptionSupport,
   error: unknown,
@@ -38,7 +41,7 @@ function accessDenied({ login }: AdoptionSupport, node: string, says: string): F
   };
 }
 
-/** Who may read a key; `unknown` if no member responded. */
+/** The kind of client that the service allows to read a key; `unknown` if no member responded. */
 export type Readers = 'everybody' | 'with-certificate' | 'who-logs-in' | 'unknown';
 
 /** The members, and the findings that make it unsafe to stop one. */
@@ -76,8 +79,8 @@ export async function askMembers(service: AdoptableService, reach: MemberReach):
 const anyKey = 'moult/created';
 
 /**
- * Reads a key without a login or a token, because access control may be on and still allow anonymous reads. If that succeeds with the operator's
- * client certificate, it is repeated without it.
+ * Determines which clients can read data, by reading a key without credentials: access control may be on and still allow anonymous reads.
+ * If the read succeeds with the operator's client certificate, it is repeated without it.
  */
 export async function readersOf(
   { nodes, access: { tls } }: Pick<MemberReach, 'access' | 'nodes'>,
@@ -91,7 +94,7 @@ export async function readersOf(
       continue;
     }
     if (tls.cert === undefined) return 'everybody';
-    // The error is a TLS alert or only a closed connection, depending on the TLS version.
+    // Any error counts as "certificate required", because it is a TLS alert or just a closed connection, depending on the TLS version.
     return read(name, { tls: tls.ca === undefined ? {} : { ca: tls.ca } }).then(
       () => 'everybody',
       () => 'with-certificate',

@@ -12,7 +12,10 @@ export function companionsOf(server: ServerFacts): readonly Companion[] {
   });
 }
 
-/** Refuses a companion's database that would be lost with the root volume, or given to the member's user. Pure. */
+/**
+ * Refuses a companion service's database that is on the root volume, where it would be lost, or overlaps the member's data directory, where
+ * its owner would change. Pure.
+ */
 export function judgeCompanionData(companion: CompanionFacts, server: ServerFacts): readonly Finding[] {
   const { unit, data, kind, logsOnRoot } = companion;
   if (kind === 'directory' || (hasOwnDirectory(companion, server) && !logsOnRoot)) return [];

@@ -38,7 +38,7 @@ export async function confirmHostKeys(
   if (unknown.length === 0 || confirmKeys === null) return { confirmed: [], findings: unknown.map(refused) };
   const shown = await Promise.all(
     unknown.map(({ instance, target }) =>
-      // No login takes place, so any user name works.
+      // Only the host key is fetched and no login takes place, so any user name works.
       shownHostKey({ ...target, user: user ?? 'admin' }, account.interrupts.first).then(
         (key): ConfirmedMachine => ({ instance, target, key }),
         (error: unknown) =>

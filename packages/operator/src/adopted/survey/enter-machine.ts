@@ -59,7 +59,7 @@ const advice = {
   authentication: 'Specify the user with --user, and a key with --identity-file.',
 } as const;
 
-/** An instance that was launched without a key pair often has no SSH login at all. */
+/** The advice for an instance that was launched without a key pair, which often has no SSH login at all. */
 export const withoutKeyPair =
   'The instance has no key pair. Moult needs SSH, and Session Manager alone is not enough: authorize a key on the machine, and in the new image or user data.';
 

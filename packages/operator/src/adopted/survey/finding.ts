@@ -5,9 +5,9 @@ export type Finding = FindingText &
   ({ readonly kind: 'fact' | 'warning' } | { readonly kind: 'refused'; readonly reason: Reason });
 
 interface FindingText {
-  /** Absent if the finding concerns the whole cluster. */
+  /** The node that the finding is about; absent if it concerns the whole cluster. */
   readonly node?: string;
-  /** A sentence. */
+  /** The description of the finding, as one sentence. */
   readonly says: string;
   /** The remedy: a sentence, or lines to add to a file. */
   readonly next?: string;

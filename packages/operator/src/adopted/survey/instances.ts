@@ -47,7 +47,7 @@ function missing(meant: InstanceSelection, found: readonly InstanceSurvey[]): re
   }
 }
 
-/** An upgrade gives all nodes the same image. */
+/** Refuses instances with different CPU architectures, because an upgrade gives all nodes the same image. */
 function architectures(found: readonly InstanceSurvey[]): readonly Finding[] {
   const all = [...new Set(found.map(({ architecture }) => architecture))];
   return all.length < 2
@@ -84,7 +84,8 @@ function judgeInstance(instance: InstanceSurvey): readonly Finding[] {
     ...(rootIsLocal || root === undefined
       ? [refused('root-not-replaceable', 'its root device is not an EBS volume, and cannot be replaced.')]
       : []),
-    // EC2 User Guide, "Replace a root volume". Its exception, Mac instances, runs no systemd.
+    // Bare metal instances do not support root volume replacement (EC2 User Guide, "Replace a root volume"). Mac instances are the
+    // exception, but they run no systemd.
     ...(instanceType.includes('.metal')
       ? [
           refused(

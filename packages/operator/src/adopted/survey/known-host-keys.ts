@@ -22,7 +22,7 @@ export async function knownHostKeys(
   if (first === undefined) return [];
   const env = childEnvironment('ssh', environment);
   const words = async (program: string, args: readonly string[]): Promise<string> => {
-    // Exit code 1 means that the host or the file was not found.
+    // A failure counts as no output, because `ssh-keygen -F` exits with an error if the host or the file is not found.
     const { stdout } = await run(program, [...args], { env, timeout: readMs }).catch(() => ({ stdout: '' }));
     return stdout;
   };
@@ -34,7 +34,7 @@ export async function knownHostKeys(
   return [...new Map(keys.map((key) => [key.blob, key])).values()];
 }
 
-/** The files that `ssh -G` names. Pure. */
+/** Parses the paths of the `known_hosts` files from the output of `ssh -G`. Pure. */
 export function knownHostsFiles(settings: string, home = '~'): readonly string[] {
   return [...settings.matchAll(/^(?:user|global)knownhostsfile (.+)$/gm)]
     .flatMap(([, files = '']) => files.split(' '))

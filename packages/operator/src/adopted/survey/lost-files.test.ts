@@ -9,7 +9,7 @@ const node = (name: string, of: Partial<NodeFiles> = {}): NodeFiles => ({
   ...of,
 });
 
-// Safety rule: without such a file the member does not start on its new root volume.
+// Safety rule: a member does not start on its new root volume if a file that it needs is missing there.
 test('a missing file that a member needs is a blocker, unless the operator confirms that the image has it', () => {
   const nodes = [node('a', { needed: ['/etc/etcd/ca.pem'] }), node('b')];
   expect(judgeLostFiles(nodes, { files: 'unknown' })).toMatchObject([
@@ -21,7 +21,7 @@ test('a missing file that a member needs is a blocker, unless the operator confi
   expect(judgeLostFiles(nodes, { files: 'given' })).toMatchObject([{ kind: 'warning' }]);
 });
 
-// Safety rule: the same holds for a cluster without TLS, whose command line names no file.
+// Safety rule: missing files are detected also in a cluster without TLS, whose command line names no file.
 test('a unit, drop-in, program or environment file from after the first boot is refused', () => {
   const own = ['/etc/etcd.env', '/etc/systemd/system/etcd.service', '/usr/local/bin/etcd'];
   const found = judgeLostFiles([node('a', { own, changed: own })], { files: 'unknown' });

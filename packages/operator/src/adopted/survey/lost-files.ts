@@ -6,9 +6,12 @@ export interface NodeFiles extends Pick<ServerFacts, 'carriable' | 'changed' | '
   readonly node: string;
 }
 
-/** The operator's statements about files. */
+/** The command-line options that say which files the new image has, and which to carry over. */
 export interface FileOptions {
-  /** The new image has: `given`, all files that members need; `programs`, their programs and units. */
+  /**
+   * The files that the operator confirms are in the new image: `given` for all that members need, `programs` for only their programs and
+   * units.
+   */
   readonly files: 'given' | 'programs' | 'unknown';
   /** Further paths to carry over, absolute and normalized. */
   readonly carry?: readonly string[];
@@ -26,7 +29,7 @@ const systemFiles = [
   /^\/var\/lib\/(AccountsService|NetworkManager|PackageKit|amazon|aptitude|chrony|command-not-found|dbus|dhcp\w*|fwupd|initramfs-tools|local-cloud|logrotate|man-db|misc|mlocate|ntp\w*|os-prober|pam|plocate|polkit-1|private|python|selinux|sgml-base|shells\.state|sss|sudo|systemd|ubuntu-\w+|ucf|unattended-upgrades|update-\w+|urandom|usbutils|vim|xml-core|yum)(\/|$)/,
 ];
 
-/** A new root volume must keep its own accounts, mounts and identity. */
+/** Paths that are never copied to a new root volume, because it must keep its own accounts, mounts and machine identity. */
 const neverCarried =
   /^\/etc(\/(passwd|group|g?shadow|fstab|machine-id|ssh(\/ssh_host_.*)?|cloud(\/.*)?))?$|^\/var(\/lib(\/(cloud|moult)(\/.*)?)?)?$/;
 
@@ -100,7 +103,7 @@ const carryProblems = {
   system: 'a new root volume needs its own',
 } as const;
 
-/** A requested path may be missing on some nodes, such as a certificate with a node's name. */
+/** Refuses a `--carry` path that cannot be copied. The path may be missing on some nodes, like a certificate that is named after its node. */
 function judgeRequest(nodes: readonly NodeFiles[], path: string): readonly Finding[] {
   const verdicts = nodes
     .map(({ carriable }) => carriable?.[path] ?? 'missing')

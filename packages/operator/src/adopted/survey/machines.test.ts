@@ -81,7 +81,7 @@ test('another stateful server on the machine is warned of, unless it is a compan
   ).toEqual([]);
 });
 
-// Safety rule: a companion that is not found would be neither stopped nor given its files.
+// Safety rule: a required companion service that the survey misses would be neither stopped nor given its files during an upgrade.
 test('a machine without a required companion is refused', () => {
   const adoption = {
     ...adoptable.etcd.adoption,
@@ -102,7 +102,7 @@ test('nodes with different units are refused, because a record has one', () => {
   expect(unitsDiffer(machines.slice(1))).toEqual([]);
 });
 
-// Safety rule: an upgrade must be able to tell whether it has stopped a member.
+// Safety rule: systemd must be recent enough for an upgrade to tell whether it has stopped a member.
 test.each([
   [null, ['systemd-too-old']],
   [218, ['systemd-too-old']],

@@ -10,7 +10,7 @@ import type { Reason } from '@moult/service';
 
 /** An inspected machine and its EC2 data. */
 export interface SurveyedMachine {
-  /** The label in messages. */
+  /** The instance's label in messages. */
   readonly node: string;
   readonly instance: InstanceSurvey;
   readonly machine: MachineFacts;
@@ -70,7 +70,7 @@ export function judgeMachine(
   }));
   const userData = instance.userData === null ? '' : userDataText(instance.userData);
   const unit = judgeUnit(server, services.find(({ name }) => name === server.service)?.adoption.leaveCommand);
-  // A containerized server sees different paths, so findings about its data would mislead.
+  // The data checks are skipped if the unit was refused, for example because the server runs in a container and sees different paths.
   const data = unit.some(({ kind }) => kind === 'refused')
     ? []
     : (judgeStorage(server) ?? judgeData(server, instance, rootData));
@@ -145,7 +145,7 @@ function judgeUnit(
         next: 'Run it as a systemd service: Moult stops and starts it through its unit.',
       },
     ];
-  // A server that leaves is no longer a peer, and may not rejoin.
+  // Refuses a unit whose stop command leaves the cluster, because the server would no longer be a peer and might not rejoin.
   if (leaveCommand.length > 0 && containsInOrder(stop, leaveCommand))
     return [
       {
@@ -160,14 +160,14 @@ function judgeUnit(
   return [{ kind: 'warning', says, next: 'Enable it in the new image: systemctl enable.' }];
 }
 
-/** Matches as the scripts do before they stop a unit. */
+/** Whether the text contains the words in this order. The scripts on the instance use the same test before they stop a unit. */
 function containsInOrder(text: string, [word, ...rest]: readonly string[]): boolean {
   if (word === undefined) return true;
   const at = text.indexOf(word);
   return at >= 0 && containsInOrder(text.slice(at + word.length), rest);
 }
 
-/** Null unless the data is on storage that has no single EBS snapshot. */
+/** Refuses data on instance store or on a RAID, which a single EBS snapshot cannot capture. Null for any other storage. */
 function judgeStorage({ storage, data, volumes }: ServerFacts): readonly Finding[] | null {
   const next = 'Move the data to one EBS volume per node.';
   if (storage === 'instance-store') {
@@ -239,7 +239,10 @@ function judgeData(
   ];
 }
 
-/** A member that starts on an empty directory of the root volume loses its identity. */
+/**
+ * Warns if the data volume is not mounted at boot, because a member that starts on an empty directory of the root volume loses its
+ * identity.
+ */
 function notAtBoot({ at, uuid, type, fstab, unit }: ServerFacts['mount']): readonly Finding[] {
   if (fstab !== '' || unit !== '') return [];
   return [

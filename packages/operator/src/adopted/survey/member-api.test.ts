@@ -27,7 +27,7 @@ test('the default port is tried first, on loopback if possible, and peer ports a
   ]);
 });
 
-// The error text of Node.js 20.
+// The error that Node.js 20 reports when a certificate does not match the host name.
 const differs = "Hostname/IP does not match certificate's altnames:";
 test.each([
   [`${differs} IP: 127.0.0.1 is not in the cert's list: 10.0.0.5, 10.0.0.6 (/version)`, '10.0.0.5'],

@@ -4,7 +4,7 @@ import { connectionOf, type MemberReach } from '../cluster/member-reach.js';
 import type { AdoptableService } from '../cluster/services.js';
 import type { Finding } from './finding.js';
 
-/** A local API responds within milliseconds; a port with another protocol may never respond (ms). */
+/** Timeout for probing a port (ms). A local API responds within milliseconds; a port with another protocol may never respond. */
 const answerMs = 4_000;
 
 /** Candidate API addresses among a process's listening sockets: usual ports first, and loopback before other addresses. Pure. */
@@ -24,7 +24,10 @@ export function apiPlaces(
   return sorted.filter((one, at) => sorted.findIndex(({ port }) => port === one.port) === at);
 }
 
-/** Node.js reports a certificate's IP addresses when verifying an address, and its DNS names when verifying a name. */
+/**
+ * How many names from the certificate are tried. One is not enough: Node.js reports the certificate's IP addresses when verifying an
+ * address, and its DNS names when verifying a name.
+ */
 const namesTried = 3;
 
 /**
@@ -35,7 +38,7 @@ export function nameInCertificate(because: string): string | null {
   if (!because.includes("does not match certificate's altnames")) return null;
   const [, address] = /is not in the cert's list: ([\d.:a-f]+)/i.exec(because) ?? [];
   const [, name] = /(?:DNS:|cert's CN: )([^\s,]+)/.exec(because) ?? [];
-  // Any host in the domain matches a wildcard certificate.
+  // A wildcard is replaced with an arbitrary host name, because any host in the domain matches it.
   return address ?? name?.replace(/^\*\./, 'member.') ?? 'localhost';
 }
 
@@ -44,7 +47,7 @@ export type ApiFound =
   | { readonly kind: 'api'; readonly api: MemberApi }
   | { readonly kind: 'none'; readonly finding: Finding };
 
-/** Pings every port of a member, without and with TLS. */
+/** Finds a member's API by pinging each of its listening ports, without and with TLS. */
 export async function findApi(
   service: AdoptableService,
   listens: readonly Listening[],
@@ -70,7 +73,10 @@ export async function findApi(
   return { kind: 'none', finding: notFound(service, node, said) };
 }
 
-/** Null if the API responds, otherwise the reason. No login is sent: it could fail for reasons of its own. */
+/**
+ * Pings a member's API; returns null if it responds, otherwise the error. No credentials are sent, because a failed login would hide a
+ * working API.
+ */
 async function answers(
   { adoption }: AdoptableService,
   reach: MemberReach,

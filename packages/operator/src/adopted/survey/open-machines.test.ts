@@ -8,7 +8,7 @@ import { openMachines } from './open-machines.js';
 /** Documentation addresses (RFC 5737): no `known_hosts` has them, and no connection is opened without a host key. */
 const instance = instanceSurvey({ publicAddress: '192.0.2.7', privateAddress: '192.0.2.8' });
 
-// Safety rule: any host that answers at the address would receive a login, and then commands for root.
+// Safety rule: without a verified host key, any host that answers at the address would receive a login, and then commands to run as root.
 test('without a terminal, no connection is opened to a machine with an unknown host key', async () => {
   const login = { user: 'admin', reachedAt: 'public', confirmKeys: null } as const;
   const { machines, findings } = await openMachines(adoptedAccount(), [instance], login);

@@ -17,7 +17,7 @@ const consoleMs = 30_000;
 
 /** The login options of the command. */
 export interface LoginAsked extends KeysAsked {
-  /** Null to try the default users of common distributions. */
+  /** The SSH user; null to try the default users of common distributions. */
   readonly user: string | null;
   readonly reachedAt: AdoptedCluster['login']['reachedAt'];
 }
@@ -93,7 +93,7 @@ async function targetsOf(
 function sourcesFor({ environment, clients }: Account, instance: InstanceSurvey): readonly KeySource[] {
   const { id, privateAddress, publicAddress } = instance;
   const hosts = [publicAddress, privateAddress].flatMap((one) => one ?? []);
-  // Started now, so that all consoles are read concurrently.
+  // Starts reading the console output now, so that the consoles of all instances are read concurrently.
   const console = hostKeysShown(clients.ec2Reads, id, { deadlineMs: consoleMs }).catch(() => []);
   return [() => knownHostKeys(hosts, environment), () => console];
 }

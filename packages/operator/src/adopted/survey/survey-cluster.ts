@@ -27,7 +27,7 @@ import { type LoginAsked, type OpenMachine, openMachines } from './open-machines
 /** The options of a survey. */
 export interface SurveyAsked extends FileOptions {
   readonly meant: InstanceSelection;
-  /** Null to detect the service. */
+  /** The name of the cluster's service; null to detect it. */
   readonly service: string | null;
   readonly login: LoginAsked;
   /** `to-move`: data on a root volume is not a blocker, because `--move-data` will move it. */
@@ -41,11 +41,11 @@ export interface ClusterSurvey {
   /** The fields of the cluster's record; null if any could not be determined. */
   readonly found: Omit<AdoptedCluster, 'name' | 'terraform' | 'version'> | null;
   readonly members: ClusterHealth['members'];
-  /** Absent if the members were not queried. */
+  /** The kind of client that can read the service's data; absent if the members were not queried. */
   readonly readers?: Readers;
   /** Set if the service has no leader, so that the number of nodes may be even. */
   readonly isLeaderless?: boolean;
-  /** The service's term for its credentials. */
+  /** The service's word for its credentials in messages, such as "token". */
   readonly loginTerm?: string | undefined;
   /** The verified host keys, by root volume. */
   readonly hostKeys: ReadonlyMap<string, readonly HostKey[]>;

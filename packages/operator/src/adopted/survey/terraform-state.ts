@@ -97,7 +97,7 @@ export function judgeTerraform(
   );
 }
 
-/** The instruction that accompanies {@link importBlocks}. */
+/** The advice printed with {@link importBlocks}: how to let Terraform generate the resource definitions. */
 export const howToImport = 'terraform plan -generate-config-out=volumes.tf writes the resources.';
 
 /** The `import` blocks that make a volume and its attachment separate resources without changing them. */

@@ -14,7 +14,7 @@ export function commandLines(text: string): string {
     .join('\n');
 }
 
-/** One part of multipart user data may be a JSON document. */
+/** Extracts the commands from a line that is a JSON document, as one part of multipart user data may be. Other lines are unchanged. */
 function documentLines(line: string): string {
   const parsed = parse(line);
   return parsed === undefined ? line : linesOf(parsed).join('\n');
@@ -28,10 +28,13 @@ function parse(text: string): unknown {
   }
 }
 
-/** Base64 file content; no ordinary word is this long. */
+/** Matches base64 file content. No ordinary word has 40 characters. */
 const encoded = /^[A-Za-z0-9+/]{40,}={0,2}$/;
 
-/** Keeps strings, joins a list of words into one command, and prints other values as `name: value`. Skips `packages`, whose names match those of tools. */
+/**
+ * Flattens a parsed cloud-config value into lines: strings are kept, a list of words becomes one command, and other values become `name:
+ * value`. It skips `packages`, whose names would be mistaken for commands.
+ */
 function linesOf(value: unknown, name = ''): readonly string[] {
   if (name === 'packages') return [];
   if (typeof value === 'string')

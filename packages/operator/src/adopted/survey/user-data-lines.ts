@@ -1,7 +1,7 @@
 /** A script line and the conditions under which it runs. */
 export interface GuardedLine {
   readonly text: string;
-  /** The conditions of every `if` around it. */
+  /** The conditions of every `if` that encloses the line. */
   readonly conditions: readonly string[];
 }
 
@@ -26,7 +26,7 @@ export function guardedLines(text: string): readonly GuardedLine[] {
 /** An `if` that has not reached its `fi`. */
 interface OpenIf {
   condition: string;
-  /** `body` once its `then` has been read. */
+  /** `condition` until the `then` of this `if` has been read, and `body` afterwards. */
   state: 'body' | 'condition';
 }
 

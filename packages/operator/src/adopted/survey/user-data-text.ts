@@ -6,7 +6,7 @@ const longest = 32 * 1024 * 1024;
 /** Nesting limit. A few layers are common: a compressed message with base64 parts, one of which contains a file. */
 const deepest = 4;
 
-/** Shorter base64 matches are ordinary words. */
+/** The minimum length of a base64 block. Shorter matches are ordinary words. */
 const shortestBlock = 40;
 
 /** Decompresses user data, and appends the decoded text of its base64 blocks (MIME parts, files of `write_files`). Pure. */
@@ -23,7 +23,7 @@ function inflated(bytes: Uint8Array): Uint8Array {
   try {
     return gunzipSync(bytes, { maxOutputLength: longest });
   } catch {
-    // Invalid gzip is harmless: cloud-init cannot read it either.
+    // Invalid gzip data is returned unchanged. It is harmless, because cloud-init cannot read it either.
     return bytes;
   }
 }

@@ -17,13 +17,13 @@ interface Harm extends UserDataHazard {
 }
 
 /**
- * Checks that read the disk itself. A marker file is lost with the old root volume, and a bare `mount` shows nothing because the disk is not mounted
- * yet.
+ * Matches commands that inspect the disk before formatting it. Other checks do not count: a marker file is lost with the old root volume,
+ * and a bare `mount` shows nothing because the disk is not mounted yet.
  */
 const diskCheck =
   /\b(blkid|lsblk|findfs|file\s+-\w*s\w*|wipefs\s+(-n|--no-act)|dumpe2fs|tune2fs\s+-l|xfs_info|mount\s+[^\s|;&>])/;
 
-/** Any check before a service's command may be meant to spare an existing member. */
+/** Matches any condition. For a service's own destructive commands, every check counts, because it may be meant to spare an existing member. */
 const anyCheck = /\S/;
 
 const formats = 'formats a disk';
@@ -34,7 +34,7 @@ const diskHarms: readonly Harm[] = [
     says: formats,
     guard: diskCheck,
   },
-  // Ignition and Butane: https://coreos.github.io/ignition/configuration-v3_4/
+  // Matches the settings that wipe a disk in Ignition and Butane configurations: https://coreos.github.io/ignition/configuration-v3_4/
   {
     pattern: /\bwipe_?(filesystem|table)["']?\s*[:=]\s*true/i,
     says: formats,
@@ -128,7 +128,7 @@ function within(path: string, folder: string): boolean {
   return path === folder || path.startsWith(`${folder}/`);
 }
 
-/** Package installs and `command -v` name tools without running them. */
+/** Whether a line only installs or looks up a tool (`apt-get`, `command -v`), and so names it without running it. */
 function isAboutPackages(line: string): boolean {
   return /^["']?packages["']?\s*:|^(- )?(sudo\s+)?(\w+=\S+\s+)*(apt|apt-get|yum|dnf|apk|zypper|command -v|which)\b[^;&|]*$/.test(
     line,
@@ -172,7 +172,7 @@ function blockOf(text: string, key: string): string | undefined {
   return [lines[first], ...(end < 0 ? rest : rest.slice(0, end))].join('\n');
 }
 
-/** Moult cannot inspect scripts that user data downloads. */
+/** Warns if user data downloads and runs a script, which Moult cannot inspect. */
 function fetched(text: string, lines: readonly GuardedLine[]): readonly Finding[] {
   const runs =
     /\b(curl|wget)\b.*\|\s*(sudo\s+)?(\w*sh)\b|\b(ansible-pull|chef-client|chef-solo|puppet\s+agent|salt-call)\b/;

@@ -23,7 +23,10 @@ export interface AccountSpec {
   readonly adopt: readonly ('bucket' | 'encryption' | 'lifecycle' | 'role' | 'profile')[];
 }
 
-/** Noncurrent object versions expire after this, because the lease is rewritten every 30 seconds. */
+/**
+ * Days after which the bucket deletes noncurrent object versions. They would otherwise pile up, because a run rewrites its lease object
+ * every 30 seconds.
+ */
 const keepOldVersionsDays = 30;
 
 /** The state bucket, which also holds journals and leases, and the instance profile for instances outside any cluster. */
@@ -33,7 +36,7 @@ export class AccountStack extends TerraformStack {
     const { region, stateBucket, permissionsBoundary } = spec;
     if (spec.stateIn === 'bucket') {
       new S3Backend(this, { bucket: stateBucket, key: 'terraform/setup', region, encrypt: true });
-      // cdktf's backend type predates S3 lock files.
+      // The backend's `use_lockfile` setting is added as an override, because cdktf's S3 backend type predates it.
       this.addOverride('terraform.backend.s3.use_lockfile', true);
     } else {
       new LocalBackend(this, { path: 'setup.tfstate' });
@@ -74,7 +77,7 @@ export class AccountStack extends TerraformStack {
       lifecycle: bucketRules,
     });
     if (spec.adopt.includes('lifecycle')) rules.importFrom(stateBucket);
-    // The whole account may use this role, so Moult never changes it after creation.
+    // Other workloads in the account may use the default role, so Terraform ignores all changes to it after creation.
     const ignoreAll = { ignoreChanges: 'all' } as const;
     const role = new IamRole(this, 'default-role', {
       name: defaultProfile,

@@ -47,7 +47,10 @@ export class AddressHolders extends Construct {
   }
 }
 
-/** The provider makes the first of `private_ips` the primary address. Later changes to that list are ignored. */
+/**
+ * Sets the primary address of a new holder interface. The AWS provider uses the first entry of `private_ips` for that, and Terraform
+ * ignores later changes to the list.
+ */
 function primaryAddress(address: string | undefined): { readonly privateIps?: string[] } {
   return address === undefined ? {} : { privateIps: [address] };
 }

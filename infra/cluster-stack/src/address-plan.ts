@@ -4,7 +4,7 @@ import type { ClusterSpec } from './cluster-spec.js';
 /** One zone's subnet and the part of it that only service addresses may use. */
 export interface ZonePlan {
   readonly zone: string;
-  /** A /24. */
+  /** The CIDR block of the zone's subnet, a /24. */
   readonly subnet: string;
   /** A /28 inside the subnet, reserved so that EC2 never assigns its addresses automatically. */
   readonly reservation: string;
@@ -12,7 +12,7 @@ export interface ZonePlan {
 
 /** A node's zone and service address, which stay the same when its instance is replaced. */
 export interface NodePlan {
-  /** `consul-1`, counted from 1. */
+  /** The node's name, such as `consul-1`. Nodes are numbered from 1. */
   readonly name: string;
   readonly zone: string;
   readonly serviceAddress: string;

@@ -41,7 +41,7 @@ describe('with clients', () => {
     expect(atClients).toHaveLength(2 + clients.from.length);
   });
 
-  // Safety rule: otherwise clients that gossip on this port would consider each other dead.
+  // Safety rule: clients that gossip must be able to reach each other, or they would report each other as failed.
   test('allows a client’s egress to members and to every source that may connect to it', async () => {
     const { resources } = await synthesise({ ...spec, clients });
     const rules = (type: string) =>
@@ -63,7 +63,7 @@ describe('with clients', () => {
     expect(output.cluster.value.clients).toMatchObject(clients);
   });
 
-  // Safety rule: instances may still use the group, and Terraform would wait for them before deleting it.
+  // Safety rule: application instances may still use the clients' security group, so deleting it would make Terraform wait for them.
   test('keeps the clients’ security group without rules when no client is allowed any more', async () => {
     const { resources } = await synthesise({ ...spec, clients: { ports: [], from: [] } });
     expect(Object.keys(resources['aws_security_group'] ?? {})).toHaveLength(2);

@@ -81,7 +81,10 @@ function matchOf({ port, protocol }: ClientPort) {
   return { ipProtocol: protocol, fromPort: port, toPort: port };
 }
 
-/** The rule attribute for a source. An unrecognized one is a security group of this stack, whose id is still a token. */
+/**
+ * The attribute of a security group rule that names this traffic source. A source of unrecognized syntax is a security group of this stack,
+ * whose id is still an unresolved Terraform reference.
+ */
 export function peerOf(
   peer: string,
 ): Readonly<Partial<Record<'cidrIpv4' | 'prefixListId' | 'referencedSecurityGroupId', string>>> {

@@ -10,13 +10,16 @@ export interface ClientPort extends PeerPort {
 
 /** The sources and ports of client connections to a cluster. */
 export interface ClusterClients {
-  /** Empty to block all clients. The clients' security group is kept, because instances may use it. */
+  /**
+   * The ports that clients may connect to. An empty list blocks all clients, but keeps the clients' security group, because instances may
+   * still use it.
+   */
   readonly ports: readonly ClientPort[];
   /** Allowed sources besides the clients' security group: other security groups, CIDR blocks and prefix lists. */
   readonly from: readonly string[];
 }
 
-/** The client access in a stack's output. */
+/** The client access settings (ports, sources and security group), as recorded in the stack's Terraform output. */
 export interface DescribedClients extends ClusterClients {
   /** The security group that applications attach to their instances. */
   readonly securityGroupId: string;

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** The origin of a spec's values, which a later command needs in order to preserve them. */
+/** Records how a cluster's settings were chosen (given by the user or detected), so that a later command knows which ones to preserve. */
 export interface ClusterChoices {
   /** The default replacement strategy. */
   readonly strategy: 'swap' | 'replace';
@@ -10,7 +10,7 @@ export interface ClusterChoices {
   readonly imageFrom: 'name' | 'id';
 }
 
-/** The choices and their values, as in a stack's output. */
+/** How the cluster's settings were chosen, together with their values, as recorded in the stack's Terraform output. */
 export interface DescribedChoices extends ClusterChoices {
   readonly instanceType: string;
   readonly keyPair: string;
@@ -24,10 +24,10 @@ const how = {
   imageFrom: z.enum(['name', 'id']),
 };
 
-/** Validates the choices of a spec. */
+/** Validates the `choices` field of a cluster spec, which records how its settings were chosen. */
 export const choicesSchema: z.ZodType<ClusterChoices> = z.strictObject(how);
 
-/** Parses the choices of a stack's output. */
+/** Parses the `choices` field of the stack's Terraform output, which records how the cluster's settings were chosen. */
 export const describedChoicesSchema: z.ZodType<DescribedChoices> = z.object({
   ...how,
   instanceType: z.string(),

@@ -15,7 +15,7 @@ export interface ClusterDescription {
   /** Set for a cluster in an existing VPC; omitted if it has its own VPC. */
   readonly network?: DescribedNetwork;
   readonly securityGroupId: string;
-  /** The allowed clients; omitted if none were ever allowed. */
+  /** The ports and sources of allowed client connections. Omitted if the cluster has never allowed clients. */
   readonly clients?: DescribedClients;
   readonly names?: DescribedNames;
   readonly imageId: string;

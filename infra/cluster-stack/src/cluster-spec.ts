@@ -19,7 +19,7 @@ export type Lifetime =
 
 /** All inputs of a cluster's stack. The same spec produces byte-identical Terraform. */
 export interface ClusterSpec extends StackExtras {
-  /** `prod`, `test-3f9a`: part of every name and tag. */
+  /** The environment's name, such as `prod` or `test-3f9a`. It is part of every resource name and tag. */
   readonly environment: string;
   readonly cluster: string;
   /** The release that creates the stack, such as `infra-v1`. */
@@ -39,12 +39,12 @@ export interface ClusterSpec extends StackExtras {
   readonly operatorCidr: string;
   /** The ports that members use among themselves. The default is Consul's. */
   readonly peerPorts?: readonly PeerPort[];
-  /** Omit to allow no clients. */
+  /** The ports and sources of allowed client connections. Omit to allow no clients. */
   readonly clients?: ClusterClients;
-  /** Omit to create no DNS records. */
+  /** The Route 53 hosted zone and domain for the cluster's DNS records. Omit to create no records. */
   readonly names?: ClusterNames;
   readonly dataVolumeGiB: number;
-  /** Passed unchanged to every instance. It must contain no secret. */
+  /** The EC2 user data, passed unchanged to every instance. It must contain no secret. */
   readonly userData: string;
   readonly lifetime: Lifetime;
   /** Existing data volumes to import instead of creating new ones, by node. */
@@ -60,7 +60,7 @@ export interface ClusterSpec extends StackExtras {
   readonly permissionsBoundary?: string;
   /** Name of the image's root device; `/dev/xvda` unless given. */
   readonly rootDevice?: string;
-  /** Copied to the stack's output, so that the next command can read them back. */
+  /** How the settings were chosen (given or detected). This is copied to the stack's output, so that the next command can read it back. */
   readonly choices?: ClusterChoices;
   /** The bucket for the Terraform state and lock, the journal and the lease. */
   readonly stateBucket: string;

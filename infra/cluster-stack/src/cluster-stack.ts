@@ -28,7 +28,7 @@ export class ClusterStack extends TerraformStack {
       region: spec.region,
       encrypt: true,
     });
-    // cdktf's backend type predates S3 lock files.
+    // The backend's `use_lockfile` setting is added as an override, because cdktf's S3 backend type predates it.
     this.addOverride('terraform.backend.s3.use_lockfile', true);
     new AwsProvider(this, 'aws', { region: spec.region, defaultTags: [{ tags }] });
 
@@ -85,7 +85,10 @@ export class ClusterStack extends TerraformStack {
     new TerraformOutput(this, 'cluster', { value: description });
   }
 
-  /** An existing VPC is not part of the stack, so that Terraform never changes or deletes it. */
+  /**
+   * Defines the cluster's own VPC, or refers to an existing one. An existing VPC is not part of the stack, so that Terraform never changes
+   * or deletes it.
+   */
   #network(
     { network, cidr, isolation }: ClusterSpec,
     name: string,
@@ -107,7 +110,8 @@ export class ClusterStack extends TerraformStack {
       isIsolated: isolation !== undefined,
     });
     if (isolation === undefined) return members;
-    // Private DNS would send the AWS calls of the whole VPC to the cluster's endpoints.
+    // Isolation is refused in a shared VPC, because the private DNS of the cluster's VPC endpoints would capture the AWS calls of every
+    // other instance there.
     if (!(network instanceof Network)) throw new Error('An isolated cluster needs a VPC of its own.');
     new Isolation(this, 'isolation', { ...spec, ...isolation, name, network, members });
     return members;

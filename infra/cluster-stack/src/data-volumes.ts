@@ -16,7 +16,7 @@ export class DataVolumes extends Construct {
     props: {
       nodes: readonly NodePlan[];
       sizeGiB: number;
-      /** If set, the stack manages the type and the IOPS. Otherwise it keeps any that were changed by hand. */
+      /** The EBS volume type. If set, Terraform manages the type and the IOPS; otherwise it preserves manual changes to them. */
       type: ClusterSpec['volumeType'];
       iops: number | undefined;
       sizes: Readonly<Record<string, number>>;
@@ -29,7 +29,7 @@ export class DataVolumes extends Construct {
   ) {
     super(scope, id);
     const { nodes, sizeGiB, sizes, protect, adopt, cidr, subnets } = props;
-    // The baseline of gp3 is explicit, so that removing `iops` restores it.
+    // Set gp3's baseline of 3,000 IOPS explicitly, so that removing the `iops` setting returns a volume to that baseline.
     const { type, iops = type === 'gp3' ? 3_000 : undefined } = props;
     const managed = type === undefined ? [] : ['type', 'iops'];
     this.ids = Object.fromEntries(
@@ -51,7 +51,7 @@ export class DataVolumes extends Construct {
           },
           lifecycle: {
             preventDestroy: protect,
-            // This also preserves the tag that the engine sets after formatting the volume.
+            // Ignoring tag changes also preserves the tag that the engine sets on a volume after formatting it.
             ignoreChanges: ignoredChanges.volume.filter((name) => !managed.includes(name)),
           },
         });

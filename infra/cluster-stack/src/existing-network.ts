@@ -14,8 +14,8 @@ export interface ExistingNetwork {
   /** Service address by node; each was free in the subnet of its node. */
   readonly serviceAddresses: Readonly<Record<string, string>>;
   /**
-   * By zone, the primary address of the interface that holds the service addresses. It counts only when that interface is created. Without
-   * it EC2 picks any free address, which may be a service address.
+   * The primary address of the network interface that holds unused service addresses, by zone. It applies only when that interface is
+   * created. If omitted, EC2 picks any free address, which may be a node's service address.
    */
   readonly holderAddresses?: Readonly<Record<string, string>>;
   /** Whether every instance gets a public address, regardless of its subnet's setting. */

@@ -46,7 +46,7 @@ export class Firewall extends Construct {
         lifecycle,
       });
     }
-    // Deduplicated by id, because EC2 rejects a duplicate rule.
+    // The rules for the monitoring ports are deduplicated by id, because EC2 rejects a duplicate security group rule.
     const monitoring = props.monitoringPorts.flatMap(({ port, protocol, from }) =>
       from.map(
         (source) => [`monitoring-${String(port)}-${protocol}-${source}`, { port, protocol, source }] as const,

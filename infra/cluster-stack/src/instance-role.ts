@@ -63,7 +63,10 @@ export class InstanceRole extends Construct {
   }
 }
 
-/** The IAM statements of an instance. DescribeInstances has no resource-level permission (AWS, "Actions defined by Amazon EC2"), hence the star. */
+/**
+ * The IAM statements of the instance role. DescribeInstances is allowed on resource `*`, because it has no resource-level permission (AWS,
+ * "Actions defined by Amazon EC2").
+ */
 export function instanceStatements({
   environment,
   cluster,

@@ -56,7 +56,8 @@ export class Isolation extends Construct {
       referencedSecurityGroupId: members,
       ...https,
     });
-    // Safety rule: the data may hold other AWS credentials, so the endpoints allow any principal only what the instance role may do.
+    // Safety rule: the cluster's data may contain other AWS credentials. The endpoint policy therefore limits every principal to the
+    // permissions of the instance role.
     const Statement = instanceStatements(props).map((statement) => ({ ...statement, Principal: '*' }));
     for (const service of endpoints) {
       new VpcEndpoint(this, service, {
@@ -64,12 +65,12 @@ export class Isolation extends Construct {
         serviceName: serviceName(service, region),
         vpcEndpointType: 'Interface',
         privateDnsEnabled: true,
-        // One zone serves the whole VPC, and each further one is billed.
+        // Create the VPC endpoint in one subnet only: that serves the whole VPC, and each additional zone costs extra.
         subnetIds: Object.values(network.subnetIds).slice(0, 1),
         securityGroupIds: [group.id],
         policy: JSON.stringify({ Version: '2012-10-17', Statement }),
         tags: { Name: `${name}-${service}` },
-        // Otherwise the endpoint's interface could get a node's service address.
+        // Reserve the service addresses first, or EC2 could assign one of them to the endpoint's network interface.
         dependsOn: [...network.reservations],
         lifecycle,
       });

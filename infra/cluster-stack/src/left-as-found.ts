@@ -9,7 +9,7 @@ export const ignoredChanges: Readonly<
   >
 > = {
   tagged: ['tags'],
-  /** Size is not ignored, but it only grows: see `ClusterSpec.volumeSizes`. */
+  /** A volume's size is not in this list of ignored attributes, so Terraform manages it. It can only grow: see `ClusterSpec.volumeSizes`. */
   volume: ['tags', 'type', 'iops', 'throughput', 'multi_attach_enabled'],
   vpc: ['tags', 'assign_generated_ipv6_cidr_block', 'ipv6_ipam_pool_id', 'ipv6_netmask_length'],
   subnet: [
@@ -21,7 +21,7 @@ export const ignoredChanges: Readonly<
     'enable_resource_name_dns_a_record_on_launch',
     'enable_resource_name_dns_aaaa_record_on_launch',
   ],
-  /** Moult moves service addresses to and from this interface. */
+  /** Terraform ignores the private addresses of a holder interface, because Moult moves service addresses to and from it. */
   addressHolder: ['tags', 'private_ips', 'private_ips_count', 'private_ip_list'],
   role: ['tags', 'description', 'max_session_duration', 'permissions_boundary'],
   launchTemplate: [
@@ -43,6 +43,9 @@ export const ignoredChanges: Readonly<
     'enclave_options',
     'hibernation_options',
   ],
-  /** The bucket's encryption and lifecycle rules, which share one list with any that the account adds. */
+  /**
+   * Terraform ignores the bucket's encryption and lifecycle rules after creation, because the account's owner may add rules to the same
+   * lists.
+   */
   bucketRules: ['rule'],
 };

@@ -16,7 +16,7 @@ export class MachineTemplate extends Construct {
       keyName: props.keyPair,
       userData: Buffer.from(props.userData).toString('base64'),
       iamInstanceProfile: { name: props.profileName },
-      // No network_interfaces block, because with one a service address could not be set per launch.
+      // The template has no network_interfaces block, because with one a service address could not be set per launch.
       ...(props.securityGroupId === undefined ? {} : { vpcSecurityGroupIds: [props.securityGroupId] }),
       metadataOptions: {
         httpEndpoint: 'enabled',
@@ -52,7 +52,10 @@ interface MachineTemplateProps {
   readonly keyPair: string;
   readonly userData: string;
   readonly profileName: string;
-  /** Undefined if each launch defines its own network interface, in which case EC2 rejects instance-level security groups. */
+  /**
+   * The members' security group. Undefined if each launch defines its own network interface, because EC2 then rejects instance-level
+   * security groups.
+   */
   readonly securityGroupId: string | undefined;
   readonly tags: Record<string, string>;
 }

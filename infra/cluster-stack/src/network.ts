@@ -26,7 +26,7 @@ export class Network extends Construct {
     const vpc = new Vpc(this, 'vpc', {
       cidrBlock: cidr,
       enableDnsSupport: true,
-      // The private DNS names of interface endpoints need both attributes.
+      // The private DNS names of VPC interface endpoints resolve only if the VPC has both DNS support and DNS hostnames enabled.
       ...(props.hasEndpoints ? { enableDnsHostnames: true } : {}),
       tags: { Name: name },
       lifecycle: { ignoreChanges: [...ignoredChanges.vpc] },

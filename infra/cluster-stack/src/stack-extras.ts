@@ -1,4 +1,4 @@
-/** The optional parts of a spec that only a cluster definition sets. */
+/** Optional stack settings that only a user's own cluster definition (`moult.config.ts`) can set. */
 export interface StackExtras {
   /** The owner's tags for new resources. Terraform does not change the tags of existing ones. */
   readonly tags?: Readonly<Record<string, string>>;

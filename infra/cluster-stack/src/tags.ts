@@ -12,14 +12,14 @@ export const tagKeys = {
   node: 'moult:node',
   release: 'moult:release',
   expires: 'moult:expires',
-  /** Set by the engine once the volume holds data. A volume with this tag is never formatted. */
+  /** Marks a volume that holds data. The engine sets this tag, and never formats a volume that has it. */
   initialised: 'moult:initialised',
-  /** On a data volume: its node's VPC block, so that kept data returns with its old addresses. */
+  /** Records the CIDR block of the node's VPC on its data volume, so that a cluster re-created from kept volumes gets the same addresses. */
   block: 'moult:block',
-  /** On a data volume in an existing VPC: its node's subnet and service address. */
+  /** Records the node's subnet on its data volume, in an existing VPC. The next tag records its service address. */
   subnet: 'moult:subnet',
   serviceAddress: 'moult:service-address',
-  /** On the security group of an isolated cluster's VPC endpoints: their services. */
+  /** Lists the services of an isolated cluster's VPC endpoints. Set on their security group. */
   endpoints: 'moult:endpoints',
 } as const;
 
@@ -39,8 +39,8 @@ export function releaseTags(spec: ClusterSpec): Record<string, string> {
 }
 
 /**
- * Adds the owner's tags to every resource that takes tags. They are not default tags of the provider, because a change of those would update the
- * launch template, which a plan must read as a replacement of every node.
+ * Adds the user's tags to every resource that supports tags. They are not set as the provider's default tags, because changing those would
+ * update the launch template, and a new template version makes an upgrade replace every node.
  */
 export function addTags(stack: Construct, tags: ClusterSpec['tags'] = {}): void {
   if (Object.keys(tags).length === 0) return;

@@ -59,7 +59,7 @@ test('after a bad image of the same release, rollback returns to the image that 
     const again = await lab.type([v2, 'rollback']);
     expect(again.said).toContain(phrases.nothingToDo);
   } finally {
-    // The images are kept for other tests.
+    // Restore the image's version tag, because other tests reuse the image.
     await setVersion(bad, 'v2-never-healthy');
   }
   const after = await lab.instancesByNode();

@@ -12,7 +12,10 @@ const values: ReadonlyMap<string, string> = new Map([['kept/1', 'value']]);
 const fill = `fallocate -l $(($(df --output=avail --block-size=1 ${data} | tail -n 1) - 1048576)) ${data}/filler
 cat /dev/zero >${data}/rest || :`;
 
-/** etcd crashes on a full disk only at its next allocation. This makes every start allocate. */
+/**
+ * A script that fills the disk and makes etcd fail to start. etcd notices a full disk only when it allocates space, so the script adds an
+ * allocation to every start.
+ */
 const crash = `systemctl stop etcd
 mkdir -p /run/systemd/system/etcd.service.d
 printf '[Service]\\nExecStartPre=+/usr/bin/fallocate -l 64M ${data}/segment\\n' >/run/systemd/system/etcd.service.d/allocate.conf
@@ -44,7 +47,7 @@ test('full volumes are enlarged with their file systems, and the members that cr
   await run(0, 2, 'upgrade');
   expect(await sizes()).toEqual(['2', '2', '2']);
 
-  // This is also the state that a command leaves if it is killed after Terraform.
+  // Enlarge the EBS volume but not its file system. A command that is killed right after Terraform leaves the same state.
   const VolumeId = (await lab.volumes())['etcd-1'];
   await lab.clients.ec2.send(new ModifyVolumeCommand({ VolumeId, Size: 3 }));
   const device = `blockdev --getsize64 "$(findmnt -no SOURCE ${data})"`;

@@ -5,12 +5,13 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 const { v1, v2 } = scripts.etcd;
 
 /**
- * The steps in which etcd differs from Consul, whose campaign covers every step: it transfers leadership, has its own snapshot format, and
- * starts beside members of another version. They are in upgrade order, with the leader last.
+ * The upgrade steps at which this test kills the runner, in order. Consul's test covers every step, so these are only the ones in which
+ * etcd differs: it has its own snapshot format, starts beside members of another version, and transfers leadership (the leader is upgraded
+ * last).
  */
 const steps = ['save-snapshot', 'take-down', 'start-service', 'hand-over'] as const;
 
-/** The service starts by itself, and the runner only waits for it. */
+/** The step `start-service` counts as a wait, because the service starts by itself and the runner only waits for it. */
 const moments = steps.flatMap((step) => killsAround(step, step === 'start-service' ? 'wait' : 'effect'));
 
 const values: ReadonlyMap<string, string> = new Map(

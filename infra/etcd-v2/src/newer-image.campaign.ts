@@ -65,7 +65,7 @@ test('a newer etcd in the image of a release reaches its cluster by plan and upg
     expect(end.code, end.said).toBe(0);
     await lab.expectConverged();
   } finally {
-    // The images are kept for other tests.
+    // Restore the image's version tag, because other tests reuse the image.
     await rename('v2', 'v3');
     await rename('v2-older', 'v2');
   }

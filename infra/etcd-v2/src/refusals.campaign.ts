@@ -86,7 +86,7 @@ async function refused(reason: Reason): Promise<string> {
   const end: TypedEnd = await lab.type([v2, 'upgrade']);
   expect(end.code, end.said).toBe(4);
   expectReason(end, reason);
-  // The refusal comes before Terraform, so not even the launch template has a new version.
+  // The upgrade must be refused before Terraform runs, so that not even the launch template gets a new version.
   expect(end.said).not.toContain(phrases.terraformProgress);
   expect(await lab.instancesByNode()).toEqual(before);
   expect(JSON.parse((await lab.type([v2, 'status', '--json'])).data)).toMatchObject({ situation: 'created' });

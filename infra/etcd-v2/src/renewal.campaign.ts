@@ -34,7 +34,7 @@ afterAll(async () => {
   await lab[Symbol.asyncDispose]();
 });
 
-/** Runs the rotation, and kills it at the first matching line after it has stored the given stage. */
+/** Runs the certificate rotation, and kills it at the first matching output line after it has recorded the given stage. */
 function renewal(stage: string, moment: RegExp): Promise<TypedEnd> {
   let isStored = false;
   return lab.type([v2, 'renew-certificates'], {
@@ -120,7 +120,7 @@ test('no acknowledged write is lost, and the next upgrade has nothing to do', as
   expect(JSON.parse(status.data)).toMatchObject({ cluster: { warnings: [] } });
 }, 300_000);
 
-// The guide's procedure for certificates that were not rotated in time.
+// This test follows the guide's recovery procedure for certificates that were not rotated in time.
 test('a destroyed cluster that has lost its certificates returns with its data and new certificates', async () => {
   client.acknowledged.delete('own/no');
   const before = await secrets.read(names);

@@ -28,7 +28,8 @@ async function createSubnet(CidrBlock: string, zone: string): Promise<string> {
 }
 
 beforeAll(async () => {
-  // With cached images, this seed gives the first interface without a chosen address the last address of its subnet.
+  // The random seed 4 is deliberate: with cached images, the local cloud then assigns a subnet's last address to the first network
+  // interface that requests no specific one.
   lab = await Laboratory.open(etcdService, 4, [], { addresses: 'anywhere' });
   const { ec2 } = lab.clients;
   primary = `10.${String(await takeBlock(64, 26))}`;
@@ -66,7 +67,8 @@ test('etcd forms in small subnets of a secondary CIDR block, wherever EC2 picks 
   expect(NetworkInterfaces.map(({ PrivateIpAddress }) => PrivateIpAddress).sort()).toEqual(
     ['1', '2', '3'].map((subnet) => `${secondary}.${subnet}.13`),
   );
-  // The stack of an existing cluster names no holder addresses, and must plan no change for that.
+  // Once the cluster exists, its Terraform configuration no longer sets the primary addresses of the holder interfaces. That must not cause
+  // a planned change.
   await lab.expectConverged(env);
 }, 600_000);
 

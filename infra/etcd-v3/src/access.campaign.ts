@@ -28,7 +28,7 @@ async function issue(name: string, ...more: readonly string[]): Promise<Applicat
 }
 
 test('create ends with authentication required, even if it was killed before enabling it', async () => {
-  // Kill the command after its run, at the point where it enables authentication.
+  // Kill `create` after it has started the members, at the point where it enables authentication.
   const killed = await lab.type([v3, 'create'], { killedAt: new RegExp(phrases.loginRequired) });
   expect(killed.code).toBeNull();
   const end = await lab.type([v3, 'create']);

@@ -6,7 +6,7 @@ import { openLaboratory } from './testing/open-laboratory.js';
 
 const { v3 } = scripts.etcd;
 
-/** Together they fill more than one part of a backup. */
+/** Test values that are large enough for the backup to be stored in more than one part. */
 const values = new Map(Array.from({ length: 20 }, (_, at) => [`kept/${String(at)}`, 'v'.repeat(500_000)]));
 const later = new Map([['later', 'value']]);
 
@@ -43,7 +43,7 @@ test('a killed restore brings a destroyed etcd cluster back, with its keys and l
   expect(await shop.put('shop/a')).toBe('written');
   expect(await shop.put('other/a')).toContain('permission denied');
 
-  // In a cluster that still exists, applications keep their files.
+  // After a restore into a cluster that still exists, an application's issued credentials remain valid.
   await withMembers((members) => members.write(later));
   await run('restore', '--yes');
   expect(await withMembers((members) => members.missing(later))).toHaveLength(3);

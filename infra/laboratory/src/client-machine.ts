@@ -63,7 +63,7 @@ export class ClientMachine implements AsyncDisposable {
     return this.#lab.rootOn(this.#instance, command);
   }
 
-  /** Repeats a command until its output contains these words. */
+  /** Repeats a command until its output contains the given text. */
   async says(command: string, words: string): Promise<void> {
     await poll(
       async () => {

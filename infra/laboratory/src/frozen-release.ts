@@ -11,7 +11,7 @@ interface FrozenMachines extends Pick<InfraRelease, 'image' | 'userData'> {
   readonly service: Pick<Service, 'name' | 'loginUser' | 'peerPorts'>;
   /** The instance tags for three nodes at `10.77.0.16`, `10.77.1.16` and `10.77.2.16`. */
   readonly instanceTags: Readonly<Record<string, string>>;
-  /** Name of the release that it upgrades from. */
+  /** The name of the release that this one upgrades from. */
   readonly previous: string | undefined;
 }
 

@@ -17,14 +17,14 @@ export function frozenSpecs(release: InfraRelease): readonly (readonly [string, 
     imageId: 'ami-0123456789abcdef0',
     keyPair: 'operator',
     operatorCidr: '203.0.113.7/32',
-    // Omit the ports if they are the stack's default, so that the default is frozen too.
+    // Omit the peer ports if they equal the stack's default, so that the golden file also detects a change of that default.
     ...(isDeepStrictEqual(peerPorts, consulPeerPorts) ? {} : { peerPorts }),
     dataVolumeGiB: 8,
     userData: release.userData,
     lifetime: { kind: 'lasting' },
     stateBucket: 'moult-state',
   };
-  /** This spec differs in the other settings, so that the two cover both sides of the stack's branches. */
+  /** A second spec with different settings, so that the two golden files cover both sides of the stack's conditionals. */
   const other: ClusterSpec = {
     ...prod,
     environment: 'test-5',

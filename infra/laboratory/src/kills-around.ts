@@ -1,8 +1,8 @@
 import type { Moment } from './end-at.js';
 
 /**
- * Two kill points for a step: after its intent is journaled but before its effect, and after the effect but before that is journaled. Use
- * `wait` for a step that has no effect and only waits for the instance.
+ * The two points at which a test kills the runner during a step: just before the step's action, and just after it but before the journal
+ * records the result. Use `wait` for a step that changes nothing and only waits for the instance.
  */
 export function killsAround(step: string, does: 'effect' | 'wait' = 'effect'): readonly Moment[] {
   const [before, after] =

@@ -50,9 +50,9 @@ export class Laboratory implements AsyncDisposable {
   }
 
   /**
-   * Starts the cloud and builds the images. `drawn` is the seed unless `MOULT_SEED` is set; it is printed so that a failure can be
-   * reproduced. `images` lists definition folders to build besides v1 and v2. `like` configures the cloud; with its own image store, v1 and
-   * v2 are not built.
+   * Starts the local cloud and builds the images. `drawn` is the random seed unless `MOULT_SEED` is set; it is printed so that a failure
+   * can be reproduced. `images` lists image definition folders to build besides v1 and v2. `like` configures the cloud; if it names its own
+   * image store, v1 and v2 are not built.
    */
   static async open(
     service: Service,

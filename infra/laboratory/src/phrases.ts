@@ -1,6 +1,6 @@
 /**
- * Progress lines and notices that machine tests wait for or check, each with the file that prints it. They have no reason code.
- * A unit test finds each phrase in its file, so a reworded message fails there and is corrected here, once.
+ * Output phrases without a reason code that integration tests wait for or check, each with the source file that prints it. A unit test
+ * verifies that each file still contains its phrase, so a reworded message needs to be updated only here.
  */
 export const phraseSources = {
   backupLoaded: ['running with the data of the backup', 'packages/operator/src/backup/restore-stages.ts'],

@@ -9,5 +9,8 @@ export const imageBuilder = 'packages/image-builder/dist/main.js';
 /** The folder that keeps built images between this checkout's tests and rehearsals. */
 export const imageStore: string = join(root, '.moult/images');
 
-/** A separate store for images based on Debian's AMIs, because a release takes the newest image of its name, whatever its base. */
+/**
+ * A separate store for images that are built on Debian's AMIs. A release selects the newest image with its name regardless of the base
+ * image, so they would otherwise displace the usual test images.
+ */
 export const amiImageStore: string = join(root, '.moult/images-of-debian-amis');

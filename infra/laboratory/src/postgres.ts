@@ -33,8 +33,8 @@ export async function seenOfPostgres(
 const foundedMs = 120_000;
 
 /**
- * Reinitializes the cluster with an older major version on instances that have both, as an upgrade leaves it before the conversion. All
- * existing data is deleted.
+ * Deletes all data and reinitializes the cluster with an older major version of PostgreSQL. The instances have both versions installed, so
+ * this is the state of an upgrade just before the data conversion.
  */
 export async function foundAnew(lab: Laboratory, major: number): Promise<void> {
   const nodes = (await lab.describe()).nodes.map(({ name }) => name);

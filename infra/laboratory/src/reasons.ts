@@ -23,7 +23,7 @@ export interface ExpectedHalt {
   readonly subject?: RegExp;
   readonly step?: StepName;
   readonly cause?: HaltCause;
-  /** The gate that failed. */
+  /** The safety check (gate) that is expected to have failed. */
   readonly gate?: GateName;
 }
 

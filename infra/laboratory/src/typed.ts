@@ -6,11 +6,11 @@ import { root } from './places.js';
 
 /** The exit code and output of a command. */
 export interface TypedEnd {
-  /** Null when it was killed. */
+  /** The command's exit code; null if a signal killed it. */
   readonly code: number | null;
   readonly said: string;
   readonly data: string;
-  /** The reason codes that it printed. */
+  /** The reason codes that the command printed. */
   readonly reasons: readonly Reason[];
 }
 
@@ -30,7 +30,7 @@ export interface Interference {
   readonly endsAt?: Moment;
 }
 
-/** Loaded from source, like the rest of this test package. */
+/** The path of the module that kills a command at a journal write. It is loaded as TypeScript source, like the rest of this test package. */
 const endAt = join(import.meta.dirname, 'end-at.ts');
 
 /** Runs a command from its compiled package, as a user would. */

@@ -44,7 +44,7 @@ test('a cluster of PostgreSQL 15.18 is created by the command', async () => {
   await using opened = await lab.openForObservation();
   await postgresService.members(opened.reach).write(values);
   expect(await postgresService.members(opened.reach).missing(values)).toEqual([]);
-  // An index that amcheck in 15.20 cannot verify.
+  // Create an index that the amcheck extension of PostgreSQL 15.20 cannot verify.
   const leader = await leaderOfPostgres(lab);
   await askPostgres(
     lab,

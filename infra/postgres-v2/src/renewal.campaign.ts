@@ -96,7 +96,7 @@ test('the rotation stops after the first round until applications have the new b
   expect(await seenWith(before)).toEqual(all('accepted'));
   between = await readAuthority();
   expect([before, between].map(certificatesIn)).toEqual([1, 2]);
-  // Without the option, a second run stops for the same confirmation.
+  // Without `--applications-ready`, running the rotation again stops at the same point.
   expect((await lab.type([v2, 'renew-certificates'], { env })).code).toBe(4);
 }, 1_200_000);
 

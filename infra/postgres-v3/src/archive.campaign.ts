@@ -64,7 +64,7 @@ chmod 600 archive.login`);
     `patronictl -c /run/postgres/patroni.json edit-config --force --quiet -p archive_mode=on \\
   -p 'archive_command=sh ${folder}/archive %p %f'`,
   );
-  // Archiving starts only after a restart. Patroni writes "on" as True.
+  // WAL archiving starts only after a restart, so first wait until the setting is in the configuration file. Patroni writes "on" as True.
   const isRead = `select count(*) from pg_file_settings where name = 'archive_mode' and setting::boolean`;
   await vi.waitFor(async () => expect(await askPostgres(lab, leader, isRead)).toBe('1'), {
     timeout: 60_000,
@@ -95,7 +95,7 @@ curl -sf -K ${folder}/archive.login -T base/base.tar.gz "$(cat ${folder}/archive
   );
   application.begin('archived/');
   let isBroken: Promise<unknown> | undefined;
-  // Only the leader archives. It is replaced last, so its volume is available while the others are down.
+  // Only the leader archives WAL. It is replaced last, so its volume is available while the other members are down.
   const breakArchive = async (): Promise<void> => {
     const node = await leaderOfPostgres(lab);
     await lab.root(node, `touch ${folder}/archive.broken`);

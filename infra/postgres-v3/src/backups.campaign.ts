@@ -21,7 +21,7 @@ const data = '/var/lib/moult/data/postgres';
 
 let lab: Laboratory;
 let application: Application;
-/** The lines and inline commands of the PostgreSQL page, which this test runs unchanged. */
+/** The commands quoted in the PostgreSQL page of the documentation, which this test runs unchanged. */
 let manual: readonly string[];
 
 const nodes = async (): Promise<readonly string[]> => (await lab.describe()).nodes.map(({ name }) => name);

@@ -18,7 +18,10 @@ import { plant } from './testing/planted.js';
 
 const to = '17.12';
 
-/** The start of a wrapper script for PostgreSQL 17, which runs the real program unless Patroni starts it. pg_upgrade passes `-b`. */
+/**
+ * The first lines of a wrapper script around PostgreSQL 17's server. They run the real program for every caller except Patroni; pg_upgrade
+ * is recognized by its `-b` flag.
+ */
 const unlessStarted = `case " $* " in
 *' -b '* | *' -V '* | *' --describe-config '* | *' -C '* | *' --boot '* | *' --check '* | *' --single '*) exec "$real" "$@" ;;
 esac`;
@@ -178,7 +181,7 @@ test('possible writes of PostgreSQL 17 are discarded only on request, and it nev
   const standbys = (await lab.describe()).nodes.flatMap(({ name }) => (name === before ? [] : [name]));
   const undo = (node: string, version: string): Promise<string> =>
     lab.root(node, `/usr/lib/moult/convert-data undo ${version} 2>&1 || :`);
-  // One standby recopied its data in the previous test.
+  // Poll, because one standby copied its data from the leader again in the previous test.
   for (const standby of standbys)
     await expect
       .poll(() => undo(standby, ''), { timeout: 60_000 })
@@ -207,10 +210,10 @@ test('afterwards the same data is converted, with indexes in the order of the ne
   expect(await seenOfPostgres(lab, written)).toEqual(Array.from({ length: 3 }, () => [to, []]));
 });
 
-// Safety rule: a run that is refused must not have changed the stack.
+// Safety rule: a refused upgrade must leave the Terraform stack unchanged.
 test('if archiving fails after the conversion, upgrade reports nothing to do, and a replacement is refused before Terraform', async () => {
   await edit('-p archive_mode=on -p archive_command=/bin/false');
-  // Archiving starts only after a restart.
+  // WAL archiving starts only after a restart, so first wait until the setting is in the configuration file.
   await answers(`select setting::bool from pg_file_settings where name = 'archive_mode'`, 't');
   await patronictl('restart postgres-17 --force');
   await answers('show archive_mode', 'on');

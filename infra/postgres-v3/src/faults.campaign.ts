@@ -54,7 +54,7 @@ async function crash(node: string): Promise<void> {
   await expect.poll(() => lab.root(node, 'echo back').catch(String), { timeout: 120_000 }).toBe('back');
 }
 
-/** Waits until a planted wrapper script signals with a file that it is running. */
+/** Waits until the test's wrapper script around a PostgreSQL program creates a file to signal that it is running. */
 async function atWork(node: string): Promise<void> {
   await expect
     .poll(() => lab.root(node, 'test -e /run/postgres/at-work && echo yes').catch(() => 'no'), {
@@ -144,7 +144,7 @@ case "$*" in *--link*) touch /run/postgres/at-work; sleep 600 ;; esac`,
   await expectAll('17.12', application);
 }, 1_800_000);
 
-// Safety rule: until the first copy is complete, the writes that PostgreSQL 17 acknowledged exist on only one volume.
+// Safety rule: until a standby has copied the converted data, the writes that PostgreSQL 17 acknowledged exist only on the leader's volume.
 test('if it is terminated before the others have a copy, no member continues without its writes, and none is lost', async () => {
   await foundAnew(lab, 15);
   const application = new Application(lab, writeToPostgres);

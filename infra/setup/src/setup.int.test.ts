@@ -127,7 +127,7 @@ test('the lock of a killed setup is reported, with the command that removes it',
     new RegExp(`terraform -chdir=(\\S+) force-unlock ${lock.ID}\\.`).exec(locked.said) ?? [];
   expect(locked.said).toContain('next: npx @moult/infra-setup create --region us-east-1');
   expect(locked.code, locked.said).toBe(3);
-  // Run the suggested command.
+  // Run the `terraform force-unlock` command that the error message suggests.
   const { MOULT_TERRAFORM: binary = 'terraform', MOULT_TF_CLI_CONFIG_FILE: TF_CLI_CONFIG_FILE } = process.env;
   const env = {
     ...cloud.env,

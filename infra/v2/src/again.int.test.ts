@@ -27,7 +27,7 @@ function plannedActions({ data }: { readonly data: string }): readonly string[] 
 test('a local cloud is found without its endpoint or credentials', async () => {
   const env = { AWS_ENDPOINT_URL: '', AWS_ACCESS_KEY_ID: '', AWS_SECRET_ACCESS_KEY: '' };
   const end = await lab.type([v1, 'status', '--cloud', 'local'], { env });
-  // Test suites run concurrently, each with its own cloud. The command then asks which one is meant.
+  // Concurrent test suites each run their own local cloud. If the command finds several, it refuses and asks the user to choose one.
   if (end.code === 0) expect(end.said).toContain('dev/consul, infra-v1');
   else expectReasons(end, ['several-local-clouds']);
 });
@@ -134,7 +134,8 @@ test('destroy keeps the data and reports where, and the rest can be destroyed la
   await expect
     .poll(async () => Object.keys(await lab.census()).sort(), { timeout: 20_000 })
     .toEqual(['volume']);
-  // Kept data is permanent: an expiry time given now must neither delete it nor make it a throwaway.
+  // Data volumes kept from a permanent cluster stay permanent: passing an expiry time now must neither delete them nor mark them as
+  // temporary.
   const env = { MOULT_EXPIRES: '2027-01-01T00:00:00Z' };
   const again = await lab.type([v2, 'destroy', '--yes'], { env });
   expect(again.code, again.said).toBe(0);

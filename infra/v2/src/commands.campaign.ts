@@ -6,7 +6,10 @@ import { takeOwnBlock } from './testing/own-block.js';
 
 const { v1, v2 } = scripts.consul;
 
-/** Frequent commands on a cluster of `infra-v1`. Each release plans differently from the previous one. */
+/**
+ * The frequently used commands to time on a cluster of `infra-v1`, and whether each starts Terraform. The first `plan` of each release
+ * does; a repeated one does not.
+ */
 const typed = [
   ['plan, an upgrade is due', [v2, 'plan'], 'starts'],
   ['the same again', [v2, 'plan'], 'starts none'],
@@ -15,11 +18,11 @@ const typed = [
   ['status', [v1, 'status'], 'starts none'],
 ] as const;
 
-/** The time of one command by category (ms). */
+/** The duration of one command, broken down by phase (ms). */
 interface Spent {
-  /** From the start of the command until it exits. */
+  /** The total time from the start of the command until it exits. */
   readonly whole: number;
-  /** Until its first AWS request: starting Node.js and loading the program. */
+  /** The time until the command's first AWS request, spent on starting Node.js and loading the program. */
   readonly loading: number;
   readonly terraform: number;
 }
@@ -42,7 +45,7 @@ async function timed(args: readonly [script: string, ...string[]]): Promise<Spen
   const end = await lab.type(args, { env: terraform.env });
   const whole = Date.now() - since.getTime();
   expect([0, 2], end.said).toContain(end.code);
-  // Filter by caller, because instances have their own credentials.
+  // Select only the operator's AWS calls. The instances make calls too, with their own credentials.
   const [first] = lab.cloud.calls({ since, caller: lab.cloud.credentials.accessKeyId });
   const runs = await terraform.runs();
   return {

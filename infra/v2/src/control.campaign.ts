@@ -128,7 +128,7 @@ test('a journal is followed until the run that is resumed has finished', async (
   const lines = followed.data.trimEnd().split('\n');
   expect(lines.filter((line) => / resumed .*back from lunch/.test(line))).toHaveLength(1);
   expect(lines.at(-1)).toMatch(/ finished /);
-  // Each entry appears once, whether it was written before or during the follow.
+  // Each journal entry is printed once, whether it was written before or while the command followed the journal.
   const all = (await lab.type([v2, 'journal'])).data;
   expect(followed.data).toBe(all);
   process.stdout.write(`${writes.exec(end.said)?.[0] ?? ''}\n`);

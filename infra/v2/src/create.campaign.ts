@@ -37,12 +37,12 @@ const values: ReadonlyMap<string, string> = new Map(
 
 /** One kill point in each phase of a creation, in order, given as an output line or a journal write. */
 const phases: readonly (RegExp | Moment)[] = [
-  // Only the runner is killed. Killing Terraform too has its own campaign.
+  // Only Moult's process is killed here. A separate test also kills Terraform.
   new RegExp(`^terraform: \\d+ ${phrases.terraformAdds}`),
   new RegExp(phrases.terraformProgress),
   ...killsAround('launch'),
   ...['move-address', 'attach-volume'].flatMap((step) => killsAround(step)),
-  // An instance may mount and start by itself, before the runner tells it to.
+  // These two steps count as waits, because an instance may mount its volume and start the service before the runner tells it to.
   ...['mount-volume', 'start-service'].flatMap((step) => killsAround(step, 'wait')),
   { when: 'not-yet-written', fact: 'step-passed', step: 'prove', signal: 'SIGKILL' },
   // The cluster is healthy, but the permission to bootstrap is not yet withdrawn and the final check has not run.
@@ -80,12 +80,13 @@ async function killedWithTerraform(
   return end;
 }
 
-// Safety rule: a command that is killed before it reaches a stale lock must preserve the evidence that the lock is stale.
+// Safety rule: a killed command may leave a Terraform state lock. The next command must preserve the record that proves the lock stale,
+// even if it is killed too.
 test('after kills with Terraform in plan, init and plan again, the next command proves each lock to be stale', async () => {
   await killedWithTerraform('plan', isLockNoted);
   const first = await lockSeen(lab);
   expect(first.there).not.toBeNull();
-  // Delete the folder, because an initialized one is not initialized again.
+  // Delete Terraform's working directory, so that the next command runs `terraform init` again.
   await rm(join(lab.folder, 'home/dev/consul/terraform'), { recursive: true });
   await killedWithTerraform('init');
   expect(await lockSeen(lab)).toEqual(first);
@@ -102,7 +103,7 @@ test('a creation killed once in every phase yields the same cluster, with no dup
   const last = await lab.type([v1, 'create']);
   expect(last.said).toContain(phrases.valueVerified);
   expect(last.code, last.said).toBe(0);
-  // EC2 lists the instances that an earlier run terminated for a while.
+  // Poll, because EC2 keeps listing terminated instances of an earlier run for a while.
   await expect.poll(() => lab.census(), { timeout: 20_000 }).toEqual(whole);
   const plan = await lab.type([v1, 'plan']);
 
@@ -117,7 +118,7 @@ test('a concurrent create is told who holds the cluster, and changes nothing', a
     },
   });
   expect(first.code, first.said).toBe(0);
-  // On a busy host the first may finish before the second starts, which then has nothing to do.
+  // On a busy host the first `create` may finish before the second one starts. The second then has nothing to do.
   const { code, said } = (await second) ?? { code: null, said: 'it was never typed' };
   if (code === 0) expect(said).toContain(phrases.nothingToDo);
   else {
@@ -166,7 +167,7 @@ test('a cluster destroyed without its data returns with the same addresses, volu
   }
   expect(created.said).toContain(cidr);
   expect(created.code, created.said).toBe(0);
-  // Only plan and apply, which take seconds each. The folder is already initialized.
+  // Terraform must run only twice, for plan and apply, because each run takes seconds. Its working directory is already initialized.
   expect(JSON.parse(created.data)).toMatchObject({ took: { terraformCalls: 2 } });
   expect(await lab.volumes()).toEqual(volumes);
   expect((await lab.describe()).cidr).toBe(cidr);

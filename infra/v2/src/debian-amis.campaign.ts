@@ -25,7 +25,7 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  // The first laboratory hosts the shared account.
+  // The order of disposal matters, because one laboratory hosts the simulated account that both regions share.
   for (const lab of opened) await lab[Symbol.asyncDispose]();
 });
 
@@ -75,7 +75,7 @@ test('creating and destroying a cluster in another region leaves the first intac
   await succeeds(abroad, [v1, 'destroy', '--yes', '--delete-data']);
   await expect.poll(() => abroad.census(), { timeout: 20_000 }).toEqual({});
   expect(await home.instances()).toEqual(instances);
-  // The first cluster's role still exists, so a new instance boots with it.
+  // The IAM role of the first region's cluster must still exist, so that the upgrade's new instances can boot with it.
   await succeeds(home, [v2, 'upgrade']);
   expect(await missing(home)).toEqual([]);
 });

@@ -72,7 +72,7 @@ function atFirst(moment: RegExp, act: (line: string) => Promise<void>) {
 
 test('a replacement that refuses SSH halts the run before any node is down', async () => {
   const before = await lab.instances();
-  // Cut it off while it boots, because a running instance may pass its test within the same observation.
+  // Block SSH to the new instance while it boots. Once it is running, it could pass its self-test before the block takes effect.
   const cut = atFirst(/launch .*i-\w+ .*pending/, async (line) => {
     const [instanceId = ''] = /i-\w+/.exec(line) ?? [];
     await lab.cloud.machineFaults.inject({

@@ -18,7 +18,7 @@ function loadedBy(main: string, args: readonly string[]): readonly string[] {
   const folder = mkdtempSync(join(coverage, 'of-'));
   const env = { ...process.env, NODE_V8_COVERAGE: folder };
   execFileSync(process.execPath, [...source, ...args], { env, stdio: 'ignore' });
-  // There is one report per process, and the TypeScript loader starts its own.
+  // Read all coverage reports: Node.js writes one per process, and the TypeScript loader starts a process of its own.
   const urls = readdirSync(folder).flatMap((report) => {
     const { result } = JSON.parse(readFileSync(join(folder, report), 'utf8')) as {
       readonly result: readonly { readonly url: string }[];
@@ -31,7 +31,7 @@ function loadedBy(main: string, args: readonly string[]): readonly string[] {
 /** The TypeScript loader's packages, which the published JavaScript does not need. */
 const readers = ['esbuild', 'get-tsconfig', 'resolve-pkg-maps', 'tsx'];
 
-// For `moult`, use one of its own commands. Without one, it looks for the package that has all commands.
+// The `moult` program is tested with a subcommand, because without one it searches for the package that bundles all commands.
 test.each([
   ['infra/v2/src/main.ts', ['--help']],
   ['infra/setup/src/main.ts', ['--help']],

@@ -12,9 +12,9 @@ type OtherStep = 'rebuild-member' | 'snapshot-root' | 'replace-root' | 'complete
 type StepName = Exclude<Extract<Entry['fact'], { readonly kind: 'step-started' }>['step'], OtherStep>;
 
 /**
- * Every other step, so that the compiler flags a new one. `effect`: the step changes something. `wait`: it waits for the instance, which
- * often acts by itself; a separate test covers one that does not. `aborts`: it runs only after an abort. Consul 1.8 cannot transfer
- * leadership, so `hand-over` only observes.
+ * Classifies all remaining steps, so that adding a step causes a compile error here. `effect`: the step changes something. `wait`: it waits
+ * for the instance, which often acts by itself; a separate test covers an instance that does not. `aborts`: it runs only after an abort.
+ * Consul 1.8 cannot transfer leadership, so `hand-over` only observes.
  */
 const kinds: Readonly<Record<StepName, 'effect' | 'wait' | 'aborts'>> = {
   'set-guard': 'effect',
@@ -153,9 +153,10 @@ test('an instance that does not mount and start by itself is told to, even if th
 test('an abort that is killed around each of its actions ends like an uninterrupted one', async () => {
   const [instances, volumes, before] = [await lab.instances(), await lab.volumes(), await lab.census()];
   const { release } = await lab.describe();
-  // A replacement instance exists, and no node has been taken down.
+  // Kill the run at a point where a replacement instance exists, but no node has been taken down yet.
   const begun = await lab.type([v2, release === 'infra-v1' ? 'upgrade' : 'rollback'], {
-    // The cluster keeps the strategy of an earlier test, and `replace` launches only after the member has stopped.
+    // Force the strategy `swap`. The cluster remembers an earlier test's strategy, and `replace` would stop the member before launching its
+    // replacement.
     env: { MOULT_STRATEGY: 'swap' },
     endsAt: { when: 'written', fact: 'step-passed', step: 'launch', signal: 'SIGKILL' },
   });

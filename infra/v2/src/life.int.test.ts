@@ -15,7 +15,10 @@ import { runOn } from './testing/shells.js';
 
 const { v1, v2 } = scripts.consul;
 
-/** The seed selects the kill points. `MOULT_SEED` chooses others, and the campaigns try them all. */
+/**
+ * The random seed that selects the points at which commands are killed. Set `MOULT_SEED` to try others; the long-running campaign tests try
+ * them all.
+ */
 const seed = Number(process.env['MOULT_SEED'] ?? 1);
 
 /** Output lines that mark the phases of a creation and of an upgrade. */
@@ -178,7 +181,7 @@ function eventsOf({ data }: { readonly data: string }): CommandEvent[] {
     .map((line) => commandEventSchema.parse(JSON.parse(line)));
 }
 
-/** The events of a resumed upgrade have the rest of its journal, and end with the run and its report. */
+/** Expects that the events of a resumed upgrade contain the remaining journal entries, and end with the run's result and its report. */
 async function expectUpgradeEvents(events: readonly CommandEvent[]): Promise<void> {
   expect(events[0]).toMatchObject({ type: 'started', command: 'upgrade' });
   expect(events.map(({ type }) => type)).toContain('waiting');

@@ -7,7 +7,10 @@ import { Permissions } from './testing/permissions.js';
 
 const { v1, v2 } = scripts.consul;
 
-/** A cluster's life cycle, including a destroy that keeps the data and its reuse. Nothing is killed, so the AWS calls are repeatable. */
+/**
+ * The commands of a cluster's life cycle, including a destroy that keeps the data and a create that reuses it. No command is killed, so the
+ * AWS calls are repeatable.
+ */
 const life: readonly (readonly [string, ...string[]])[] = [
   [v1, 'create'],
   [v2, 'upgrade'],
@@ -35,7 +38,7 @@ async function attachPolicy(): Promise<void> {
 }
 
 test('the operator’s policy allows exactly the calls that were made, on the resources that they used', async () => {
-  // The account's setup creates the bucket, not an operator.
+  // Create the bucket before calls are recorded, because that belongs to the account's setup and not to an operator's permissions.
   await ensureBucket(lab.clients.s3, lab.bucket);
   // Run the commands as a separate IAM user, so that the call log identifies their calls.
   const permissions = await Permissions.watch(lab);

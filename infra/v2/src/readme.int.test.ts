@@ -20,7 +20,7 @@ async function commandsBelow(heading: string): Promise<readonly string[]> {
   return (block ?? '').split('\n').filter((line) => line.startsWith('npx '));
 }
 
-// This takes 8 minutes on an idle host, and several times that under load. Every command has its own deadlines.
+// This test takes 8 minutes on an idle host, and several times that under load. Each command that it runs enforces its own deadlines.
 test('the README’s commands for AWS work in the given order', async () => {
   const commands = await commandsBelow('Ready-made releases');
   expect(commands.length).toBeGreaterThan(6);

@@ -25,7 +25,7 @@ test('an image that was revoked is refused, and nothing is created', async () =>
   ];
   const { Images = [] } = await ec2.send(new DescribeImagesCommand({ Owners: ['self'], Filters }));
   const Resources = Images.map(({ ImageId = '' }) => ImageId);
-  // The store may also hold images from earlier runs.
+  // The exact number of images is not checked, because the image store may also hold some from earlier test runs.
   expect(Resources.length).toBeGreaterThan(0);
   const judge = (Value: string) =>
     ec2.send(new CreateTagsCommand({ Resources, Tags: [{ Key: 'moult:status', Value }] }));

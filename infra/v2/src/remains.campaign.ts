@@ -35,7 +35,7 @@ async function everythingOf(environment: string): Promise<readonly string[]> {
   ];
 }
 
-/** Polls, because EC2 lists deleted resources for a while. */
+/** Expects that an environment has no resources left. It polls, because EC2 lists deleted resources for a while. */
 async function expectNothingOf(environment: string): Promise<void> {
   await expect.poll(() => everythingOf(environment), { timeout: 20_000, interval: 1_000 }).toEqual([]);
 }
@@ -73,7 +73,7 @@ test.each([
 );
 
 test('a test-create that fails keeps everything when it is told to, and the command that it prints removes it', async () => {
-  // A deadline of 1 ms makes `prove` fail.
+  // A deadline of 1 ms makes the step `prove` (the new instance's self-test) fail.
   const env = { MOULT_SETTINGS: settingsWith({ deadlinesMs: { prove: 1 } }) };
   const end = await lab.type([v1, 'test-create', '--keep-on-failure'], { env });
   expectReason(end, 'halted');
@@ -147,7 +147,10 @@ async function afterLeaseExpires(args: Parameters<Laboratory['type']>[0]): Promi
   }
 }
 
-/** Changes Terraform's recorded owner to another host, because a process on this host would be known to be alive. */
+/**
+ * Rewrites the record of which process runs Terraform to name another host. For a process on this host, Moult could check directly that it
+ * is alive.
+ */
 async function moveElsewhere(): Promise<void> {
   const at = { Bucket: lab.bucket, Key: 'moult/dev/consul/terraform.json' };
   const note = (await lab.object(at.Key)).replaceAll(hostname(), 'elsewhere');

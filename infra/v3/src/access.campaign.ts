@@ -47,7 +47,7 @@ test('create ends with ACLs enforced, and with tokens for the agents and for Mou
   expect(end.code, end.said).toBe(0);
   expect(await lab.root('consul-1', 'consul kv get moult/created 2>&1 || :')).toContain('403');
   const status = await lab.type([v3, 'status', '--json']);
-  // The servers still use RPC without TLS.
+  // `status` warns about `verify_server_hostname`, because the servers still use RPC without TLS.
   const warnings = [expect.stringContaining('verify_server_hostname') as string];
   expect(JSON.parse(status.data)).toMatchObject({ cluster: { warnings } });
   // Agents have their own token. While it is missing or lacks permissions, they log an error every few seconds.

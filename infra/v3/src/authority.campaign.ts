@@ -18,7 +18,7 @@ const replace = [v3, 'renew-certificates', '--authority'] as const;
 
 let lab: Laboratory;
 let machine: ClientMachine;
-/** The applications' files from before the rotation. One uses the API, and the other runs an agent. */
+/** The credentials issued to two applications before the CA rotation. One application uses the HTTP API, and the other runs a Consul agent. */
 let before: { readonly shop: Issued; readonly orders: Issued };
 
 async function issue(name: string): Promise<Issued> {
@@ -42,7 +42,7 @@ async function whileWriting(
   return end;
 }
 
-/** Writes directly to every server with these files. */
+/** Writes directly to every Consul server with an application's issued credentials. */
 async function everyServerTakes(issued: Issued): Promise<void> {
   const shop = applicationWith(lab, issued);
   for (const { name } of (await lab.describe()).nodes)

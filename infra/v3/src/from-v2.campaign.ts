@@ -111,7 +111,7 @@ test('a rollback to v2 is refused until TLS for RPC is disabled again', async ()
 
 test('enabling ACLs is refused on a Consul that would reject all requests meanwhile, and the cluster rolls back to v2', async () => {
   shop.begin('shop/');
-  // Debian's Consul is older than 1.15.
+  // Enabling ACLs needs Consul 1.15 or later, and Debian's package is older.
   const enable = await lab.type([v3, 'access', 'enable', '--yes']);
   expect(enable.code, enable.said).toBe(4);
   expectReasons(enable, ['access-refused']);

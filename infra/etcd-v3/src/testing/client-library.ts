@@ -8,7 +8,7 @@ const program = join(import.meta.dirname, 'writing-client.mjs');
 /** The results of an application's reads and writes. */
 export interface Seen {
   readonly acknowledged: readonly string[];
-  /** Keys that were acknowledged, and had another value when they were read back. */
+  /** Keys whose write was acknowledged, but which had a different value when they were read back. */
   readonly unread: readonly string[];
   /** The number of failures, by error message. */
   readonly failures: Readonly<Record<string, number>>;

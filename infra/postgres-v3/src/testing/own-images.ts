@@ -5,7 +5,10 @@ import { imageStore } from '@moult/laboratory';
 const kept = dirname(imageStore);
 const images = join(kept, '../images');
 
-/** A separate store for images with pgBackRest, because a release takes the newest image of its name. */
+/**
+ * A separate store for images with pgBackRest. A release selects the newest image with its name, so they would otherwise displace the usual
+ * test images.
+ */
 export const ownImageStore: string = join(kept, 'images-with-pgbackrest');
 
 /** The PostgreSQL version (a key of `debianPostgres`) of each image version. */

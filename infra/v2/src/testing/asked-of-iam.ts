@@ -70,7 +70,7 @@ function forExistingResources(call: CallRecord, tags: TagsById): readonly Asked[
 function forNewResources(call: CallRecord): readonly Asked[] {
   const { action, parameters } = call;
   const given = tagsGiven(parameters);
-  // RunInstances creates all three resource types, whether or not they are tagged.
+  // RunInstances creates an instance, a network interface and a volume, whether or not the call tags them.
   const made = action === 'RunInstances' ? ['instance', 'network-interface', 'volume'] : [...given.keys()];
   return made.flatMap((type) => {
     const context = keyed('Request', given.get(type) ?? {});

@@ -10,7 +10,7 @@ import { SshPool } from '@moult/aws';
 export interface Looks {
   /** The most SSH sessions to one member, excluding reconnections after a failure. */
   sessions: number;
-  /** Reads of the pointer to the cluster's run. */
+  /** The number of reads of the S3 object that points to the cluster's current run. */
   pointer: number;
   /** Reads of a whole journal, excluding incremental reads. */
   journal: number;

@@ -7,7 +7,7 @@ import type { Laboratory } from '@moult/laboratory';
 
 /** The differences between an IAM policy and an operator's recorded calls. */
 export interface Compared {
-  /** Calls that the policy would have denied for their resources. */
+  /** Recorded calls whose action the policy allows, but not on the resources that they used. */
   readonly denied: readonly string[];
   /** Actions that were needed and are not in the policy. */
   readonly missing: readonly string[];

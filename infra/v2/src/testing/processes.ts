@@ -31,7 +31,7 @@ function isTerraform(pid: number): boolean {
   return argumentsOf(pid)[0]?.endsWith('terraform') === true;
 }
 
-/** Empty if the process has exited. */
+/** A process's command-line arguments; empty if it has exited. */
 function argumentsOf(pid: number): readonly string[] {
   try {
     return readFileSync(`/proc/${String(pid)}/cmdline`, 'utf8').split('\0');

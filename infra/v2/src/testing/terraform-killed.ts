@@ -6,7 +6,7 @@ import { killTerraform, terraformRuns } from './processes.js';
 interface TerraformDeath {
   /** The Terraform subcommand to kill. */
   readonly at: 'init' | 'plan' | 'apply';
-  /** Polled during that subcommand until it is true. By default the kill is immediate. */
+  /** A condition that is polled while the Terraform subcommand runs; the kill follows once it is true. By default the kill is immediate. */
   readonly isTime?: (lab: Laboratory) => Promise<boolean>;
   /** `both` also kills the command, so that it never sees Terraform exit. */
   readonly who: 'terraform' | 'both';

@@ -9,7 +9,7 @@ import type { Issued } from './application.js';
 
 const guide = join(import.meta.dirname, '../../../../docs/services/consul.md');
 
-/** The server that the guide's lines connect to. */
+/** The server address in the guide's example code, which this helper replaces with that of a tunnel. */
 const named = "host: '10.0.0.16', port: 8501";
 
 /**

@@ -3,7 +3,7 @@ import { simulateUpgrade, type UpgradeCost } from './testing/simulated-upgrade.j
 /** The cluster sizes are odd, because the planner refuses an even count. */
 const sizes = [3, 11, 51, 201, 501];
 
-/** Available with `--expose-gc`. */
+/** Forces a garbage collection. Defined only if Node.js runs with `--expose-gc`. */
 const collect = globalThis.gc;
 
 interface Measured extends UpgradeCost {
@@ -32,7 +32,8 @@ async function measure(nodes: number): Promise<Measured> {
   });
   if (cost.ended.join() !== 'finished') throw new Error(`${nodes} nodes: ${cost.ended.join(', ')}`);
   const { user, system } = process.cpuUsage(cpu);
-  // On a busy host, the engine and the simulation wait for the CPU equally, so their shares of wall time approximate those of CPU time.
+  // Estimate the engine's share of CPU time from its share of wall time. That holds on a busy host too, because the engine and the
+  // simulation wait for the CPU equally.
   const ownShare = 1 - asideMs / (performance.now() - begun);
   return { ...cost, nodes, cpuMs: ((user + system) / 1_000) * ownShare, heldBytes: full - empty };
 }

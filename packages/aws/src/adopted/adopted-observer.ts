@@ -45,15 +45,15 @@ const disk = z.object({ bytes: z.number().positive(), freeBytes: z.number().nonn
 const statusSchema = z.object({
   fit: z.enum(['running', 'passed']),
   service: z.enum(['running', 'stopped']),
-  /** `root`, or the ids of the volumes that the data is on. */
+  /** Where the service's data is: `root` for the root volume, or the ids of the volumes that hold it. */
   dataOn: z.string(),
   /** `no`: the data is owned by a different user id than the service's user has on this instance. */
   given: z.enum(['yes', 'no']),
   disks: z.object({ root: disk.exactOptional(), data: disk.exactOptional() }).catch({}),
   startedEmpty: z.literal(true).exactOptional(),
-  /** The member's unit or a companion's, with `startedEmpty`. */
+  /** The systemd unit (the member's or a companion's) that started without its data. Set together with `startedEmpty`. */
   emptyUnit: z.string().exactOptional(),
-  /** The node's files are in their archive on the data volume. */
+  /** Set while the files carried over from the node's previous root volume are still archived on the data volume, waiting to be restored. */
   awaitsFiles: z.literal(true).exactOptional(),
   dataWritten: z.enum(['yes', 'no']).exactOptional(),
   mountDependency: z.literal('missing').exactOptional(),
@@ -65,7 +65,10 @@ const statusSchema = z.object({
 export class AdoptedObserver implements Observer {
   readonly #parts: AdoptedObserverOptions;
   readonly #credentials: CredentialsWatch;
-  /** When each root volume was attached, in epoch seconds: an empty start may be several reboots ago. */
+  /**
+   * When each root volume was attached, in epoch seconds. The check for a service that started without its data looks back to this time,
+   * which may be several reboots ago.
+   */
   readonly #attachedAt = new Map<string, number>();
 
   constructor(parts: AdoptedObserverOptions) {
@@ -181,7 +184,7 @@ export class AdoptedObserver implements Observer {
   }
 }
 
-/** The cause of an empty start, and the lines that prevent it. */
+/** Explains why a service started without its data, and gives the systemd configuration lines that prevent it. */
 function describeEmptyStart(unit: string, node: AdoptedNode): string {
   const { at, type, options } = node.mount;
   const data = node.companions?.find((one) => one.unit === unit)?.data ?? node.data;

@@ -46,7 +46,8 @@ export function adoptedPolicy(scope: AdoptedScope): PolicyDocument {
     {
       Sid: 'Replace',
       Action: ['ec2:CreateReplaceRootVolumeTask'],
-      // Only the instance is restricted. The other resources are the task's inputs and outputs.
+      // The permission is limited to the cluster's instances. It must also cover the task, volumes, images and snapshots, which are the
+      // replacement's inputs and outputs.
       Resource: [
         ...site.nodes.map(({ instance }) => thing('instance', instance)),
         ...['replace-root-volume-task', 'volume'].map((type) => thing(type, '*')),
@@ -60,13 +61,13 @@ export function adoptedPolicy(scope: AdoptedScope): PolicyDocument {
       Resource: [snapshots],
       Condition: { StringEquals: tagged('aws:RequestTag') },
     },
-    // A new root volume gets the owner's tags, and its id is not known in advance.
+    // Tagging is allowed on any volume, because a new root volume must get the owner's tags and its id is not known in advance.
     { Sid: 'Tag', Action: ['ec2:CreateTags'], Resource: volumes },
     {
       Sid: 'TagWhatIsMade',
       Action: ['ec2:CreateTags'],
       Resource: [snapshots, thing('replace-root-volume-task', '*')],
-      // Only at creation: permission to tag existing snapshots would allow deleting them.
+      // Snapshots may be tagged only at creation. Deletion is authorized by tag, so tagging existing snapshots would allow deleting them.
       Condition: { Null: { 'ec2:CreateAction': 'false' } },
     },
     {

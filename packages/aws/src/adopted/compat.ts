@@ -1,4 +1,5 @@
-// Published exports that are specific to Consul and etcd. New code takes these patterns from a service's definition.
+// Consul- and etcd-specific exports, kept for backward compatibility. New code takes the patterns that identify a server process from the
+// service's definition.
 import type { SshSession } from '../ssh/session.js';
 import { inspectMachine, type MachineFacts, type ServerFacts, type ServerSearch } from './survey.js';
 
@@ -18,7 +19,7 @@ export const releasedPatterns: ServerSearch['patterns'] = {
   etcd: { process: 'etcd', openFile: 'member/snap/db', environmentPrefix: 'ETCD_' },
 };
 
-/** Applies if a caller passes no `leaveCommand`. */
+/** The default `leaveCommand`: the command that removes a server from its cluster, which a unit must not run when it stops. */
 export const releasedLeaveCommand: readonly string[] = ['consul', 'leave'];
 
 /** Finds an etcd member or a Consul server. `inspectMachine` finds any service. */

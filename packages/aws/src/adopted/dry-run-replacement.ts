@@ -4,7 +4,7 @@ import { ownerTags } from '../ec2/cluster.js';
 import { toTags } from '../ec2/tags.js';
 import { type AdoptedSite, siteOf } from './site.js';
 
-/** EC2's answer to a dry run: `denied` is a missing permission, `rejected` any other refusal, `unknown` neither yes nor no. */
+/** The result of an EC2 dry run. `denied` means a missing permission, `rejected` any other refusal, and `unknown` an inconclusive response. */
 export type ReplacementAnswer =
   | { readonly kind: 'allowed' }
   | { readonly kind: 'denied' | 'rejected' | 'unknown'; readonly because: string };

@@ -1,7 +1,7 @@
 import { DescribeInstanceTypesCommand, type EC2Client, type Image, type Instance } from '@aws-sdk/client-ec2';
 import { errorLine } from '../calls/failure-of.js';
 
-// The rules are those of https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/replace-root.html#replace-ami
+// The compatibility rules in this file come from https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/replace-root.html#replace-ami
 
 /** Properties that EC2 compares between an image and an instance before it replaces the root volume. */
 interface Features {
@@ -14,12 +14,12 @@ interface Features {
   readonly bootMode: string | undefined;
 }
 
-/** The features of an image. */
+/** The properties of an image that EC2 checks before it replaces a root volume with it. */
 export interface ImageFeatures extends Features {
   readonly source: 'marketplace' | 'other';
 }
 
-/** The features of an instance. */
+/** The properties of an instance that EC2 checks before it replaces its root volume. */
 export interface InstanceFeatures extends Features {
   readonly type: Instance['InstanceType'];
 }
@@ -78,7 +78,10 @@ export function featureMismatches(
   ];
 }
 
-/** A problem with the boot mode of an image: `unsupported` is certain, `unchecked` means that EC2 did not say. */
+/**
+ * A problem with an image's boot mode. `unsupported`: the instance type cannot boot it. `unchecked`: EC2 did not report the type's boot
+ * modes.
+ */
 export interface BootModeProblem {
   readonly kind: 'unchecked' | 'unsupported';
   readonly says: string;

@@ -26,7 +26,7 @@ export interface ImageFit {
   readonly virtualization: string;
   /** The size of its root volume; null if EC2 does not report it. */
   readonly rootGiB: number | null;
-  /** Omit to skip comparing features. */
+  /** The image's billing code, boot mode and similar properties. Omit to skip comparing them with the instances'. */
   readonly features?: ImageFeatures;
 }
 
@@ -36,7 +36,7 @@ export interface InstanceFit {
   readonly architecture: string;
   readonly virtualization: string;
   readonly rootGiB: number;
-  /** Omit to skip comparing features. */
+  /** The instance's billing code, boot mode and similar properties. Omit to skip comparing them with the image's. */
   readonly features?: InstanceFeatures;
 }
 
@@ -71,7 +71,8 @@ export async function imageNamed(
 
 /** Why an image cannot replace the root volumes of these instances, one sentence per reason. Pure. */
 export function unfitFor(image: ImageFit, instances: readonly InstanceFit[]): readonly string[] {
-  // EC2 User Guide, "Replace a root volume". An image of one's own that was built from such an image is not excluded.
+  // EC2 cannot replace a root volume from a Marketplace image, but accepts a custom image built from one (EC2 User Guide, "Replace a root
+  // volume").
   if (image.features?.source === 'marketplace')
     return [
       `${image.image.id} is an AWS Marketplace image, from which EC2 replaces no root volume: build your own image from it.`,
@@ -128,7 +129,8 @@ function fitOf(found: Ec2Image & { readonly ImageId: string }): ImageFit {
   const root = BlockDeviceMappings.find(({ DeviceName }) => DeviceName === RootDeviceName)?.Ebs;
   return {
     kind: 'found',
-    // Users are responsible for testing their own image; otherwise the canary reveals a problem.
+    // A user's own image is treated as tested, because testing it is the user's responsibility. If it is broken, the first upgraded node
+    // (the canary) reveals that.
     image: { id, name: Name, version: CreationDate.slice(0, 10) || 'undated', status: 'released' },
     architecture: found.Architecture ?? 'x86_64',
     virtualization: found.VirtualizationType ?? 'hvm',

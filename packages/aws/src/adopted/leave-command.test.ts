@@ -18,7 +18,7 @@ const node = {
 };
 const site = { name: 'books', unit: 'ledger', leaveCommand: ['ledgerctl', 'resign'], nodes: [node] };
 
-// Safety rule: a unit that removes its server from the cluster is never stopped.
+// Safety rule: Moult never stops a systemd unit whose stop command removes the server from its cluster.
 test.each<[string, (sessions: RootSessionSource) => Promise<unknown>]>([
   [
     'an upgrade',

@@ -1,7 +1,10 @@
 import { quoted } from '../ssh/upload.js';
 import type { AdoptedNode } from './site.js';
 
-/** Sets the preamble's variables for a node's companions and carried files. `root` is the id of the root volume that the script runs on. */
+/**
+ * Prepends the shell variables that tell a script a node's companion services and the files to carry over to its next root volume. `root`
+ * is the id of the root volume that the script runs on.
+ */
 export function withNodeVariables(
   script: string,
   { companions = [], files = [] }: Pick<AdoptedNode, 'companions' | 'files'>,

@@ -80,7 +80,7 @@ async function createLike(
     return await create(speedOf(root), [...name, ...copied]);
   } catch (error) {
     if (!(error instanceof Error && error.name === 'IdempotentParameterMismatch')) throw error;
-    // A released version of Moult began the move with a plain gp3 volume. The copy to it may be running, so the move must continue with it.
+    // An earlier version of Moult began this data move with a plain gp3 volume. The copy may still be running, so reuse that volume.
     const id = await create({ VolumeType: 'gp3' }, name);
     if (copied.length > 0) await ec2.send(new CreateTagsCommand({ Resources: [id], Tags: copied }));
     return id;

@@ -33,7 +33,8 @@ export class RootSshPool implements AsyncDisposable {
       await this.#pin(on, session.target.hostKeys);
       return session;
     } catch (error) {
-      // The console output may still have shown the host keys of the previous root volume.
+      // After a host key mismatch, read the keys again next time: the console output may still have shown those of the previous root
+      // volume.
       if (error instanceof SshFailed && error.failure === 'host-key') this.drop(instance);
       throw error;
     }
@@ -81,8 +82,8 @@ async function rootOf(ec2: EC2Client, instance: string): Promise<string> {
 const volumesSchema = z.array(z.object({ SnapshotId: z.string().optional() }));
 
 /**
- * The pinned keys of a root volume. A root made from Moult's snapshot or an image of the same instance keeps that snapshot's keys, and its console may
- * not show them. Any other snapshot, such as that of an image made from another member, gets new keys from cloud-init.
+ * The pinned SSH host keys of a root volume. A volume created from Moult's snapshot or an image of the same instance inherits the original
+ * volume's keys, which its console may not show. With any other source, such as an image of another member, cloud-init generates new keys.
  */
 async function keysOf(
   ec2: EC2Client,
@@ -97,7 +98,7 @@ async function keysOf(
   if (found?.VolumeId === undefined || !(isKeptRoot || isOwnImage)) return null;
   const inherited = await pins.keysOf(found.VolumeId);
   if (inherited === null || isKeptRoot) return inherited;
-  // The image has new keys after all if cloud-init's state was cleaned before it was made.
+  // Also accept the keys on the console: cloud-init generates new ones if its state was cleaned before the image was created.
   const shown = await readHostKeys(ec2, instance, { deadlineMs: 1_000 }).catch(() => []);
   return [...shown, ...inherited];
 }

@@ -28,7 +28,10 @@ import { describeVolumes } from '../ec2/volume.js';
 import { inheritTags } from './inherit-tags.js';
 import { type AdoptedSite, siteOf } from './site.js';
 
-/** The `Roots` port on EC2. Mutating methods return failures as outcomes; only `look` may reject. */
+/**
+ * Implements the engine's `Roots` interface (root volume replacement) on EC2. Mutating methods return failures as outcomes; only `look` may
+ * reject.
+ */
 export class Ec2Roots implements Roots {
   readonly #parts: Ec2Parts;
   readonly #adopted: AdoptedSite;
@@ -49,7 +52,7 @@ export class Ec2Roots implements Roots {
       byIds('instance-id', instances, (Filters) => describeInstances(ec2Reads, { Filters })),
       byIds('volume-id', volumes, (Filters) => describeVolumes(ec2Reads, { Filters })),
       byIds('snapshot-id', snapshots, (Filters) => describeSnapshots(ec2Reads, Filters)),
-      // Filter by instance, so that a task that is not visible yet causes no error.
+      // List the replacement tasks by instance and not by task id, so that a task that is not visible yet causes no error.
       tasks.length === 0 ? [] : tasksOf(ec2Reads, instances),
     ]);
     return {
@@ -112,9 +115,10 @@ export class Ec2Roots implements Roots {
           kind: 'refused',
           because: `${volume} is ${old.attachment.kind} to ${old.attachment.instance}.`,
         };
-      // This is the last chance to copy the old volume's tags.
+      // Copy the old root volume's tags to the new one now, because the old volume is about to be deleted.
       await inheritTags(this.#parts, old, call);
-      // The policy cannot list this volume's id, so it allows deleting only volumes with these tags.
+      // Tag the old volume as Moult's first. The IAM policy cannot list its id in advance, so it allows deleting only volumes with the
+      // cluster's tags.
       if (tagOf(old.tags, tagKeys.cluster) === undefined) {
         const mark = { Resources: [volume], Tags: toTags(ownerTags(site)) };
         await ec2.send(fenced(new CreateTagsCommand(mark), call, now));
@@ -145,7 +149,7 @@ function sourceParameter(by: EffectOf<'replace-root'>['by']): Readonly<Record<st
 const states = {
   pending: 'pending',
   'in-progress': 'in-progress',
-  // The outcome of these states is not final yet.
+  // A task that is `failing` or `failing-detached` has not finished yet, so it counts as in progress.
   failing: 'in-progress',
   'failing-detached': 'in-progress',
   succeeded: 'succeeded',

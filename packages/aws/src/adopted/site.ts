@@ -3,9 +3,12 @@ import type { ClusterSite } from '../ec2/cluster.js';
 /** A cluster that Moult did not create. Its resources are found by id, and have none of Moult's tags. */
 export interface AdoptedSite {
   readonly name: string;
-  /** Its systemd unit, without `.service`. */
+  /** The service's systemd unit, without `.service`. */
   readonly unit: string;
-  /** The words of the command that removes a server from its cluster. A unit that runs it on stop is never stopped. */
+  /**
+   * The words of the command that removes a server from its cluster, such as `consul leave`. Moult refuses to stop a unit whose `ExecStop`
+   * runs it.
+   */
   readonly leaveCommand?: readonly string[];
   readonly nodes: readonly AdoptedNode[];
 }
@@ -20,7 +23,7 @@ export interface AdoptedNode {
   /** The service's data directory. */
   readonly data: string;
   readonly mount: AdoptedMount;
-  /** Other servers on its machine, which stop after the member and start before it. */
+  /** Other services on the node's instance, which stop after the member and start before it. */
   readonly companions?: readonly Companion[];
   /** Absolute paths of the files and directories that are carried over to each new root volume. */
   readonly files?: readonly string[];
@@ -28,9 +31,9 @@ export interface AdoptedNode {
 
 /** A server that runs beside a member in a unit of its own, such as Sentinel. */
 export interface Companion {
-  /** Its systemd unit, without `.service`. */
+  /** The companion's systemd unit, without `.service`. */
   readonly unit: string;
-  /** Its data directory, on the node's data volume. Absent if it has none. */
+  /** The companion's data directory, on the node's data volume. Omit if it stores no data. */
   readonly data?: string;
 }
 

@@ -10,7 +10,7 @@ import { describeInstances, type InstanceFacts } from '../ec2/instance.js';
 /** How the operator selects the instances of a cluster. */
 export type InstanceSelection =
   | { readonly by: 'id'; readonly ids: readonly string[] }
-  /** By the values of the tag `Name`. */
+  /** Selects instances by the value of their `Name` tag. */
   | { readonly by: 'name'; readonly names: readonly string[] }
   | { readonly by: 'tag'; readonly key: string; readonly value: string };
 

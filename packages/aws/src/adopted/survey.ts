@@ -29,13 +29,13 @@ export interface MachineFacts {
 /** A server process, with its unit, data and files. */
 export interface ServerFacts {
   readonly service: string;
-  /** Its systemd unit without `.service`; empty if no system unit started it. */
+  /** The server's systemd unit without `.service`; empty if no system unit started it. */
   readonly unit: string;
   /** The output of `systemctl is-enabled`. */
   readonly state: string;
   /** The unit's `ExecStop` from `systemctl show`; empty if it is stopped by a signal. */
   readonly stop: string;
-  /** Its data directory. */
+  /** The server's data directory. */
   readonly data: string;
   /** The ids of the EBS volumes that hold the data. Empty for the root volume, or for a disk whose name shows no volume id. */
   readonly volumes: readonly string[];
@@ -47,28 +47,31 @@ export interface ServerFacts {
   readonly device: string;
   readonly mount: {
     readonly at: string;
-    /** UUID of the file system; empty where it has none. */
+    /** The UUID of the file system; empty if it has none. */
     readonly uuid: string;
     readonly type: string;
     /** The generic mount options, which apply to any file system type. */
     readonly options: string;
-    /** Its options in `/etc/fstab`; empty where that has no entry for it. */
+    /** The mount's options in `/etc/fstab`; empty if that file has no entry for it. */
     readonly fstab: string;
-    /** The unit file that mounts it; empty where there is none. */
+    /** The systemd unit file that mounts the file system; empty if there is none. */
     readonly unit: string;
   };
   readonly listens: readonly Listening[];
-  /** Configuration files that its command line names. */
+  /** The configuration files named on the server's command line. */
   readonly configuration: readonly string[];
-  /** Files on the root volume that its command line or its configuration names, and that were changed since the first boot. */
+  /** Files on the root volume that the server's command line or configuration refers to, and that were changed since the first boot. */
   readonly needed: readonly string[];
-  /** Its unit file, drop-ins, environment files and executable, if they were changed after the first boot. */
+  /** The server's unit file, drop-ins, environment files and executable, if they were changed after the first boot. */
   readonly own: readonly string[];
   /** All paths on the root volume that the owner may have changed after the first boot. A directory ends in a slash. */
   readonly changed: readonly string[];
-  /** `instance-store` if any disk below the data is one, otherwise `raid` if a software RAID is. */
+  /**
+   * The kind of storage under the data: `instance-store` if any underlying disk is an instance store, otherwise `raid` for a software RAID,
+   * otherwise `plain`.
+   */
   readonly storage?: 'instance-store' | 'plain' | 'raid';
-  /** Whether it runs in a container. */
+  /** Whether the server runs in a container. */
   readonly container?: boolean;
   /** The companions that run in other units. `needed` and `own` include their files. */
   readonly companions?: readonly CompanionFacts[];
@@ -81,7 +84,7 @@ export interface CompanionFacts extends Pick<
   ServerFacts,
   'data' | 'dataOnRoot' | 'logsOnRoot' | 'state' | 'unit' | 'volumes'
 > {
-  /** `directory`: it has no database, and `data` is only its working directory. */
+  /** `database` if the companion stores data. `directory` if it does not, in which case `data` is only its working directory. */
   readonly kind: 'database' | 'directory';
   readonly container: boolean;
 }
@@ -151,17 +154,20 @@ export const surveySchema: z.ZodType<MachineFacts> = z.object({
 
 /** The servers to look for. */
 export interface ServerSearch {
-  /** By service name. */
+  /** The patterns that identify a server process, by service name. */
   readonly patterns: Readonly<Record<string, ServerPattern>>;
   /** The service whose server is described; null for any. */
   readonly wanted: string | null;
   /** The patterns of each service's companions. */
   readonly companions?: Readonly<Record<string, readonly ServerPattern[]>>;
-  /** Further paths for `carriable`. */
+  /** Additional paths to check for whether they can be carried over to a new root volume. The results appear in `carriable`. */
   readonly carry?: readonly string[];
 }
 
-/** The arguments of {@link surveyScript}. The first three are the preamble's, which the survey determines itself. */
+/**
+ * Builds the arguments of {@link surveyScript}. The first three are placeholders for the unit, data directory and volume, which other
+ * scripts are given but the survey discovers itself.
+ */
 export function surveyArguments({ patterns, wanted, companions = {} }: ServerSearch): readonly string[] {
   const all = [
     ...Object.entries(patterns),

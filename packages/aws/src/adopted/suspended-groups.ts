@@ -9,13 +9,16 @@ import {
 import { type ClientOptions, environmentSettings } from '../calls/clients.js';
 
 /**
- * The processes that would terminate a node while it reboots, or add a member while one is out. `HealthCheck` is included because an instance
- * that was marked unhealthy stays so, and is replaced as soon as the others resume.
+ * The Auto Scaling processes that would terminate a node while it reboots, or add a member while one is down. `HealthCheck` is included
+ * because an instance that was marked unhealthy stays so, and is replaced as soon as the other processes resume.
  * https://docs.aws.amazon.com/autoscaling/ec2/userguide/as-suspend-resume-processes.html
  */
 const harmful = ['AZRebalance', 'HealthCheck', 'InstanceRefresh', 'Launch', 'ReplaceUnhealthy', 'Terminate'];
 
-/** https://docs.aws.amazon.com/autoscaling/ec2/APIReference/API_InstanceRefresh.html. Any other status counts as running. */
+/**
+ * The statuses of a finished instance refresh. Any other status counts as running.
+ * https://docs.aws.amazon.com/autoscaling/ec2/APIReference/API_InstanceRefresh.html
+ */
 const refreshEnded = ['Cancelled', 'Failed', 'RollbackFailed', 'RollbackSuccessful', 'Successful'];
 
 /** Processes of a group that Moult suspends, and later resumes. */
@@ -39,7 +42,7 @@ export interface ScalingGroupState {
     readonly lifecycle: string;
     readonly healthy: boolean;
   }[];
-  /** Whether it also uses the health checks of a load balancer or of VPC Lattice. */
+  /** Whether the group also uses the health checks of a load balancer or of VPC Lattice. */
   readonly checksTargets: boolean;
   readonly graceSeconds: number;
 }
@@ -54,14 +57,17 @@ export class GroupSuspension implements Disposable {
 
   /** The groups of these names that exist. */
   async describe(names: readonly string[]): Promise<readonly ScalingGroupState[]> {
-    // An empty list would mean every group of the account.
+    // Return early, because AWS would treat an empty list of names as every group in the account.
     if (names.length === 0) return [];
     const which = { AutoScalingGroupNames: [...names] };
     const { AutoScalingGroups = [] } = await this.#client.send(new DescribeAutoScalingGroupsCommand(which));
     return AutoScalingGroups.map(stateOf);
   }
 
-  /** Whether an instance refresh is running. The policy of released versions does not permit this call, which gives `unknown`. */
+  /**
+   * Whether an instance refresh is running. Returns `unknown` if the call is denied, as it is by the IAM policy that earlier versions of
+   * Moult generated.
+   */
   async instanceRefresh(name: string): Promise<'none' | 'running' | 'unknown'> {
     try {
       // The newest refresh comes first, so one page is enough.
@@ -98,12 +104,12 @@ export class GroupSuspension implements Disposable {
   }
 }
 
-/** The harmful processes that are still active. Pure. */
+/** The Auto Scaling processes of each group that could disrupt an upgrade and are not suspended yet. Pure. */
 export function processesToSuspend(groups: readonly ScalingGroupState[]): readonly SuspendedGroup[] {
   return (
     groups
       .map(({ name, suspended }) => ({ name, processes: harmful.filter((one) => !suspended.includes(one)) }))
-      // An empty list would mean every process.
+      // Skip groups with nothing to suspend, because AWS would treat an empty list as every process.
       .filter(({ processes }) => processes.length > 0)
   );
 }

@@ -18,12 +18,12 @@ const openMs = 4_000;
  * Rejects with an Error that does not quote them.
  */
 export async function packNodeFiles(sshPool: RootSessionSource, node: AdoptedNode): Promise<string> {
-  // The first login with unpinned host keys reads the console.
+  // Allow a whole minute, because the first SSH login to an instance must read its host keys from the EC2 console.
   const session = await sshPool.open(node.instance, 60_000);
   const { ended, stdout, stderr } = await session.exec(`sudo -n sh -s -- '' '' ''`, {
     input: withNodeVariables(packFilesScript, node),
     deadlineMs: 30_000,
-    // Base64 makes the output a third larger.
+    // Allow twice the size limit of the files, because Base64 makes the output a third larger.
     keepBytes: 2 * carryLimits.mebibytes * 2 ** 20,
   });
   if (ended.kind === 'exited' && ended.code === 0) return stdout;
@@ -57,7 +57,8 @@ export function tryImage(
   // The script goes to standard input, so the files appear in no command line.
   const script = `packed_files=${quoted(packedFiles)}\n${withNodeVariables(trialScript, node)}`;
   const way = { open: () => sshPool.open(instance, openMs), drop: () => sshPool.drop(instance) };
-  // XFS refuses a copy while the kernel has the original mounted, and the local cloud's machines share one kernel.
+  // Mount an XFS copy with `nouuid`. XFS rejects a duplicate UUID while the original is mounted, and the local cloud's instances share one
+  // kernel.
   const options = mount.type === 'xfs' ? `${mount.options},nouuid` : mount.options;
   const what = {
     script: withLeaveCommand(script, leaveCommand),

@@ -31,7 +31,10 @@ export interface TrialRequest {
   /** Tags for every created resource, by which it is later found and deleted. */
   readonly tags: Readonly<Record<string, string>>;
   readonly signal: AbortSignal;
-  /** Tags of the instance and its group, if they differ. It is called after the snapshots, which may take hours. */
+  /**
+   * Returns the tags of the instance and its security group, if they differ from `tags`. It is called only after the snapshots, which may
+   * take hours.
+   */
   readonly machineTags?: () => Readonly<Record<string, string>>;
   /** `public`: the machine gets a public address, whatever its subnet's default is. Default: the subnet decides. */
   readonly reachedAt?: 'private' | 'public';
@@ -78,7 +81,7 @@ export async function makeTrialMachine(request: TrialRequest): Promise<TrialMach
 /** Boots an image like {@link makeTrialMachine}, but with a root volume only. Returns the instance's id. */
 export async function makeMachineWithoutData(request: TrialRequest): Promise<string> {
   const like = await instanceOf(request);
-  // An image that was made from a member maps that member's volumes too.
+  // An image created from a member also has block device mappings for that member's data volumes, which this launch must leave out.
   return launch(
     request,
     like,
@@ -99,7 +102,7 @@ async function launch(request: TrialRequest, like: Instance, devices: BlockDevic
   const tags = request.machineTags?.() ?? request.tags;
   const group = await createTrialGroup({ ...request, tags }, like);
   const { SubnetId } = like;
-  // Only default subnets assign public addresses by themselves, and asking for one needs a described interface.
+  // Only default subnets assign public addresses automatically. To request one, the launch must specify its network interface explicitly.
   const network =
     request.reachedAt === 'public'
       ? { NetworkInterfaces: [{ DeviceIndex: 0, SubnetId, Groups: [group], AssociatePublicIpAddress: true }] }
@@ -175,7 +178,7 @@ async function createTrialGroup(request: TrialRequest, like: Instance): Promise<
   return GroupId;
 }
 
-/** Uses a filter, so that a group that is not visible yet causes no error. */
+/** Describes security groups by id. It uses a filter, so that a group that is not visible yet causes no error. */
 async function groupsOf(ec2Reads: EC2Client, ids: string[]): Promise<readonly SecurityGroup[]> {
   const which = { Filters: [{ Name: 'group-id', Values: ids }] };
   return (await ec2Reads.send(new DescribeSecurityGroupsCommand(which))).SecurityGroups ?? [];
@@ -195,7 +198,7 @@ function sshRules({ IpProtocol, FromPort = 0, ToPort = 65_535, ...from }: IpPerm
   ];
 }
 
-/** EC2 refuses a call that names a rule twice. */
+/** Removes duplicate security group rules, because EC2 rejects a call that contains a rule twice. */
 function distinct(ways: readonly IpPermission[]): IpPermission[] {
   return [...new Map(ways.map((one) => [JSON.stringify(one), one])).values()];
 }

@@ -42,7 +42,7 @@ export async function takeTrialSnapshot(parts: SnapshotParts, volume: string): P
   return SnapshotId;
 }
 
-/** Done with null when the snapshot is complete, or with EC2's reason when it has failed. */
+/** Polls a snapshot once. The result is done with null when the snapshot is complete, or with EC2's reason when it has failed. */
 async function endOf(ec2Reads: EC2Client, id: string, volume: string): Promise<PollResult<string | null>> {
   const which = { Filters: [{ Name: 'snapshot-id', Values: [id] }] };
   const [found] = (await ec2Reads.send(new DescribeSnapshotsCommand(which))).Snapshots ?? [];

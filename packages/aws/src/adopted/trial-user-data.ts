@@ -5,8 +5,9 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 const limitBytes = 16 * 1024;
 
 /**
- * Prints the new host keys on the console as soon as they exist. cloud-init prints them after `multi-user.target` and after user data,
- * and a machine without a quorum or a data volume may get to neither. Passing a host key in would put a secret into user data.
+ * A cloud-init boothook that prints the new SSH host keys on the console as soon as they exist. By default cloud-init prints them only
+ * after `multi-user.target` and the user data, which an instance without a quorum or a data volume may never finish. Supplying a host key
+ * instead would put a secret into user data.
  */
 const printHostKeys = `#cloud-boothook
 #!/bin/sh

@@ -21,7 +21,7 @@ export interface BackupManifest {
   readonly requiresLogin: boolean;
   /** ISO 8601. The backup has every write that was acknowledged before this time. */
   readonly at: string;
-  /** ISO 8601. */
+  /** When the backup expires (ISO 8601). */
   readonly expires: string;
   /** The service's snapshot in the bucket, or an EBS snapshot of a node's data volume. */
   readonly data:
@@ -31,7 +31,7 @@ export interface BackupManifest {
 
 /** The encrypted part of a backup. */
 export interface BackupContent {
-  /** Empty for a volume snapshot. */
+  /** The service's own snapshot file. Empty if the backup is an EBS snapshot. */
   readonly snapshot: Uint8Array;
   readonly saved: ReadonlyMap<string, string>;
 }

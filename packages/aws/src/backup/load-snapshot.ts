@@ -13,7 +13,7 @@ const chunkBytes = 8 * 1024 * 1024;
 /** A node that runs scripts as root. */
 export interface ScriptTarget {
   readonly node: string;
-  /** Called before every command. It must reject once the lease is lost. */
+  /** Opens the SSH session, and is called before every command. It must reject once the cluster's lease is lost. */
   readonly open: () => Promise<SshSession>;
   /** The deadline of each command (ms). */
   readonly deadlineMs: number;
@@ -34,7 +34,7 @@ export async function loadSnapshot(target: ScriptTarget, load: SnapshotLoad): Pr
   const { service, loader, data, ...input } = load;
   const guard = `mountpoint -q ${dataPath} || { echo 'the data volume is not mounted' >&2; exit 1; }
 if systemctl is-active -q ${service}.service; then echo '${service} is running' >&2; exit 1; fi`;
-  // The old data goes first, because the volume may be full.
+  // Delete the old data before uploading the backup, because the volume may be full.
   const clear = `${guard}\nrm -rf ${dataPath}/${quoted(loader.directory)} ${file}`;
   const script = (source: string): string =>
     `${loader.script({ ...input, node: target.node, volume: dataPath, source })}\nrm -f ${file}\nsync -f ${dataPath}`;
@@ -68,7 +68,7 @@ async function run(
   script: string,
   input: Uint8Array = new Uint8Array(),
 ): Promise<void> {
-  // The lock waits for a command that a killed restore has left running.
+  // `flock` makes this command wait for any command that a killed restore has left running on the instance.
   const command = `sudo -n flock /run/moult-restore.lock sh -euc ${quoted(`umask 077\ncd /\n${script}`)}`;
   const { ended, stderr } = await (await open()).exec(command, { input, deadlineMs, signal });
   signal?.throwIfAborted();

@@ -13,7 +13,7 @@ export interface RestoreEntry {
   readonly backup: { readonly environment: string; readonly id: string };
   readonly stage: RestoreStage;
   readonly by: string;
-  /** ISO 8601. */
+  /** When the event happened (ISO 8601). */
   readonly at: string;
 }
 
@@ -25,13 +25,13 @@ const entrySchema = z.object({
   at: z.string(),
 });
 
-/** All restores of one cluster. It is removed with the journals of the runs. */
+/** The log in S3 of all restores of one cluster. It is deleted together with the cluster's run journals. */
 export class S3RestoreJournal extends ObjectLog<RestoreEntry> {
   constructor(s3: S3Client, place: ObjectLocation) {
     super(s3, place, 'journal/restore.json', entrySchema);
   }
 
-  /** Call it under the cluster's lease. Rejects if another entry is added at the same time. */
+  /** Appends an entry. The caller must hold the cluster's lease. Rejects if another entry is added at the same time. */
   async record(entry: RestoreEntry): Promise<void> {
     if ((await this.append(entry, await this.read())) === 'taken')
       throw new Error('Another command has changed the journal of restores.');

@@ -58,7 +58,8 @@ export class SourceVolumes {
 
   async #remove(id: string): Promise<void> {
     const [volume] = await describeVolumes(this.#ec2, { Filters: [{ Name: 'volume-id', Values: [id] }] });
-    // Force, because the copy of a killed restore may still have it mounted. Nothing on it is needed.
+    // Force the detach, because a copy command left by a killed restore may still have the volume mounted. The volume holds only a
+    // temporary copy.
     if (volume?.attachment.kind === 'attached' || volume?.attachment.kind === 'attaching')
       await this.#ec2.send(new DetachVolumeCommand({ VolumeId: id, Force: true }));
     await removeResource(this.#ec2, { kind: 'volume', id });
@@ -69,7 +70,7 @@ export class SourceVolumes {
       (one) =>
         one.snapshot === snapshot &&
         tagOf(one.tags, tagKeys.sourceFor) === instance &&
-        // A detached volume may be about to be deleted.
+        // Reuse only an attached volume, because a detached one may be about to be deleted.
         one.attachment.kind === 'attached',
     );
     if (known !== undefined) return known.id;
@@ -84,7 +85,10 @@ export class SourceVolumes {
     return z.string().parse((await this.#ec2.send(command)).VolumeId);
   }
 
-  /** Safety rule: only volumes with the tag are listed, because all of them are deleted. */
+  /**
+   * Lists the temporary source volumes. Safety rule: it must match only volumes with the source tag, because every listed volume is
+   * deleted.
+   */
   #list(): Promise<readonly VolumeFacts[]> {
     const Filters = [...ownerFilters(this.#site), { Name: 'tag-key', Values: [tagKeys.sourceFor] }];
     return describeVolumes(this.#ec2, { Filters });

@@ -36,7 +36,7 @@ export async function volumeSnapshots(
   const which = { OwnerIds: ['self'], Filters: ownerFilters(cluster) };
   for await (const { Snapshots = [] } of paginateDescribeSnapshots({ client: ec2 }, which))
     for (const { Tags, ...one } of z.array(snapshotSchema).parse(Snapshots)) {
-      // Only snapshots of root volumes name an instance.
+      // Skip snapshots of root volumes, which are the only ones with an instance tag.
       if (tagOf(Tags, tagKeys.instance) !== undefined) continue;
       found.push({
         id: one.SnapshotId,

@@ -19,12 +19,12 @@ export interface AlarmState {
 export function alarmReader(
   options: ClientOptions,
 ): (names: readonly string[], signal: AbortSignal) => Promise<readonly AlarmState[]> {
-  // One client, so that the credentials are resolved once.
+  // All reads share one CloudWatch client, so that the credentials are resolved only once.
   let client: CloudWatchClient | undefined;
   return async (names, abortSignal) => {
-    // An empty list would mean every alarm of the account.
+    // Return early, because CloudWatch would treat an empty list of names as every alarm in the account.
     if (names.length === 0) return [];
-    // Loaded on demand, because most commands read no alarm.
+    // The CloudWatch SDK is loaded on demand, because most commands read no alarm.
     const sdk = await import('@aws-sdk/client-cloudwatch');
     client ??= new sdk.CloudWatchClient({ ...clientSettings(options), maxAttempts: 5 });
     const pages = sdk.paginateDescribeAlarms(

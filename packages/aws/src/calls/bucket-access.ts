@@ -33,7 +33,8 @@ export function withBucketAccess(s3: S3Client): S3Client {
           .catch(async (error: unknown) => {
             if (known !== undefined || !mayNeedHeader(error, input)) throw error;
             const encryption = await defaultEncryption(s3, Bucket);
-            // Not remembered if this fails too, so that a repaired policy takes effect in the same run.
+            // Remember the encryption header only if the retry succeeds, so that a bucket policy that is fixed meanwhile takes effect in
+            // the same run.
             const result = await send(encryption);
             required.set(Bucket, encryption);
             return result;
@@ -49,7 +50,10 @@ function isDenied(error: unknown): error is Error {
   return error instanceof Error && error.name === 'AccessDenied';
 }
 
-/** Safety rule: a caller who may not use the bucket's KMS key must not fall back to S3's own key. A stream cannot be sent twice. */
+/**
+ * Whether a denied write may be retried with an encryption header. Safety rule: a caller without access to the bucket's KMS key must not
+ * fall back to the S3-managed key. A streamed body cannot be sent twice.
+ */
 function mayNeedHeader(error: unknown, { ServerSideEncryption, Body = '' }: ObjectInput): boolean {
   const isRepeatable = typeof Body === 'string' || Body instanceof Uint8Array;
   return (
@@ -82,7 +86,7 @@ const remedies = {
     'Allow s3:PutObject in the bucket policy and your IAM policy. If the bucket requires a KMS key, also allow s3:GetEncryptionConfiguration, kms:GenerateDataKey and kms:Decrypt. Then run the command again.',
 } as const;
 
-/** The error keeps its name and metadata, which callers inspect. */
+/** Adds the object's name and a remedy to an access error's message. The error keeps its name and metadata, which callers inspect. */
 function explained(
   error: unknown,
   { Bucket = '', Key, Prefix }: ObjectInput,

@@ -22,7 +22,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-// Safety rule: otherwise Moult and Terraform would work in different accounts.
+// Safety rule: Moult and Terraform must select the same credentials, or they would work in different accounts.
 test.each([
   ['AWS_DEFAULT_PROFILE', { AWS_DEFAULT_PROFILE: 'work' }, 'work'],
   ['AWS_PROFILE before it', { AWS_DEFAULT_PROFILE: 'other', AWS_PROFILE: 'work' }, 'work'],

@@ -22,9 +22,9 @@ export interface ClientOptions {
 
 /** The clients the adapters work with. */
 export interface Clients {
-  /** For mutating calls, which the SDK does not retry because the run itself does. */
+  /** The EC2 client for mutating calls. SDK retries are disabled, because the engine does its own retrying. */
   readonly ec2: EC2Client;
-  /** For read-only calls, which are retried. */
+  /** The EC2 client for read-only calls, which the SDK retries. */
   readonly ec2Reads: EC2Client;
   readonly s3: S3Client;
   readonly ssm: SSMClient;

@@ -34,7 +34,7 @@ test('a mutating call that is rejected for clock skew is retried once with the c
   expect(seen).toEqual({ calls: 2, end: 'done' });
 });
 
-// Safety rule: calls such as CreateSnapshot have no idempotency token.
+// Safety rule: calls such as CreateSnapshot have no idempotency token, so a retry could create a duplicate.
 test('a mutating call with an unknown outcome is never retried, even with clock skew', async () => {
   const seen = await stopAt((response) => {
     response.statusCode = 500;

@@ -23,7 +23,7 @@ test.each([
   ['IncorrectState', 400],
   ['VolumeInUse', 400],
   ['InvalidInstanceID.NotFound', 400],
-  // Resources that Terraform or the previous call has just created.
+  // EC2 may briefly report a resource as not found after Terraform or the previous call has created it.
   ['InvalidLaunchTemplateId.NotFound', 400],
   ['InvalidLaunchTemplateId.VersionNotFound', 400],
   ['InvalidSubnetID.NotFound', 400],

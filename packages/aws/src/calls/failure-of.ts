@@ -71,7 +71,7 @@ function adviceFor(name: string): string {
     case 'Blocked':
     case 'PendingVerification':
       return 'AWS must unlock the account for this, then resume.';
-    // EC2 returns this for expired credentials as well as for a wrong clock, and the former is far more common.
+    // EC2 returns RequestExpired both for expired credentials and for a wrong clock. Expired credentials are far more common.
     case 'RequestExpired':
       return 'Renew the credentials; if they are fresh, set the clock of this machine. Then resume.';
     case 'RequestTimeTooSkewed':

@@ -28,7 +28,7 @@ test('a call waits for the gate, and rejects with the gate’s error', async () 
   await expect(ec2.send(new DeleteVpcCommand({ VpcId: 'vpc-3' }))).rejects.toThrow('the lease was lost');
   await expect(ec2Reads.send(new DescribeVpcsCommand({}))).rejects.toThrow('the lease was lost');
   expect(changes()).toEqual(['DeleteVpc', 'DeleteVpc']);
-  // The original clients are not gated, because the lease is renewed through them.
+  // The original clients must bypass the lease check, because the lease itself is renewed through them.
   await clients.ec2.send(new DescribeVpcsCommand({}));
 });
 

@@ -23,7 +23,8 @@ export async function loginCredentials(environment: Environment, now: number): P
     : {};
   const credentials = await fromLoginCredentials({
     ...(profile === undefined ? {} : { profile }),
-    // Use the user's file, because the one in Terraform's environment points back to this program.
+    // Read the user's own credentials file. The file that Terraform's environment names would run this program again as its
+    // `credential_process`.
     filepath: filepath ?? '~/.aws/credentials',
     clientConfig: way,
   })();

@@ -46,7 +46,7 @@ test.each(['console', 'admin'])(
     expect(found).toMatchObject({ AWS_PROFILE: profile, AWS_CONFIG_FILE: environment['AWS_CONFIG_FILE'] });
     const [section, setting = ''] = readFileSync(file, 'utf8').split('\n');
     expect(section).toBe('[console]');
-    // Start it as the Go SDK does: through a shell, with Terraform's environment.
+    // Start the credential process as the AWS SDK for Go does: through a shell, with Terraform's environment.
     const command = setting.replace(/^credential_process = /, '');
     writeFileSync(join(folder, 'a node'), '#!/bin/sh\nprintf "%s|" "$@"\n', { mode: 0o755 });
     const env = { ...found, [loginVariables.node]: join(folder, 'a node') };

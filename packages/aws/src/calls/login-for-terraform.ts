@@ -13,7 +13,7 @@ export const loginVariables = {
   credentialsFile: 'MOULT_LOGIN_CREDENTIALS_FILE',
 } as const;
 
-/** The compiled program, even if this file runs from source, because plain Node.js starts it. */
+/** The path of the credential process. It is the compiled JavaScript even if this file runs from source, because plain Node.js starts it. */
 const program = fileURLToPath(new URL('../../dist/calls/login-process.js', import.meta.url));
 
 /**

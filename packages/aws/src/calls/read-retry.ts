@@ -2,12 +2,15 @@ import { StandardRetryStrategy } from '@smithy/core/retry';
 
 type Retry = StandardRetryStrategy['refreshRetryTokenForRetry'];
 
-/** Two attempts survive a lost packet, and two request timeouts still fit within the engine's `callMs`. */
+/**
+ * The attempts for a read that fails without throttling. Two survive a lost packet, and two request timeouts still fit within the engine's
+ * call timeout (`callMs`).
+ */
 const attempts = 2;
 
 /**
- * Throttling errors return immediately. With backoffs of at most 1, 2, 3, 3 and 3 s, six attempts and a final timeout still fit within
- * `callMs`.
+ * The attempts for a throttled read. Throttling errors return immediately, so with backoffs of at most 1, 2, 3, 3 and 3 s, six attempts and
+ * a final timeout still fit within the engine's call timeout (`callMs`).
  */
 const attemptsWhenThrottled = 6;
 

@@ -30,7 +30,7 @@ export interface RefusalOptions {
   readonly tell?: (endpoint: string) => void;
   /** Called when the retries are given up. */
   readonly onGone?: (gone: EndpointGone) => void;
-  /** Default: {@link refusedMs}. */
+  /** How long a refused connection is retried (ms). Default: {@link refusedMs}. */
   readonly limitMs?: number | undefined;
   /** Monotonic milliseconds. */
   readonly now?: () => number;

@@ -13,16 +13,16 @@ export type SelectedCredentials =
   | {
       readonly kind: 'keys';
       readonly credentials: Keys;
-      /** A profile that is also set, and is ignored. */
+      /** The name of an AWS profile that is also set, but is ignored in favor of the access keys. */
       readonly passedOver: string | null;
     }
   | {
       readonly kind: 'profile';
       readonly name: string;
-      /** An access key id that is also set, and is ignored. */
+      /** An access key id that is also set, but is ignored in favor of the profile. */
       readonly passedOver: string | null;
     }
-  /** Neither is set, so the SDK's default chain applies: the default profile, an instance role and so on. */
+  /** Neither a profile nor access keys are set, so the SDK's default chain applies: the default profile, an instance role and so on. */
   | { readonly kind: 'search' };
 
 /**

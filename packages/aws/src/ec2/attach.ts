@@ -34,7 +34,7 @@ export async function attach(
     await ec2.send(fenced(command, call, now));
     return done();
   } catch (error) {
-    // The description may have been stale: an earlier call may already have attached the volume or taken the device name.
+    // The volume's description may have been stale: an earlier AttachVolume call may already have attached it or taken the device name.
     if (error instanceof Error && /unixDevice|already in use/.test(error.message)) {
       return { kind: 'again', because: errorLine(error) };
     }
@@ -54,7 +54,7 @@ function refuseMismatch(volume: VolumeFacts, instance: InstanceFacts): Outcome |
     const because = `${volume.id} is in ${volume.zone} and ${instance.id} in ${instance.zone}: a volume never leaves its zone.`;
     return { kind: 'refused', because };
   }
-  // EC2 would accept a second attachment of a Multi-Attach volume, so that one must be described as free first.
+  // EC2 would accept a second attachment of a Multi-Attach volume, so wait until EC2 reports such a volume as detached.
   if (volume.attachment.kind === 'free' || volume.multiAttach !== true) return null;
   const { kind, instance: holder } = volume.attachment;
   return { kind: 'again', because: `${volume.id} is still ${kind} (${holder}).` };

@@ -84,7 +84,7 @@ test('a volume that is still described as detaching is attached as soon as EC2 a
   expect(changes()).toEqual(['AttachVolume', 'AttachVolume']);
 });
 
-// Safety rule: EC2 does not reject a second attachment of such a volume.
+// Safety rule: EC2 itself would allow a second attachment of a Multi-Attach volume, so Moult must prevent it.
 test('a Multi-Attach volume is not attached while another instance has it', async () => {
   const { attachments, changes } = over({
     DescribeVolumes: [volumeAnswer({ state: 'busy', instance: 'i-2', multiAttach: true })],

@@ -6,7 +6,10 @@ import type { Ec2Parts } from './machines.js';
 import { moveAddress } from './move-address.js';
 import { Snapshots, type SnapshotSettings } from './snapshots.js';
 
-/** The `Attachments` port on EC2, for one cluster's data volumes and service addresses. Failures are returned as outcomes, never thrown. */
+/**
+ * Implements the engine's `Attachments` interface on EC2: it moves one cluster's data volumes and service addresses between instances.
+ * Failures are returned as outcomes, never thrown.
+ */
 export class Ec2Attachments implements Attachments {
   readonly #parts: Ec2Parts;
   readonly #snapshots: Snapshots;

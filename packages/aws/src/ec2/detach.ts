@@ -9,9 +9,9 @@ import { describeVolume } from './volume.js';
 const mayBeDone: ReadonlySet<string> = new Set(['IncorrectState', 'InvalidAttachment.NotFound']);
 
 /**
- * Detaches a volume from the named instance only. It never forces the detach, which could corrupt a mounted file system. Done once EC2 has
- * started; a mounted volume stays attached until it is unmounted. The call comes before the description, because a stale one could show the
- * volume as free.
+ * Detaches a volume from the named instance only. It never forces the detach, which could corrupt a mounted file system. It is done once
+ * EC2 has started detaching; a mounted volume stays attached until it is unmounted. DetachVolume is called without checking the state
+ * first, because a stale description could show the volume as detached.
  */
 export async function detach(
   parts: Ec2Parts,

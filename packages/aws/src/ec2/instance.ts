@@ -19,7 +19,7 @@ const instanceSchema = z.object({
   Placement: z.object({ AvailabilityZone: z.string() }),
   PublicIpAddress: z.string().optional(),
   PrivateIpAddress: z.string().optional(),
-  // EC2 always reports these two fields. The defaults describe a typical older instance.
+  // EC2 always reports the architecture and the virtualization type. The fallback values describe a typical older instance.
   Architecture: z.string().default('x86_64'),
   VirtualizationType: z.string().default('hvm'),
   RootDeviceName: z.string().optional(),
@@ -61,7 +61,7 @@ export interface InstanceFacts {
   readonly id: string;
   readonly image: string;
   readonly state: InstanceSeen['state'];
-  /** EC2's own reason for the state, where it gives one. */
+  /** The reason that EC2 reports for the instance's state, if any. */
   readonly because: string | undefined;
   readonly zone: string;
   /** For example `x86_64` or `arm64`. */

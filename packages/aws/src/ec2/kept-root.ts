@@ -24,7 +24,8 @@ export function keptRoot(
   if (!isLarger && !isOther(volume, Ebs)) return {};
   const { Encrypted, DeleteOnTermination, KmsKeyId } = Ebs;
   const VolumeSize = isLarger ? volume.Size : Ebs.VolumeSize;
-  // All fields are needed, because a mapping replaces the template's for the same device.
+  // Set every field of the root device, because a block device mapping in a launch request replaces the template's mapping for that device
+  // entirely.
   const disk = { Encrypted, DeleteOnTermination, KmsKeyId, VolumeSize, ...speedOf(volume) };
   return { BlockDeviceMappings: [{ DeviceName, Ebs: disk }] };
 }

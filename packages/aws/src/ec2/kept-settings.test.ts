@@ -184,7 +184,7 @@ test('tags of AWS and Moult are not carried over', () => {
   const Tags = [
     { Key: 'Backup', Value: 'daily' },
     { Key: 'aws:ec2launchtemplate:id', Value: 'lt-1' },
-    // Safety rule: carrying this tag over would let the next instance format the node's data.
+    // Safety rule: the tag `moult:initialise` permits formatting, so copying it to the replacement instance could erase the node's data.
     { Key: 'moult:initialise', Value: 'vol-data' },
   ];
   const interfaceTags = [{ Key: 'Cost', Value: '42' }];

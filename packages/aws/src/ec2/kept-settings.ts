@@ -47,7 +47,7 @@ export function keptSettings(
 ): KeptSettings {
   const tags = keptTags(old);
   if (next === undefined) return { ...nothingKept, tags };
-  // If the old version is gone, only differences from EC2's defaults count as manual changes.
+  // If the template version that the instance was launched from is gone, only differences from EC2's defaults count as manual changes.
   const { instance, template: was = {} } = old;
   const type = instanceType ?? kept<string>(instance.InstanceType, was.InstanceType, next.InstanceType);
   // CPU credits, CPU options and bandwidth weighting apply only to the same instance type.
@@ -133,7 +133,7 @@ const ofAnyType: readonly Setting[] = [
 ];
 
 const ofOneType: readonly Setting[] = [
-  // The account's default is not queried, so the instance's current value is always kept.
+  // The account's default for CPU credits is not queried, so the instance's current setting is always carried over.
   { at: ['CreditSpecification', 'CpuCredits'], now: ({ credits }) => credits },
   {
     at: ['NetworkPerformanceOptions', 'BandwidthWeighting'],
@@ -188,7 +188,7 @@ function membersOf(template: Template, field: string): Readonly<Record<string, u
   return Object.fromEntries(Object.entries(members).filter(([name]) => name !== 'State'));
 }
 
-/** Keeps a reduced number of cores or threads, as owners set for licensing or steadier latency. */
+/** Carries over a reduced number of CPU cores or threads, which owners set for licensing or for steadier latency. */
 function processors(
   { CoreCount, ThreadsPerCore }: NonNullable<InstanceSettings['instance']['CpuOptions']> = {},
   type: InstanceSettings['type'],

@@ -16,7 +16,7 @@ function sentTo(calls: readonly URLSearchParams[], action: string): Readonly<Rec
   return Object.fromEntries(calls.findLast((call) => call.get('Action') === action) ?? []);
 }
 
-/** Tags of the nth specification of a launch. */
+/** The tags in the nth TagSpecification of a RunInstances request. */
 function tagsIn(sent: Readonly<Record<string, string>>, nth: number): Readonly<Record<string, string>> {
   const keys = Object.entries(sent).filter(([name]) =>
     new RegExp(`^TagSpecification\\.${String(nth)}\\.Tag\\.\\d+\\.Key$`).test(name),
@@ -214,7 +214,8 @@ test('a newly requested type overrides a manual change', async () => {
   expect(sentTo(calls, 'RunInstances')).not.toHaveProperty('InstanceType');
 });
 
-// Safety rule: under `replace` the node is already down, and must recover even if the operator may not use a resource.
+// Safety rule: with the strategy `replace` the node is already down at launch. It must come back even if the operator lacks permission for
+// a resource that the old instance used.
 test('a security group that the operator may not use is omitted, and the rest is kept', async () => {
   const denied = { code: 'UnauthorizedOperation', status: 403 };
   const { parts, calls } = scriptedParts({ ...changedByHand(), RunInstances: [denied, launched] });
@@ -241,7 +242,7 @@ test('an instance that changed between two tries of a launch gets only one repla
   expect(changes()).toEqual(['RunInstances']);
 });
 
-// Safety rule: an older policy that denies these reads must not keep a node down.
+// Safety rule: an older IAM policy may deny reading the old instance's settings. That must not keep a node down.
 test('the launch proceeds if all these reads are denied', async () => {
   const denied = [{ code: 'UnauthorizedOperation', status: 403 }];
   const { parts, calls } = scriptedParts({
@@ -255,7 +256,8 @@ test('the launch proceeds if all these reads are denied', async () => {
   expect(tagsIn(sentTo(calls, 'RunInstances'), 1)).toMatchObject({ Backup: 'daily' });
 });
 
-// Safety rule: without comparing templates, a re-created cluster would inherit the settings of the destroyed one.
+// Safety rule: settings are carried over only from an instance of the same launch template. Otherwise a re-created cluster would inherit
+// those of the destroyed one.
 test.each([
   ['lt-1', 'daily'],
   ['lt-0', undefined],

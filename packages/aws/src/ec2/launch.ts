@@ -75,11 +75,13 @@ async function run(parts: Ec2Parts, what: Launch): Promise<Outcome> {
   try {
     id = await send(parts, what, kept.uses);
   } catch (error) {
-    // The previous instance changed between two tries. The instance from the first try will be found by its tag.
+    // An earlier attempt with this token already launched an instance, with different carried-over settings. A retry will find that
+    // instance by its tag.
     if (kept !== nothingKept && isNamed(error, 'IdempotentParameterMismatch')) {
       return { kind: 'again', because: `The machine that was launched for ${node.name} is not visible yet.` };
     }
-    // The node may already be down, so launch it without the resources that the operator may not use, as the plan warned.
+    // The node may already be down, so launch again without the carried-over resources that the operator is not authorized to use. The plan
+    // has warned about this.
     if (Object.keys(kept.uses).length === 0 || !isNamed(error, 'UnauthorizedOperation')) throw error;
     id = await send(parts, what, {});
   }

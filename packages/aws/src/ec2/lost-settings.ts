@@ -27,7 +27,7 @@ export function lostSettings(old: InstanceSettings, node: NodeOwns, instanceType
   ];
 }
 
-/** The instance type is lost only if another one is requested explicitly. */
+/** Reports that the old instance's type is not carried over, which happens only if a different type is requested explicitly. */
 function otherType({ InstanceType }: Instance, asked: string | undefined): readonly Loss[] {
   if (asked === undefined || InstanceType === undefined || InstanceType === asked) return [];
   return [lost('the instance type', InstanceType, asked, 'It was requested explicitly.')];

@@ -16,7 +16,10 @@ export interface Ec2Parts {
   readonly now: () => number;
 }
 
-/** The `Machines` port on EC2, for one cluster's instances. Failures are returned as outcomes, never thrown. */
+/**
+ * Implements the engine's `Machines` interface on EC2: it launches, stops and terminates one cluster's instances. Failures are returned as
+ * outcomes, never thrown.
+ */
 export class Ec2Machines implements Machines {
   readonly #parts: Ec2Parts;
 

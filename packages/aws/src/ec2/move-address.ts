@@ -17,7 +17,7 @@ export async function moveAddress(
 ): Promise<Outcome> {
   const { ec2, ec2Reads, site, now } = parts;
   const { address } = effect;
-  // AllowReassignment would otherwise silently take another cluster's address.
+  // Move only this cluster's service addresses, because AllowReassignment would silently take an address from any other interface.
   if (!site.nodes.some((node) => node.serviceAddress === address)) {
     return {
       kind: 'refused',

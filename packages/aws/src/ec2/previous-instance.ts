@@ -8,8 +8,8 @@ import { addressLoss, addressLost } from './public-address.js';
 import { tagKeys, tagOf } from './tags.js';
 
 /**
- * A node's previous instance: its oldest live one, since a newer one is a replacement that never took over. Failing that, the last
- * terminated one from the same launch template; a re-created cluster has a different template.
+ * Finds the instance that a node had before this launch. That is its oldest live instance, since a newer one is a replacement that never
+ * took over. If none is live, it is the last terminated one from the same launch template; a re-created cluster has a different template.
  */
 export async function previousInstance(
   ec2: EC2Client,

@@ -43,7 +43,7 @@ function account({ gives = 'false', owner = 'amazon', target = gateway, endpoint
   });
 }
 
-// Safety rule: otherwise a run would halt with an instance that is unreachable and cannot read its secrets.
+// Safety rule: an instance launched without a public address would be unreachable and unable to read its secrets, and the run would halt.
 test('nothing is launched into a subnet that has become private while instances need public addresses', async () => {
   const { parts, changes } = account();
   const outcome = await new Ec2Machines(parts).launch(effect, testCall);

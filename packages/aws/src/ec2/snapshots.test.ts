@@ -64,7 +64,7 @@ test('two calls before the snapshot is listed take only one', async () => {
   expect(changes()).toEqual(['CreateSnapshot']);
 });
 
-// Safety rule: without the settling time, a lost response and a stale listing would create two snapshots.
+// Safety rule: after a lost CreateSnapshot response, EC2 may not list the snapshot yet. Retrying without a wait would create a second one.
 test('after a lost response, no snapshot is taken until the first would have become visible', async () => {
   let now = 0;
   const lost = Object.assign(new Error('socket hang up'), { code: 'ECONNRESET' });

@@ -48,7 +48,7 @@ export class Snapshots {
   readonly #settings: SnapshotSettings;
   /** The snapshots that this process has taken, by volume and plan, because EC2 may not list them yet. */
   readonly #made = new Map<string, string>();
-  /** The time of each call whose outcome is unknown. */
+  /** When each CreateSnapshot call whose response was lost was sent. */
   readonly #unknownSince = new Map<string, number>();
 
   constructor(parts: Ec2Parts, settings: SnapshotSettings) {

@@ -11,7 +11,7 @@ export async function stop(parts: Ec2Parts, effect: EffectOf<'stop-instance'>, c
   const seen = await describeInstance(ec2Reads, effect.instance);
   const refusal = foreignOwner(site, seen);
   if (refusal !== null) return refusal;
-  // A stale "running" is harmless, because stopping a stopped instance changes nothing.
+  // A stale state of "running" is harmless here, because stopping an instance that is already stopped changes nothing.
   if (seen.state !== 'running' && seen.state !== 'pending') return done();
   await ec2.send(fenced(new StopInstancesCommand({ InstanceIds: [seen.id] }), call, now));
   return done();

@@ -19,7 +19,7 @@ export const tagKeys = {
   plan: 'moult:plan',
   /** On a snapshot of a root volume: the instance that the volume belonged to. */
   instance: 'moult:instance',
-  /** On an image: its name, its version, and how far it has been promoted. */
+  /** The image's name. This tag and the next two (version and promotion status) are set on images. */
   image: 'moult:image',
   version: 'moult:version',
   status: 'moult:status',
@@ -33,17 +33,20 @@ export const tagKeys = {
   /** On an instance: the node's service address, and the comma-separated addresses of all nodes. */
   serviceAddress: 'moult:service-address',
   peers: 'moult:peers',
-  /** On the security group of an isolated cluster's VPC endpoints: their services. */
+  /** Lists the services of an isolated cluster's VPC endpoints. Set on their security group. */
   endpoints: 'moult:endpoints',
   /** On an instance: how many nodes the cluster has. */
   servers: 'moult:servers',
-  /** On an instance: the one volume that it may format, if that is blank. */
+  /** Names the one volume that an instance may format, provided that the volume is blank. Set on the instance. */
   initialise: 'moult:initialise',
-  /** On a volume that holds data, which must never be formatted again. */
+  /** Marks a volume that holds data and must never be formatted again. */
   initialised: 'moult:initialised',
-  /** On a data volume: `VOLUME RELEASE IMAGE VERSION` of the last instance that it was attached to. */
+  /** Records the release and image of the last instance that used a data volume, as `VOLUME RELEASE IMAGE VERSION`. Set on the volume. */
   lastUse: 'moult:last-use',
-  /** On a data volume: the ids of all volumes while the first creation is unfinished, and then `done`. */
+  /**
+   * Tracks the cluster's first creation on each data volume. The value lists the ids of all data volumes while the creation is unfinished,
+   * and is `done` afterwards.
+   */
   founding: 'moult:founding',
   /** On a data volume: the CIDR block of its node's VPC. */
   block: 'moult:block',

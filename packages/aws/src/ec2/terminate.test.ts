@@ -73,7 +73,8 @@ test('a second volume that came from the image is deleted with its instance', as
   expect(changes()).toEqual(['TerminateInstances']);
 });
 
-// Safety rule: without comparing launch tokens, a user's own volume would be deleted.
+// Safety rule: only volumes tagged with the instance's launch token came from its image. Without that check, a volume that the user
+// attached would be deleted.
 test.each([
   ['was attached by hand', {}],
   ['another launch created', { ...launched, 'moult:token': 'launch-0' }],
@@ -113,7 +114,7 @@ test('an instance that EC2 does not show yet is looked for again', async () => {
   expect(await new Ec2Machines(parts).terminate(effect, testCall)).toMatchObject({ kind: 'again' });
 });
 
-// Safety rule: otherwise any resource in the VPC could take the address once the instance is terminated.
+// Safety rule: a service address must be moved off an instance before it is terminated, or any resource in the VPC could take the address.
 test('in an existing VPC, a node’s address is parked before its instance is terminated', async () => {
   const network = { publicAddresses: 'no', holders: { 'us-east-1a': 'eni-holder' } } as const;
   const { parts, calls, changes } = scriptedParts({

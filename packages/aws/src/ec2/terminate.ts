@@ -31,7 +31,7 @@ export async function terminate(
   if (stakes.length > 0) {
     await ec2.send(fenced(keep(seen.id, stakes), call, now));
     const after = volumesAtRisk(await describeInstance(ec2Reads, seen.id), launched);
-    // The description may predate the change, so the run retries.
+    // EC2 may still report the old DeleteOnTermination value, so the run retries until the change is visible.
     if (after.length > 0) {
       const volumes = after.map(({ volume }) => volume).join(', ');
       return { kind: 'again', because: `${volumes} would still be deleted with ${seen.id}.` };

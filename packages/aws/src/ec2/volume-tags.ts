@@ -9,7 +9,10 @@ export interface VolumeUse {
   readonly serviceVersion: string;
 }
 
-/** The command that records a volume's next instance. It includes the volume's id, because tags are copied to volumes made from snapshots. */
+/**
+ * Builds the CreateTags command that records which release and image use a volume next. The value includes the volume's id, because tags
+ * are copied to volumes created from snapshots.
+ */
 export function volumeUseCommand(
   volume: string,
   { release, imageId, serviceVersion }: VolumeUse,
@@ -24,7 +27,10 @@ export function parseVolumeUse(volume: string, tag: string | undefined): VolumeU
   return id === volume && serviceVersion !== undefined ? { release, imageId, serviceVersion } : null;
 }
 
-/** The recorded use of each of these volumes that exists; null if it has none. */
+/**
+ * The release and image that last used each of these volumes, from its tag; null if it has no such tag. Volumes that do not exist are
+ * omitted.
+ */
 export async function volumeUses(
   ec2: EC2Client,
   volumes: readonly string[],
@@ -33,7 +39,10 @@ export async function volumeUses(
   return new Map(found.map(({ id, tags }) => [id, parseVolumeUse(id, tagOf(tags, tagKeys.lastUse))]));
 }
 
-/** Marks the volumes of a first creation, or ends that. The tag is overwritten, because released policies do not allow deleting it. */
+/**
+ * Tags the data volumes to show that the cluster's first creation is in progress, or is done. The tag is overwritten and not deleted,
+ * because the IAM policies of earlier versions do not allow deleting it.
+ */
 export async function markFounding(
   ec2: EC2Client,
   volumes: readonly string[],

@@ -50,7 +50,7 @@ test('a route to another network may reach endpoints there; one inside the VPC o
   expect(from([...inside, central])).toEqual({ kind: 'none', missing, through: 'tgw-1' });
 });
 
-// Safety rule: otherwise an S3 endpoint would count as access to SSM.
+// Safety rule: an endpoint for one AWS service, such as S3, must not count as a route to another, such as SSM.
 test('an endpoint counts for its own service only', () => {
   const ways = { tables: [], endpoints: new Set(['s3', 'ssm']) };
   expect(subnetRoute(ways, 'subnet-1', machines)).toEqual({ kind: 'none', missing: ['ec2'] });

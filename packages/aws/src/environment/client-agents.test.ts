@@ -24,7 +24,7 @@ const accountWith = (type: 'client' | 'server', more: Readonly<Record<string, st
 
 const ids = (found: readonly { readonly id: string }[]): readonly string[] => found.map(({ id }) => id);
 
-// Safety rule: otherwise an application's instance would be replaced as a node, or terminated with the cluster.
+// Safety rule: if an application's instance counted as a node, it would be replaced by an upgrade or terminated with the cluster.
 test('an instance with a client agent is not a node, whatever its tags', async () => {
   const [member, application] = [accountWith('server'), accountWith('client')];
   expect(ids(await clusterInstances(member, testSite))).toEqual(['i-1']);

@@ -36,7 +36,7 @@ test('an address on one of the cluster’s instances stays there', async () => {
   expect(changes()).toEqual([]);
 });
 
-// Safety rule: without comparing tags, an unrelated instance would lose its address.
+// Safety rule: Moult checks an interface's tags before moving an address from it, or an unrelated instance would lose its address.
 test('an address on a foreign interface is left there, and the interface is named', async () => {
   const { ec2, changes } = over(withHolder({ Name: 'theirs' }));
   expect(await holdAddresses(ec2, site)).toEqual([
@@ -95,7 +95,7 @@ test('free ones go to the interface of their zone, in one call for each', () => 
   });
 });
 
-// Safety rule: both tags determine ownership; another cluster in the same environment is foreign.
+// Safety rule: an interface belongs to the cluster only if both its environment and cluster tags match.
 test.each([{ environment: 'other' }, { cluster: 'etcd' }, { environment: undefined, cluster: undefined }])(
   'an address of $environment/$cluster is reported as taken, and is not moved',
   (whose) => {

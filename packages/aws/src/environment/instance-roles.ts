@@ -49,7 +49,7 @@ export async function listInstanceRoles(iam: IAMClient): Promise<readonly Instan
   }
   for await (const { InstanceProfiles = [] } of paginateListInstanceProfiles({ client: iam }, below)) {
     for (const { InstanceProfileName = '', Path } of InstanceProfiles) {
-      // A role with the same name has the same tags, and has already been read.
+      // Skip an instance profile whose role has already been read, because both have the same name and tags.
       if (found.has(InstanceProfileName)) continue;
       const tags = await tagsOfProfile(iam, InstanceProfileName);
       found.set(InstanceProfileName, roleFound(InstanceProfileName, Path, tags));

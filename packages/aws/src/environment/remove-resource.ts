@@ -28,7 +28,10 @@ import { describeInstances } from '../ec2/instance.js';
 import { deleteKeyPair } from './key-pairs.js';
 import type { Resource, ResourceKind } from './resources.js';
 
-/** Dependent resources may still be being deleted: an instance takes a minute to terminate, and EC2 reports that later still. */
+/**
+ * How often and how long a deletion is retried. It can be blocked by a dependent resource: an instance takes a minute to terminate, and EC2
+ * reports that with a further delay.
+ */
 const patience = { everyMs: 1_000, deadlineMs: 180_000 };
 
 /** An interface endpoint takes minutes to delete. This is the timeout of Terraform's provider (ms). */

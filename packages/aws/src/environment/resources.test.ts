@@ -8,10 +8,11 @@ const volumeOf = (environment: string) => ({
   Tags: [{ Key: tagKeys.environment, Value: environment }],
 });
 
-// Safety rule: a sweep deletes everything that is listed for an environment name taken from a tag.
+// Safety rule: `sweep` takes environment names from tags and deletes every resource listed for them, so a name must never act as a
+// wildcard.
 test('an environment named "*" lists only its own resources', async () => {
   const ec2 = new EC2Client({ region: 'eu-west-1' });
-  // EC2 treats that filter value as a wildcard, and returns everything.
+  // EC2 treats `*` in a filter as a wildcard, and returns the volumes of all environments.
   const all = { Volumes: [volumeOf('prod'), volumeOf('*')] };
   vi.spyOn(ec2, 'send').mockImplementation(() => Promise.resolve(all) as never);
   expect((await listResources(ec2, '*')).map(({ id }) => id)).toEqual(['vol-of-*']);

@@ -132,7 +132,8 @@ const readers: Readonly<Record<ResourceKind, Reader>> = {
     return Promise.all(
       groups.map(async ({ GroupId, Tags }) => {
         const group = thing('security-group', GroupId, Tags);
-        // An operator's policy does not allow listing endpoints. Only isolated clusters have them, and none outlives its group.
+        // List VPC endpoints only for a security group that is tagged as having them, because an operator's policy does not allow that
+        // call. Only isolated clusters have endpoints, and none outlives its group.
         if (tagOf(Tags, tagKeys.endpoints) === undefined) return group;
         return { ...group, endpoints: await endpointsOf(client, group) };
       }),

@@ -49,7 +49,7 @@ async function retagEc2(
   };
   const inEnvironment = new Set(await taggedWith(tagKeys.environment, owner.environment));
   const own = (await taggedWith(tagKeys.cluster, owner.cluster)).filter((id) => inEnvironment.has(id));
-  // One at a time, because EC2 lists the tags of deleted resources for a while, and one unknown id fails the whole call.
+  // Tag one resource per call: EC2 lists the tags of deleted resources for a while, and one unknown id would fail a whole batch.
   for (const id of own) {
     try {
       if (remove.length > 0)

@@ -6,7 +6,10 @@ import { SshFailed } from '../ssh/ssh-failed.js';
 import { queryGuest, type GuestQuery } from './query-guest.js';
 import { guestAnswerSchema } from './protocol.js';
 
-/** A script gives up after about 14 s. The rest of the engine's `callMs` (20 s) is for connecting. */
+/**
+ * The timeout for a script on an instance (ms). Scripts give up by themselves after about 14 s, and the rest of the engine's call timeout
+ * (`callMs`, 20 s) is for connecting.
+ */
 const askMs = 16_000;
 
 /** The SSH connection to one instance. */

@@ -95,7 +95,7 @@ test('a volume that was never initialised may be formatted, and is noted as init
   ]);
 });
 
-// Safety rule: the volume's tag overrides the request, or a disk could be formatted twice.
+// Safety rule: a volume that is tagged as initialised is not formatted even on request, because that would erase its data.
 test('a volume that was initialised is never formatted again, even when asked', async () => {
   const { guests, doors, changes } = over({ kind: 'done' }, { DescribeVolumes: [used] });
   expect(await guests.mount(mount, testCall)).toMatchObject({ kind: 'done' });
@@ -130,7 +130,8 @@ test('a service that bootstraps a cluster gets the permission, after its volume 
   expect(tagged.map((one) => one.get('Tag.1.Key'))).toEqual(['moult:initialised', 'moult:initialise']);
 });
 
-// Safety rule: the permission from the first mount would otherwise remain, and could bootstrap a second cluster.
+// Safety rule: the instance tag that permits bootstrapping must be removed before a member rejoins, or the member could form a second
+// cluster.
 test('a rejoining service is started only without the permission to bootstrap', async () => {
   const { guests, doors, changes } = over({ kind: 'done' });
   expect(await guests.startService({ ...start, mode: 'rejoin' }, testCall)).toMatchObject({ kind: 'done' });

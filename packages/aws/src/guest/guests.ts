@@ -29,7 +29,10 @@ export interface SessionSource {
   drop(instance: string): void;
 }
 
-/** The `Guests` port over SSH, for instances of Moult's images. Failures are returned as outcomes, never thrown. */
+/**
+ * Implements the engine's `Guests` interface (mounting, starting and stopping) over SSH, for instances of Moult's images. Failures are
+ * returned as outcomes, never thrown.
+ */
 export class SshGuests implements Guests {
   readonly #parts: Ec2Parts;
   readonly #sshPool: SessionSource;
@@ -78,7 +81,8 @@ export class SshGuests implements Guests {
     const node = this.#parts.site.nodes.find((one) => one.name === name);
     if (node === undefined) return { kind: 'refused', because: `${name} is not a node of this cluster.` };
     try {
-      // Tag the volume here too: a run killed between formatting and tagging finds it mounted, and skips the mount step.
+      // Tag the volume as initialised here too. If a run was killed between formatting and tagging, the resumed run finds the volume
+      // mounted and skips the mount step.
       await noteInitialised(this.#parts, node.volumeId, call);
       const tag = { instance, volume: mode === 'form' ? node.volumeId : null };
       const refusal = await setInitialise(this.#parts, tag, call);

@@ -18,7 +18,7 @@ export interface SshPoolOptions {
   readonly login: SshLogin;
   /** The address to dial; undefined while the instance has none. */
   readonly hostOf: (instance: InstanceFacts) => string | undefined;
-  /** Default 22. */
+  /** The SSH port. Default: 22. */
   readonly port?: number;
   /** Opens a session; default: over SSH. */
   readonly open?: typeof connect;
@@ -118,7 +118,8 @@ export class SshPool implements AsyncDisposable {
           void over?.then(() => this.#forget(instance, next));
           this.#renewBeforeExpiry(instance, next);
         },
-        // The old session works for a while yet, and the next caller after that opens a new one.
+        // Ignore a failure to open the replacement session. The old one still works for a while, and after that the next caller opens a new
+        // one.
         () => undefined,
       );
     }, lastsMs * renewAtFraction).unref();

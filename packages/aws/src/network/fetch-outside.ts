@@ -8,7 +8,7 @@ export async function fetchOutside(
   environment: Environment = process.env,
 ): Promise<Response> {
   const init = signal === undefined ? {} : { signal };
-  // With this variable, newer Node.js versions use the proxy themselves, with different rules.
+  // If NODE_USE_ENV_PROXY is set, newer Node.js versions apply the proxy variables themselves, with rules that differ from Moult's.
   const isLeftToNode = variable(environment, 'NODE_USE_ENV_PROXY') === undefined;
   if (isLeftToNode && !hasProxySettings(environment)) return fetch(url, init);
   const [undici, dispatcher] = await Promise.all([import('undici'), proxyAgent(environment)]);

@@ -70,7 +70,7 @@ function toSdkError(error: unknown, origin: string): unknown {
   if (/^UND_ERR_\w+_TIMEOUT$/.test(String(error.code))) {
     return Object.assign(new Error(`${origin} does not answer: ${error.message}`), { name: 'TimeoutError' });
   }
-  // An AbortError would look as if the caller had cancelled the call.
+  // Do not pass on undici's abort error unchanged, because it would look as if the caller had cancelled the call.
   if (error.code === 'UND_ERR_ABORTED') {
     return Object.assign(new Error(`The proxy refuses the connection to ${origin}: ${error.message}`), {
       name: 'ProxyRefused',

@@ -24,8 +24,9 @@ const statusMs = 2_500;
 const sameMomentMs = 50;
 
 /**
- * How long (ms) a volume's attachment is cached to locate its member. A run observes the volumes that it moves every time. If another
- * volume is moved manually, its member appears unreachable for up to this long, and the run waits.
+ * How long (ms) the instance that a volume is attached to is cached, which is how Moult locates a node's member. Volumes that the run
+ * itself moves are refreshed in every observation. If another volume is moved manually, its member appears unreachable for up to this long,
+ * and the run waits.
  */
 const placeMs = 60_000;
 
@@ -124,7 +125,7 @@ export class AwsObserver implements Observer {
     const { now, site } = this.#parts;
     const volume = this.#volumes.get(node) ?? '';
     const at = now();
-    // That query's error is reported to its own caller.
+    // Wait for an EC2 query that is already in flight, and ignore its error, which is reported to the caller that started it.
     if (this.#asking !== undefined && at - this.#asking.at <= sameMomentMs)
       await this.#asking.seen.catch(() => undefined);
     if (this.#places.seenAt(volume) < at - withinMs) {

@@ -7,8 +7,8 @@ import type { EC2Client } from '@aws-sdk/client-ec2';
 const renewBelowMs = 20 * 60_000;
 
 /**
- * `aws login` credentials last 15 minutes, and the SDK refreshes them in the last five. So they count as expiring only with less than that
- * left, which means that the refresh failed. The end of the login session itself (up to 12 hours) is not exposed.
+ * The remaining lifetime (ms) below which `aws login` credentials count as expiring. They last 15 minutes and the SDK refreshes them in the
+ * last five, so less than that means that the refresh failed. The end of the login session itself (up to 12 hours) is not exposed.
  * https://docs.aws.amazon.com/sdkref/latest/guide/feature-login-credentials.html
  */
 const loginRenewsBelowMs = 5 * 60_000;
@@ -55,7 +55,7 @@ export class CredentialsWatch {
     this.#now = now;
   }
 
-  /** Milliseconds since the epoch, or `never`. Rejects when there are no credentials at all. */
+  /** When the credentials expire, in milliseconds since the epoch, or `never`. Rejects if there are no credentials. */
   async end(): Promise<number | 'never'> {
     const { credentials } = this.#ec2.config;
     const now = this.#now();
@@ -66,7 +66,7 @@ export class CredentialsWatch {
     this.#renews = false;
     const next = endOf(await credentials({ forceRefresh: true }), now);
     this.#renews = next === 'never' || next > end;
-    // A role with short sessions, such as 15 minutes, is assumed again whenever needed.
+    // Short-lived credentials that can be refreshed, such as a role's 15-minute sessions, count as never expiring.
     return next !== 'never' && this.#renews && next - now < renewBelowMs ? 'never' : next;
   }
 }

@@ -11,9 +11,9 @@ export type Limit =
   /** AWS has no resource-level permission for the action. */
   | 'any'
   | 'owned by tag'
-  /** A new resource, which must be tagged at creation. */
+  /** The action creates a resource, which must get the cluster's tags at creation. */
   | 'made with its tags'
-  /** A new resource that is tagged at creation, in or from a resource with the cluster's tags. */
+  /** The action creates a tagged resource inside or from an existing resource that has the cluster's tags. */
   | 'made inside its own'
   | 'state bucket'
   | 'secrets of the cluster'
@@ -22,13 +22,16 @@ export type Limit =
   | 'roles below /moult/'
   | 'launch template and its parts'
   | 'roles that EC2 is given'
-  /** Only for a cluster in an existing VPC; see `network-actions.ts`. */
+  /** The action is granted only for a cluster in an existing VPC; see `network-actions.ts`. */
   | 'in a VPC of others'
-  /** An optional preflight read that is skipped if denied, because a managed policy has no room for it. */
+  /**
+   * The action is an optional preflight read, which is skipped if denied. It is not granted, because the policy would exceed IAM's size
+   * limit.
+   */
   | 'asked where allowed'
   /** Granted only if upgrades check CloudWatch alarms; see `PolicyScope.readsAlarms`. */
   | 'with alarm checks'
-  /** Called by this package, but never for a permanent cluster on AWS. */
+  /** The action is not granted to an operator: this package calls it, but never for a permanent cluster on AWS. */
   | 'not for an operator';
 
 /**

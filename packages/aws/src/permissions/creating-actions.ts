@@ -6,9 +6,9 @@ export interface CreatingActions {
 }
 
 /**
- * The actions that may create resources only with the cluster's tags. There are two groups, so that no action uses a resource type that its
- * own group creates. In one statement with CreateVolume, for example, CreateSnapshot could use any existing volume.
- * https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazonec2.html
+ * The EC2 actions that may create resources only with the cluster's tags. They form two IAM statements, so that no action takes as input a
+ * resource type that its own statement allows creating. In one statement with CreateVolume, for example, CreateSnapshot could snapshot any
+ * existing volume. https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazonec2.html
  */
 export const creatingActions: readonly CreatingActions[] = [
   {

@@ -6,7 +6,8 @@ import type { NeededAction } from './actions.js';
  */
 export const environmentActions: readonly NeededAction[] = [
   { action: 'cloudwatch:DescribeAlarms', commands: ['paginateDescribeAlarms'], on: 'with alarm checks' },
-  // A volume is created from the cluster's own snapshot. The VPC is only a dry run: Terraform creates it.
+  // This package creates volumes only from the cluster's own snapshots. It calls CreateVpc only as a dry run, because Terraform creates the
+  // VPC.
   { action: 'ec2:CreateVolume', commands: ['CreateVolumeCommand'], on: 'made inside its own' },
   { action: 'ec2:CreateVpc', commands: ['CreateVpcCommand'], on: 'made with its tags' },
   { action: 'ec2:DeleteInternetGateway', commands: ['DeleteInternetGatewayCommand'], on: 'owned by tag' },
@@ -55,7 +56,7 @@ export const environmentActions: readonly NeededAction[] = [
   { action: 'ec2:DescribeSecurityGroupRules', commands: ['paginateDescribeSecurityGroupRules'], on: 'any' },
   { action: 'ec2:DescribeSecurityGroups', commands: ['paginateDescribeSecurityGroups'], on: 'any' },
   { action: 'ec2:DescribeSubnets', commands: ['paginateDescribeSubnets'], on: 'any' },
-  // If this is denied, any VPC endpoint is assumed to be the right one.
+  // If listing VPC endpoints is denied, Moult assumes that any endpoint interface in the VPC serves the AWS API that the instances need.
   {
     action: 'ec2:DescribeVpcEndpoints',
     commands: ['DescribeVpcEndpointsCommand', 'paginateDescribeVpcEndpoints'],

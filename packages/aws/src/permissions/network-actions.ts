@@ -7,7 +7,10 @@ export const guestActions: readonly Pick<NeededAction, 'action' | 'on'>[] = [
   { action: 'ec2:DescribeVpcEndpoints', on: 'any' },
 ];
 
-/** The actions that only a cluster with its own VPC needs. A managed policy has no room for both sets. */
+/**
+ * The actions that only a cluster with its own VPC needs. They are omitted for an existing VPC, because a managed policy with the actions
+ * for both cases would exceed IAM's size limit.
+ */
 export const ownVpcActions: ReadonlySet<string> = new Set([
   'ec2:AssociateRouteTable',
   'ec2:AttachInternetGateway',

@@ -150,7 +150,7 @@ describe('in an existing VPC', () => {
     expect(actions.filter((one) => changing.test(one))).toEqual([]);
   });
 
-  // Safety rule: without the flag, no command can change the owner's subnets.
+  // Safety rule: unless the user opts in to address reservations, no command may change the subnets of an existing VPC.
   test('addresses may be reserved in its subnets only where that was asked for', () => {
     const reserving = { ...network, reservedAddresses: 'yes' } as const;
     const allowed = (one: PolicyScope['network'], action: string, id: string): boolean => {

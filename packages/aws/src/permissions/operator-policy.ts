@@ -15,9 +15,9 @@ import { stackActions } from './stack-actions.js';
 
 /** The one cluster that a policy is for. */
 export interface PolicyScope {
-  /** `aws` unless given: GovCloud, China and the sovereign clouds have others. */
+  /** The AWS partition. Default: `aws`. GovCloud, China and the sovereign clouds have their own. */
   readonly partition?: string;
-  /** Twelve digits, or `*` if unknown. */
+  /** The twelve-digit account id, or `*` if it is unknown. */
   readonly account: string;
   readonly region: string;
   readonly environment: string;
@@ -38,7 +38,10 @@ export interface PolicyScope {
   readonly hostedZone?: string;
   /** Set if upgrades check CloudWatch alarms. */
   readonly readsAlarms?: true;
-  /** Set for a defined cluster, whose tags can be removed and whose role may have managed policies. */
+  /**
+   * Set for a cluster from a user's own definition file. Its policy also allows removing tags, and attaching these managed policies to the
+   * instance role.
+   */
   readonly defined?: { readonly rolePolicies: readonly string[] };
 }
 
@@ -65,12 +68,12 @@ export function operatorPolicy(scope: PolicyScope): PolicyDocument {
   return { Version: '2012-10-17', Statement };
 }
 
-/** Whether existing subnets may be changed, which requires the flag. */
+/** Whether the user has opted in to CIDR reservations, which change the existing subnets. */
 function isReserving({ network }: PolicyScope): boolean {
   return network?.reservedAddresses === 'yes';
 }
 
-/** Every action with one of these limits, once. */
+/** The actions that have one of these kinds of resource restriction, without duplicates. */
 function actionsOn({ network, defined }: PolicyScope, ...limits: readonly Limit[]): readonly string[] {
   const own = [
     ...neededActions,
@@ -93,11 +96,11 @@ function resourceStatements(scope: PolicyScope): readonly Statement[] {
   const all = [thing(scope, '*'), thing(scope, 'snapshot')];
   return [
     allow('Own', used, all, owned),
-    // Needed to tag resources on creation. Calls on existing resources lack this condition key.
+    // Allow CreateTags only as part of creating a resource. Calls on existing resources lack the condition key `ec2:CreateAction`.
     allow('Tag', ['ec2:CreateTags'], [thing({ ...scope, account: '*' }, '*')], {
       Null: { 'ec2:CreateAction': 'false' },
     }),
-    // A backup protects its image from pruning.
+    // Allow tagging the cluster's images, because a backup uses a tag to protect its image from pruning.
     allow('Keep', ['ec2:CreateTags'], [thing(scope, 'image')], {
       'ForAllValues:StringEquals': { 'aws:TagKeys': [tagKeys.keepUntil] },
     }),
@@ -105,7 +108,7 @@ function resourceStatements(scope: PolicyScope): readonly Statement[] {
       allow(
         Sid,
         actions,
-        // New resources always belong to this account.
+        // A wildcard for the account is safe here, because new resources always belong to the caller's account.
         things.map((type) => thing({ ...scope, account: '*' }, type)),
         tagged,
       ),
@@ -200,7 +203,8 @@ function recordStatements(scope: PolicyScope): readonly Statement[] {
     allow('Secrets', actionsOn(scope, 'secrets of the cluster'), [
       `${parameters}/${nodes}`,
       `${parameters}/${nodes}/*`,
-      // One wildcard covers a folder and its contents, to keep the policy short. No cluster name may contain these suffixes.
+      // To keep the policy short, one wildcard covers both an SSM folder and its contents. It cannot match another cluster's folder,
+      // because no cluster name may contain these folders' suffixes.
       ...[operators, outputs].map((folder) => `${parameters}/${folder}*`),
     ]),
   ];

@@ -9,7 +9,7 @@ import type { PolicyDocument } from '../permissions/policy-document.js';
 /** A customer-managed KMS key that is the account's default for EBS encryption. */
 export interface DiskKey {
   readonly arn: string;
-  /** `all`: it encrypts every new volume. `asked`: only those that request encryption, as all of a cluster's do. */
+  /** Which volumes the key encrypts. `all`: every new volume. `asked`: only those that request encryption, as a cluster's volumes always do. */
   readonly encrypts: 'all' | 'asked';
 }
 
@@ -21,7 +21,7 @@ export interface DiskKey {
 export async function diskKey(ec2: EC2Client): Promise<DiskKey | null | undefined> {
   const [key, byDefault] = await Promise.all([
     ifReadable(ec2.send(new GetEbsDefaultKmsKeyIdCommand({}))),
-    // This only determines whether images are affected too, so the key is reported even if it is denied.
+    // Encryption by default only determines whether the key also applies to images, so the key is reported even if this read is denied.
     ifReadable(ec2.send(new GetEbsEncryptionByDefaultCommand({}))),
   ]);
   if (key === undefined) return undefined;

@@ -21,7 +21,7 @@ export interface PlannedResources {
     readonly instanceType: string;
     /** The existing subnet that a new cluster will use. Omit if it gets its own VPC: the default subnet then stands in. */
     readonly subnet?: { readonly id: string; readonly publicAddress: boolean };
-    /** Null while the cluster has no launch template. */
+    /** The launch template to use for the dry run of a launch; null while the cluster has none. */
     readonly from: {
       readonly template: string;
       readonly version: number;
@@ -107,7 +107,8 @@ async function launchDenied(
   });
   const denied = await dryRun('ec2:RunInstances', () => ec2.send(command));
   if (denied === null || from !== null) return denied;
-  // The stand-in lacks the cluster's template, security group and profile. A policy may allow only those, so an implicit deny means nothing.
+  // This dry run lacks the cluster's launch template, security group and instance profile. A policy may allow only those, so only an
+  // explicit deny is meaningful.
   return denied.because.includes('explicit deny') ? { ...denied, standIn: true } : null;
 }
 

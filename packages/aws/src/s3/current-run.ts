@@ -10,7 +10,7 @@ export interface RunRecord {
   readonly intent: 'create' | 'upgrade' | 'heal' | 'scale' | 'rollback';
   readonly release: string;
   readonly by: string;
-  /** ISO 8601. */
+  /** When the run began (ISO 8601). */
   readonly since: string;
   /** The image that a rollback returns to. Absent if it is unknown, or if the cluster has had no other image. */
   readonly from?: { readonly release: string; readonly imageId: string };
@@ -28,7 +28,7 @@ const recordSchema: z.ZodType<RunRecord> = z.object({
   keepsImage: z.literal(true).exactOptional(),
 });
 
-/** The tombstone after a destroy: it names no run, and differs from any pointer read before. */
+/** The tombstone that `destroy` writes in place of the pointer to the current run. It names no run, and differs from every earlier value. */
 const noneSchema = z.object({ none: z.string() });
 
 /** The record as it was read. The next write is conditional on its ETag. */
@@ -65,7 +65,7 @@ export class S3CurrentRun {
     await this.#objects.put(name, JSON.stringify({ none: since }));
   }
 
-  /** `taken`: another run began since `after` was read. */
+  /** Points to a new run. Returns `taken` if another run has begun since `after` was read. */
   async begin(next: RunRecord, after: CurrentRun): Promise<'begun' | 'taken'> {
     const written = await this.#objects.write(name, JSON.stringify(next), unchangedSince(after));
     return written === 'written' ? 'begun' : 'taken';

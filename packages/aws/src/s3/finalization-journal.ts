@@ -3,20 +3,20 @@ import { z } from 'zod';
 import { type LogHistory, ObjectLog } from './object-log.js';
 import type { ObjectLocation } from './objects.js';
 
-/** One event of a finalization. */
+/** One event of a finalization, the irreversible step after an upgrade that commits the cluster to the new version. */
 export interface FinalizationEntry {
   /** `begun` is written before the change. `abandoned` ends a finalization that was not carried out. */
   readonly kind: 'begun' | 'finished' | 'abandoned';
-  /** What the service is finalized to. */
+  /** The version or feature level that the finalization commits the service to. */
   readonly target: string;
-  /** The version that every member ran when it began. */
+  /** The version that every member ran when the finalization began. */
   readonly serviceVersion: string;
   /** The cluster's last run at the time; null if it had none. */
   readonly run: string | null;
   readonly by: string;
-  /** ISO 8601. */
+  /** When the event happened (ISO 8601). */
   readonly at: string;
-  /** Why it was abandoned. */
+  /** Why the finalization was abandoned. */
   readonly because?: string;
 }
 
@@ -33,7 +33,10 @@ const entrySchema = z.object({
   because: z.string().exactOptional(),
 });
 
-/** All finalizations of one cluster. It is removed with the journals of the runs. Those are folders, so it is never listed as a run. */
+/**
+ * The log in S3 of all finalizations of one cluster. It is stored and deleted with the run journals, but is never listed as a run, because
+ * it is a single object and they are folders.
+ */
 export class S3FinalizationJournal extends ObjectLog<FinalizationEntry> {
   constructor(s3: S3Client, place: ObjectLocation) {
     super(s3, place, 'journal/finalization.json', entrySchema);

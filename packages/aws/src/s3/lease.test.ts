@@ -37,7 +37,8 @@ function skewed(by: { readonly a: number; readonly b: number }) {
 
 const hour = 3_600_000;
 
-// Safety rule: expiry must be judged by S3's clock. The taker's clock would fail the first case, and the holder's the second.
+// Safety rule: a lease's expiry must be judged by S3's clock. Using the new runner's clock would fail the first case, and using the
+// holder's clock the second.
 test.each([
   { a: 0, b: hour },
   { a: hour, b: 0 },

@@ -31,7 +31,7 @@ export class ObjectLog<Entry> {
     throw new Error(`${this.#objects.name(this.#name)} cannot be read: ${z.prettifyError(parsed.error)}`);
   }
 
-  /** `taken`: another entry was added since `after` was read. */
+  /** Appends an entry. Returns `taken` if another entry was added since `after` was read. */
   async append(entry: Entry, after: LogHistory<Entry>): Promise<'written' | 'taken'> {
     const body = JSON.stringify({ version: 1, entries: [...after.entries, entry] });
     const outcome = await this.#objects.write(this.#name, body, unchangedSince(after));

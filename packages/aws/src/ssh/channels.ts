@@ -14,8 +14,8 @@ const outputQuietMs = 1_000;
 const atMostMs = 5_000;
 
 /**
- * Runs one command on its own channel, which a deadline or abort closes. Both are armed before the channel is requested, because a frozen
- * host never confirms it and the keepalive would take 45 s to notice.
+ * Runs one command on its own SSH channel, which a deadline or an abort closes. The deadline and the abort handler are set up before the
+ * channel is requested, because a frozen host never confirms the channel and the keepalive would take 45 s to notice.
  */
 export async function execOn(client: Client, command: string, options: ExecOptions): Promise<CommandResult> {
   options.signal?.throwIfAborted();

@@ -32,7 +32,7 @@ test('a command runs and its output arrives as it is written, with its exit code
   expect(seen.sort()).toEqual(['stderr: and complained\n', 'stdout: ran uptime\n']);
 });
 
-// Otherwise a command that halted on an unreachable instance would not exit for 15 minutes.
+// An open socket to an unreachable instance would keep the process alive for 15 minutes after the command has halted.
 test('closing a session to an unresponsive host leaves no connection open', async () => {
   await using server = await startServer(answer);
   const line = new Socket().connect(server.target.port ?? 0, '127.0.0.1');
@@ -141,13 +141,13 @@ test('a closed port is unreachable', async () => {
 test('a command that never ends is left at its deadline', async () => {
   await using server = await startServer((_command, channel) => void channel.write('thinking\n'));
   await using session = await connect(server.target);
-  // The deadline runs from the call, so it must leave time to open the channel and receive output.
+  // The deadline counts from the call to `exec`, so it must leave time to open the channel and receive output.
   const outcome = await session.exec('sleep infinity', { deadlineMs: 1000 });
   expect(outcome.ended).toEqual({ kind: 'deadline', afterMs: 1000 });
   expect(outcome.stdout).toBe('thinking\n');
 });
 
-// The command's exit must end it, because the channel never closes here.
+// `exec` must return when the command exits, because the background process keeps the SSH channel open.
 test('a command that leaves a background process ends with all of its own output', async () => {
   await using server = await startServer((_command, channel) => {
     channel.exit(0);
@@ -170,7 +170,8 @@ test('a background process that keeps writing does not block the caller', async 
   expect(outcome.ended).toEqual({ kind: 'exited', code: 0 });
 }, 30_000);
 
-// The deadline and abort must be armed before the channel is confirmed, or both would wait for the keepalive.
+// The deadline and the abort must apply before the host confirms the channel. Otherwise a command on a frozen host would wait for the
+// keepalive timeout.
 test('a host that froze after the login delays a command only until its deadline or abort', async () => {
   await using server = await startServer(answer, undefined, 'ignored');
   await using session = await connect(server.target);

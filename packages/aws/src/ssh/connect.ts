@@ -16,7 +16,7 @@ const handshakeMs = 15_000;
 /** Three missed keepalives, 15 s apart, detect a dead host. TCP alone would take hours. */
 const keepalive = { keepaliveInterval: 15_000, keepaliveCountMax: 3 };
 
-/** The timeout (ms) of the no-op command, which only an unresponsive host exceeds. */
+/** The timeout (ms) of the no-op command that runs right after login. Only an unresponsive host exceeds it. */
 const promptMs = 2_000;
 
 /** The time (ms) within which a live host closes its side of a connection. */
@@ -54,12 +54,16 @@ export async function connect(
     },
     [Symbol.asyncDispose]: () => (closed ? Promise.resolve() : hangUp(client)),
   };
-  // Channels report a lost connection to their users. Without this listener, the error would crash the process.
+  // Ignore connection errors here, because each open channel reports them to its own caller. An error event without a listener would crash
+  // the process.
   client.on('error', () => undefined);
   return session;
 }
 
-/** Closes a connection. One to a dead host would otherwise keep the process alive for the 15 minutes until TCP gives up. */
+/**
+ * Closes an SSH connection, by force if the host does not respond. A connection to a dead host would otherwise keep the process alive for
+ * 15 minutes, until TCP gives up.
+ */
 function hangUp(client: Client): Promise<void> {
   return new Promise((resolve) => {
     client.once('close', () => resolve());
@@ -77,7 +81,7 @@ function hangUp(client: Client): Promise<void> {
  * `ssh_packet_set_interactive`), and a tunnel-only connection has none. Without it, one in ten concurrent responses was delayed by 40 ms.
  */
 async function disableServerDelay(client: Client): Promise<unknown> {
-  // A failure is harmless, because this only reduces latency.
+  // Ignore a failure of the no-op command, because its only purpose is to reduce latency.
   return execOn(client, ':', { deadlineMs: promptMs }).catch(() => undefined);
 }
 
@@ -101,7 +105,7 @@ async function connectFastest(target: SshTarget, carrier: Duplex, signal?: Abort
   try {
     const first = await Promise.any(ways);
     late.abort(new Error('another way was faster'));
-    // Both logins may have succeeded, so close the other one.
+    // The direct login and the one through the jump host may both have succeeded, so close the one that is not used.
     for (const way of ways)
       void way.then((client) => (client === first ? undefined : hangUp(client))).catch(() => undefined);
     return first;
@@ -227,7 +231,8 @@ function refusalOf(
     return `refuses the login: the SSH agent is unreachable: ${message}`;
   if (level === 'client-authentication' || level === 'agent')
     return `refuses the login: the key is not among the authorized keys of ${user}`;
-  // OpenSSH reports "too many authentication failures" and disconnects; other servers just disconnect. Only a timeout has its own level.
+  // Detect a server that hung up after too many refused keys. OpenSSH reports "too many authentication failures", but other servers just
+  // disconnect, and ssh2's error level distinguishes only a timeout.
   const isHangUp = level !== 'client-timeout' && (auth.kind === 'agent' || auth.agent !== undefined);
   return isHangUp
     ? 'ended the login while keys of the SSH agent were offered: a server refuses only a few before it hangs up'

@@ -12,7 +12,8 @@ afterEach(() => vi.unstubAllGlobals());
 /** Makes direct requests return this response. */
 const answering = (answer: () => Promise<Response>): void => void vi.stubGlobal('fetch', answer);
 
-// Safety rule: otherwise SSH would be opened to the company's shared proxy, and closed to the operator.
+// Safety rule: a lookup through the proxy would return the proxy's address. SSH would then be opened to the company's shared proxy, and
+// closed to the operator.
 test('the address is looked up without the proxy, because SSH does not use it', async () => {
   await using proxy = await startProxy((_request, response) => void response.end('198.51.100.1'));
   const { url } = proxy;

@@ -33,8 +33,8 @@ export async function egressAddress(environment: Environment): Promise<string> {
 }
 
 /**
- * Rejects if the user's SSH configuration routes to instances through a jump host, whose address they would see instead. `ssh` is the
- * environment for running `ssh`. `host` is the instance's address, if known.
+ * Rejects if the user's SSH configuration routes to instances through a jump host, because the instances would then see the jump host's
+ * address and not this computer's. `ssh` is the environment for running `ssh`. `host` is the instance's address, if known.
  */
 export async function refuseJump(
   ssh: Environment,

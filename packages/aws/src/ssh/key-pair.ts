@@ -2,7 +2,7 @@ import ssh2 from 'ssh2';
 
 /** A temporary SSH key pair. */
 export interface LoginKey {
-  /** OpenSSH form, unencrypted: kept in memory only. */
+  /** The private key in OpenSSH format. It is unencrypted, and kept in memory only. */
   readonly privateKey: string;
   /** One `authorized_keys` line. */
   readonly publicKey: string;
@@ -18,7 +18,8 @@ const draws = 20;
 export function newLoginKey(comment: string, draw: typeof drawPair = drawPair): LoginKey {
   for (let count = 0; count < draws; count += 1) {
     const { private: privateKey, public: publicKey } = draw(comment);
-    // ssh2 drops a leading zero of the key: EC2 refuses such a pair, and so does OpenSSH.
+    // Accept the key pair only if its public key has the full length. ssh2 drops a leading zero byte, and both EC2 and OpenSSH reject such
+    // a key.
     if (Buffer.from(publicKey.split(' ')[1] ?? '', 'base64').length === publicBlobBytes) {
       return { privateKey, publicKey };
     }

@@ -8,9 +8,9 @@ const leaveMs = 2_000;
 export interface Carrier {
   readonly command: readonly [program: string, ...args: string[]];
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Its name in error messages. */
+  /** The program's name in error messages. */
   readonly name: string;
-  /** Adds advice to the last line of its error output. */
+  /** Adds advice to the last line of the program's error output. */
   readonly explain?: (said: string) => string;
 }
 
@@ -34,7 +34,8 @@ export class ProcessStream extends Duplex {
     child.stdin.on('error', () => undefined);
     child.once('error', (error) => this.destroy(new Error(`${name}: ${error.message}`)));
     child.once('close', (code) => {
-      // Exit code 0 alone proves nothing, because a shell returns only its last command's status.
+      // The stream ends normally only if the program also transferred data. Exit code 0 alone proves nothing, because a shell returns only
+      // its last command's status.
       if (code === 0 && carried) this.push(null);
       else
         this.destroy(new Error(`${name}: ${explain(lastLineOf(said) ?? `it ended with ${String(code)}`)}`));

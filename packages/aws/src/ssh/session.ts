@@ -25,7 +25,7 @@ export interface SshTarget {
   /** Names the machine in messages, for instance its instance id. */
   readonly name: string;
   readonly host: string;
-  /** Default 22. */
+  /** The SSH port. Default: 22. */
   readonly port?: number;
   readonly user: string;
   readonly auth: SshAuth;
@@ -66,7 +66,7 @@ export interface ExecOptions {
   readonly input?: string | Uint8Array;
   readonly onOutput?: (chunk: { readonly stream: 'stdout' | 'stderr'; readonly text: string }) => void;
   readonly signal?: AbortSignal | undefined;
-  /** Default 64 KiB per stream. */
+  /** How much of the end of the output is kept, in bytes. Default: 64 KiB each for standard output and standard error. */
   readonly keepBytes?: number;
 }
 

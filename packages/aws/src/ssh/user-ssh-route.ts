@@ -24,7 +24,10 @@ export function userSshRoute(
   };
 }
 
-/** The name of that route for messages, such as `ProxyJump bastion`; null for a direct connection. Does not connect. */
+/**
+ * Names the jump host or proxy command that the user's SSH configuration uses for a host, such as `ProxyJump bastion`; null for a direct
+ * connection. Does not connect.
+ */
 export async function userJump(environment: Environment, to: SshHost): Promise<string | null> {
   return (await commandTo(environment, to, []))?.name ?? null;
 }

@@ -10,7 +10,7 @@ import { egressAddress } from './egress-address.js';
 import { hostNameOf } from './user-ssh-route.js';
 import type { Via } from './via.js';
 
-/** RFC 1918. */
+/** Matches the private IPv4 ranges of RFC 1918. */
 const privateBlocks = /^(10\.|192\.168\.|172\.(1[6-9]|2\d|3[01])\.)/;
 
 /** The dependencies of {@link viaAddress}. */

@@ -15,7 +15,7 @@ test.each([
   expect(readVia(text)).toEqual(via);
 });
 
-// Safety rule: ssh and the AWS CLI must not interpret any part of it as an option.
+// Safety rule: ssh and the AWS CLI must not be able to interpret any part of a bastion's address as an option.
 test.each(['', '-oProxyCommand=x', 'ops@-x', 'a,-b', 'a b', 'ops@bastion:ssh', 'a//b', 'eice-x y'])(
   '%j is invalid',
   (text) => {
@@ -39,7 +39,7 @@ const answer: Command = (command, channel) => {
   channel.end();
 };
 
-/** Carries bytes between its own standard input and output and a port of loopback. */
+/** A command that relays bytes between its standard input and output and a loopback port. */
 const carry = (port: number): string =>
   `exec ${process.execPath} -e "require('net').connect(${String(port)},'127.0.0.1',function(){process.stdin.pipe(this).pipe(process.stdout)})"`;
 

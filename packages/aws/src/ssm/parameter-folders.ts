@@ -1,6 +1,6 @@
 /** The folders of a cluster's SSM parameters, under `/moult/ENVIRONMENT/`. */
 export interface ParameterFolders {
-  /** The secrets that its nodes read. */
+  /** The folder of the secrets that the cluster's nodes read. */
   readonly nodes: string;
   /** The secrets that only operators may read: signing keys, passwords, and the record of applications' access. */
   readonly operators: string;
@@ -14,8 +14,8 @@ export function parameterFolders(cluster: string): ParameterFolders {
 }
 
 /**
- * The folder of the keys of a cluster's backups, which outlives the other three. The operator policy covers it as a prefix match of the
- * operators' folder, and no cluster can have its name. Pure.
+ * The SSM folder for the encryption keys of a cluster's backups, which outlives the cluster's other folders. Its name starts with that of
+ * the operators' folder, so the same wildcard in the operator policy covers it. No cluster can have this name. Pure.
  */
 export function backupKeyFolder(cluster: string): string {
   return `${parameterFolders(cluster).operators}-backups`;

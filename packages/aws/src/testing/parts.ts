@@ -3,7 +3,7 @@ import type { Ec2Parts } from '../ec2/machines.js';
 import { testSite } from './answers.js';
 import { scriptedEc2, type Scripted, type ScriptedEc2 } from './scripted-ec2.js';
 
-/** A call whose lease lasts through any test that keeps its clock at 0. */
+/** The context of an adapter call. Its lease never expires in a test that keeps the clock at 0. */
 export const testCall: Call = { token: 'token-1', notAfter: 60_000 };
 
 /** An adapter's dependencies, backed by a scripted EC2. */

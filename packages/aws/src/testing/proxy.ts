@@ -9,7 +9,10 @@ export interface TestProxy extends AsyncDisposable {
   readonly seen: readonly string[];
 }
 
-/** Plain requests are answered by `answer`; tunnels end at a port of loopback, whatever host was asked for. */
+/**
+ * Starts a test proxy. `answer` responds to plain HTTP requests. CONNECT tunnels always lead to a loopback port, whichever host was
+ * requested.
+ */
 export async function startProxy(
   answer: (request: IncomingMessage, response: ServerResponse) => void,
   tunnelTo?: number,

@@ -1,4 +1,4 @@
-/** A contract test for a port, independent of any test runner. */
+/** A contract test that every implementation of an engine interface must pass. It is independent of any test runner. */
 export interface Rule {
   readonly name: string;
   readonly run: () => Promise<void>;

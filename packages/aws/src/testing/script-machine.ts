@@ -9,8 +9,8 @@ import type { AdoptedNode } from '../adopted/site.js';
 import type { SshSession } from '../ssh/session.js';
 
 /**
- * A directory that stands for an adopted machine with the unit `kv`, on which the real ports run their real scripts. `disk` is the data volume's
- * mount point. Stand-ins replace systemd and the mount commands.
+ * A directory that simulates an instance of an adopted cluster with the unit `kv`, on which the real adapters run their real scripts.
+ * `disk` is the data volume's mount point. Fake programs replace systemd and the mount commands.
  */
 export class ScriptMachine implements Disposable {
   readonly #folder = mkdtempSync(join(tmpdir(), 'script-machine-'));
@@ -58,7 +58,7 @@ esac`,
     writeFileSync(this.path(name), text, { mode });
   }
 
-  /** Null if the file does not exist. */
+  /** Reads a file of the simulated instance; null if it does not exist. */
   read(name: string): string | null {
     return existsSync(this.path(name)) ? readFileSync(this.path(name), 'utf8') : null;
   }

@@ -40,7 +40,10 @@ export interface Watcher {
   readonly aside: <Result>(work: () => Result) => Result;
   /** Called for every journaled fact, with the number of AWS calls so far. `stop` ends the run there. */
   readonly recorded: (fact: Fact, calls: number) => 'go-on' | 'stop';
-  /** Called once the run's state is no longer referenced, while the simulation's still is. */
+  /**
+   * Called after the engine's state has become unreachable but while the simulation's is still referenced, so that their memory use can be
+   * told apart.
+   */
   readonly forgotten: () => void;
 }
 
@@ -93,7 +96,10 @@ async function planAndRun(
   }
 }
 
-/** The observation limit for planning. Sessions to hundreds of instances open in the background during the first ones. */
+/**
+ * The maximum number of attempts to observe the cluster for planning. The first ones may be incomplete, because SSH sessions to hundreds of
+ * instances are still opening.
+ */
 const looks = 20;
 
 async function planOnLook(scenario: Scenario, ports: Ports): Promise<Plan> {

@@ -78,7 +78,7 @@ test('the caller is told the reason for each wait, including transient errors', 
 
 test('with wholeMs, each new reason restarts the deadline, up to the total limit', async () => {
   let now = 0;
-  // One attempt per second and a new reason every fourth, so no gap reaches the deadline.
+  // Polls once per second, with a new progress message every fourth second, so that the deadline between two changes is never reached.
   const waiting = (news: (second: number) => string): Promise<number> =>
     poll(
       () => {

@@ -1,6 +1,6 @@
 /** The options of {@link withTimeout}. */
 export interface Timeout<Value> {
-  /** Milliseconds. */
+  /** The timeout in milliseconds. */
   readonly limitMs: number;
   /** Returns the error message; called when the time is up. */
   readonly because: () => string;

@@ -35,7 +35,8 @@ test('a companion gets the dependency on the mount, and its data is given to its
   );
 });
 
-// Safety rule: the next node's companion would be the second one that is down.
+// Safety rule: if the upgrade continued while a companion service (such as Sentinel) is down, stopping the next node would take a second
+// one down.
 test('a member that runs without its companion is not reported as back', async () => {
   using machine = withCompanions();
   expect(await machine.observe()).not.toHaveProperty('crash');
@@ -47,7 +48,7 @@ test('a member that runs without its companion is not reported as back', async (
   expect(await machine.observe()).toMatchObject({ crash: { kind: 'failed' } });
 });
 
-// Safety rule: a companion with a database is a voter too.
+// Safety rule: a companion service with its own database votes in a quorum, so it must not start without its data either.
 test('a companion that started without its data is reported, and never mounted over', async () => {
   using machine = withCompanions();
   for (const file of ['mounted', 'disk/kv/db']) rmSync(machine.path(file));

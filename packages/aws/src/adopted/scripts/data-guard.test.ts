@@ -158,7 +158,7 @@ describe('an empty start', () => {
 test('writes to the data volume count from the attachment of the root, and a change of owner does not', () => {
   const now = Math.floor(Date.now() / 1000);
   writeFileSync(at('data/wal'), 'entries');
-  // Like chown, this sets the change time to now.
+  // Like chown, `utimes` sets the file's ctime to now while its modification time stays in the past.
   utimesSync(at('data/wal'), now - 600, now - 600);
   expect(status(String(now - 700))).not.toHaveProperty('dataWritten');
   writeFileSync(at('mounted'), '');

@@ -3,8 +3,9 @@ import { nodeFiles } from './node-files.js';
 import { preamble } from './preamble.js';
 
 /**
- * Mounts the data volume by mount point, UUID, type and options, unless the image has. Either way the service depends on that mount from
- * then on. A service that has started on an empty directory is stopped, and nothing is mounted over its files. Nothing is ever formatted.
+ * Shell code that mounts the data volume (by mount point, UUID, type and options) unless the image already has, and makes the service
+ * depend on that mount. If the service has already started on an empty directory, it is stopped, and nothing is mounted over its files.
+ * Nothing is ever formatted.
  */
 export const mountData: string = `${dataGuard}${nodeFiles}stop_without_data() {
   timeout 8 systemctl stop "$unit.service" 2>/dev/null || :
@@ -37,7 +38,10 @@ said=$(timeout 6 mount -t "$type" -o "$options" "$device" "$at" 2>&1) || mountpo
 }
 `.trimStart();
 
-/** Mounts the data, restores the node's files, and gives each unit's data to its user on this machine. */
+/**
+ * A script that mounts the data volume, restores the node's carried-over files, and changes the owner of each unit's data to that unit's
+ * user on this instance.
+ */
 export const mountScript: string = `${preamble}
 ${mountData}
 mount_data "$4" "$5" "$6" "$7"

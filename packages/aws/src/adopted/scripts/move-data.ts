@@ -4,8 +4,8 @@ import { preamble } from './preamble.js';
 const job = 'moult-move-data';
 
 /**
- * Lets the survey tell Moult's line in `/etc/fstab` from the owner's changes. It contains the checksum of the file with that line, and its
- * modification time is that of the owner's last change.
+ * A marker file that lets the instance survey distinguish Moult's line in `/etc/fstab` from the owner's changes. It contains the checksum
+ * of `/etc/fstab` including that line, and its modification time is that of the owner's last change.
  */
 export const fstabNote = '/var/lib/moult/fstab.cksum';
 

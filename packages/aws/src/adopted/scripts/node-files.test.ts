@@ -9,7 +9,7 @@ vi.setConfig({ testTimeout: 60_000 });
 const archive = 'disk/.moult-files';
 const done = { kind: 'done' };
 
-/** A node with `etc/kv/kv.conf` that carries these paths. */
+/** A fake instance with the file `etc/kv/kv.conf`, configured to carry these paths over to its next root volume. */
 function carrying(...paths: readonly string[]): ScriptMachine {
   const machine = new ScriptMachine();
   machine.node = { ...machine.node, files: paths.map((path) => machine.path(path)) };
@@ -74,7 +74,8 @@ test('the old root waits for the files too, because a rollback boots it again', 
   expect(machine.read(dropIn)).toContain(`ConditionPathExists=!${machine.path(archive)}\n`);
 });
 
-// Safety rule: the image's files would replace the node's for good.
+// Safety rule: if a root volume that never received the node's files overwrote their archive, the image's defaults would permanently
+// replace them.
 test('a root that never got the files does not replace their archive', async () => {
   using machine = carrying('etc/kv');
   await stopAndReplace(machine);

@@ -1,10 +1,13 @@
 /** The archive of a node's files, at the top of its data volume. It exists from the stop of the member until the files are restored. */
 export const savedFilesName = '.moult-files';
 
-/** Limits for one node. A script has 14 s, starts a few processes per file, and reads the archive one byte at a time. */
+/**
+ * Limits on the files that one node carries over to a new root volume. They are low because the script must finish in 14 s, starts a few
+ * processes per file, and reads the archive one byte at a time.
+ */
 export const carryLimits = { files: 200, mebibytes: 2 } as const;
 
-/** Exists on a root volume that has had the node's files, so user data does not run there again. */
+/** A marker file on a root volume that has already had the node's files. User data does not run again on such a volume. */
 const marker = '/var/lib/moult/has-node-files';
 
 /**

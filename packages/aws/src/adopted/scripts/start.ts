@@ -1,6 +1,9 @@
 import { preamble } from './preamble.js';
 
-/** Starts the companions and then the member, each on data that belongs to its user on this machine. A restart loop is a failure. */
+/**
+ * A script that starts the companion services and then the member, each with its data owned by its user on this instance. A unit that keeps
+ * restarting counts as failed.
+ */
 export const startScript: string = `${preamble}
 require_unit() { [ "$(property LoadState)" != not-found ] || answer refused "its image has no service $unit"; }
 tries=0

@@ -33,7 +33,7 @@ const program = (name: string, text: string): void => write(`bin/${name}`, `#!/b
 
 /** Marks the end of the first boot: files written before it are part of the image. */
 function endFirstBoot(): void {
-  // File times advance with the kernel's tick.
+  // Wait briefly so that later files get a later timestamp: file times advance only with the kernel's clock tick.
   spawnSync('sleep', ['0.02']);
   write('etc/machine-id', '');
   spawnSync('sleep', ['0.02']);
@@ -71,7 +71,7 @@ beforeEach(() => {
     'systemd-run',
     `case "$*" in *--no-block*) echo "unrecognized option '--no-block'" >&2; exit 1 ;; esac\nshift; exec "$@"`,
   );
-  // Only the bind mount of the root has an effect: the job moves the old data aside through it.
+  // The fake `mount` simulates only the bind mount of the root file system, which the data move uses to set the old data aside.
   program('mount', `[ "$1" != --bind ] || { mkdir -p "$3${dirname(root)}"; ln -s ${root} "$3${root}"; }`);
   for (const name of ['blkid', 'lsblk', 'systemd-escape', 'mkfs.ext4', 'umount', 'e2label'])
     program(name, ':');
@@ -144,7 +144,7 @@ test('another service is found by its pattern, which is data and not shell text'
   });
 });
 
-// Safety rule: an empty answer would hide `ExecStop=consul leave`.
+// Safety rule: treating a failed `systemctl` query as empty output would hide a dangerous `ExecStop=consul leave`.
 test('the survey and the move fail with systemctl’s error if it reports no state', () => {
   endFirstBoot();
   program('systemctl', 'echo "Failed to connect to bus" >&2; exit 1');

@@ -62,7 +62,10 @@ uses_data || answer refused "$unit runs, and not with the data in $data"
 answer done
 `.trimStart();
 
-/** Prints the node's files with their content. The output must never be logged or stored. */
+/**
+ * A script that prints the files that a node carries over, with their contents. The output may contain private keys, and must never be
+ * logged or stored.
+ */
 export const packFilesScript: string = `${preamble}${readNodeFiles}
 files_fit || { echo 'they are too many or too large' >&2; exit 1; }
 pack_files
@@ -74,9 +77,10 @@ list_files | sed -n 's/^[fl] //p' | head -n 200 | lines
 `.trimStart();
 
 /**
- * Checks, on a machine without the data volume, whether the service or a companion starts anyway. Answers `safe`, `unsafe`, `undecided` or `again`.
- * A service that does not start is safe only if the mount is the visible reason: a missing configuration file would not stop it later.
- * If the node has files to carry, every unit must also wait until their archive is gone from the mounted volume.
+ * A script that checks whether the service or a companion starts on an instance without the data volume. It prints `safe`, `unsafe`,
+ * `undecided` or `again`. A service that fails to start counts as safe only if the missing mount is the reason; another cause, such as a
+ * missing configuration file, would not protect a real node. If the node has files to carry over, every unit must also wait until they have
+ * been restored from their archive.
  */
 export const emptyStartScript: string = `${trialPreamble}
 at=$4

@@ -94,7 +94,8 @@ test('an image without such a program is refused', () => {
   expect(answered(['inactive'])).toMatchObject({ kind: 'refused' });
 });
 
-// Safety rule: otherwise a member that never got the command would count as having its copy.
+// Safety rule: a result left by an earlier job must not count, or a member that never received the command would seem to have copied the
+// data.
 test.each(['active', 'failed'])(
   'work for an earlier command that ended as %s is not taken as this one’s result',
   (state) => {

@@ -1,6 +1,9 @@
 import { preamble } from './preamble.js';
 
-/** Defines `measure`, which sets the device of the mounted data volume, and the sizes of both in bytes. */
+/**
+ * Defines the shell function `measure`, which finds the device of the mounted data volume, and the sizes of that device and its file system
+ * in bytes.
+ */
 const measure = `measure() {
   device=$(findmnt -no SOURCE --mountpoint "$data") || return 1
   device_bytes=$(blockdev --getsize64 "$device") || return 1

@@ -85,12 +85,13 @@ const plantData = (): string => {
 const given = (): string =>
   existsSync(join(folder, 'given')) ? readFileSync(join(folder, 'given'), 'utf8') : '';
 
-// Safety rule: otherwise the first node on another image, and its rollback, would fail with "permission denied".
+// Safety rule: the service's user id can differ between images. Without a change of owner, the upgraded node and its rollback would fail
+// with "permission denied".
 test('data owned by another user id is given to this instance’s service user', () => {
   const data = plantData();
   expect(answered(['inactive'], 'mountable', 'daemon')).toBe('done');
   expect(given()).toBe(`-R daemon:daemon ${data}\n`);
-  // This also applies if the image has already mounted the volume.
+  // The data's owner is also changed if the image has already mounted the volume.
   expect(answered(['active'], 'mountable', 'daemon')).toBe('done');
   expect(given()).toBe(`-R daemon:daemon ${data}\n`.repeat(2));
 });

@@ -29,7 +29,7 @@ sync -f "$data" || answer again "$data is not flushed yet"
 answer done
 `.trimStart();
 
-/** Answers with a `write PATH BASE64` for each of the named files that the data volume has. */
+/** A script that prints `write PATH BASE64` for each of the named files that exists on the data volume. */
 export const readFilesScript: string = `${preamble}
 mountpoint -q "$data" || answer again "nothing is mounted at $data"
 words=

@@ -34,7 +34,7 @@ esac`;
 const df = (...lines: readonly string[]): string =>
   `printf '%s\\n' 'Filesystem 1B-blocks Used Available Capacity Mounted on' ${lines.map((one) => `'${one}'`).join(' ')}`;
 
-/** A boot test that passed, and a service that does not run. */
+/** The `systemctl show` output for a boot test that has passed and a service that is not running. */
 const well = `LoadState=loaded
 ActiveState=active
 SubState=exited

@@ -45,7 +45,7 @@ export async function prepareByHand(procedure: Procedure): Promise<Roll> {
     const turns = new Map<string, Stretch>();
     for (const node of order) {
       const [old, next] = [instances.get(node.name)?.InstanceId ?? '', ready.get(node.name)];
-      if (next === undefined) throw new Error(`${node.name} has no replacement`);
+      if (next === undefined) throw new Error(`${node.name} has no replacement instance`);
       await using ssh = await openSsh(procedure, old);
       const from = processClock.now();
       await replace(ec2, { ssh, service: description.cluster, node, old, next });

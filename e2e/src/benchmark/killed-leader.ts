@@ -53,7 +53,8 @@ const lifeMs = 2 * 3_600_000;
  */
 export async function compareWithKilledLeader(options: KilledLeaderOptions): Promise<WritePauses> {
   const { place, service, region, folder, say } = options;
-  if (place.local === null) throw new Error('a leader can be killed only on the local cloud');
+  if (place.local === null)
+    throw new Error('this benchmark kills the leader, so it runs only on the local cloud');
   await provideImages(options);
   const throwaway = await openThrowaway(
     {
@@ -88,7 +89,7 @@ export async function compareWithKilledLeader(options: KilledLeaderOptions): Pro
 export function pauseTable(service: string, { upgradeMs, killedLeaderMs }: WritePauses): readonly string[] {
   const share = `${((100 * upgradeMs) / killedLeaderMs).toFixed(0)} %`;
   return [
-    '| service | longest write pause of the upgrade | after the leader is killed | upgrade, against killed leader |',
+    '| service | longest write pause in an upgrade | write pause after killing the leader | ratio of the two |',
     '| --- | --- | --- | --- |',
     `| ${service} | ${secondsText(upgradeMs)} | ${secondsText(killedLeaderMs)} | ${share} |`,
   ];
@@ -143,7 +144,7 @@ async function measureKill(
   const node = await findLeader(service, reach);
   const volume = way.description.nodes.find(({ name }) => name === node)?.volumeId ?? '';
   const machine = cloud.machines().find(({ volumes }) => volumes.includes(volume));
-  if (machine === undefined) throw new Error(`no machine has the volume of ${node}`);
+  if (machine === undefined) throw new Error(`no instance has the data volume of ${node}`);
   using clients = await startClients({ way, seed, prefix: 'rehearsal/killed/', host: null });
   await sleep(beforeMs);
   // Clients avoid a node that is being replaced. For a fair comparison, they are told to avoid the killed node too.

@@ -24,13 +24,13 @@ const flags: {
   .addOption(
     new Option('--latency <profile>', 'delays of the local cloud').choices(['fast', 'ec2']).default('fast'),
   )
-  .option('--only <names>', `only these of ${procedures.join(', ')}, separated by commas`)
-  .option('--rolls <count>', 'upgrades by each procedure, interleaved', '1')
+  .option('--only <names>', `procedures to measure, separated by commas: ${procedures.join(', ')}`)
+  .option('--rolls <count>', 'number of upgrades per procedure; the procedures take turns', '1')
   .option('--seed <number>', 'seed of the local cloud', '1')
   .addOption(
     new Option(
       '--killed-leader <service>',
-      "instead, compare an upgrade's write pause with a killed leader's",
+      'instead, compare the write pause of an upgrade with the pause after the leader is killed',
     )
       .choices(rehearsalNames)
       .conflicts(['only', 'rolls']),

@@ -142,7 +142,8 @@ async function inEnvironment(
   }
   const to = processClock.now();
   const entries = isOurs ? await entriesOf(session) : [];
-  if (isOurs) parts.say(`rolled, the last node: ${JSON.stringify(splitOf(entries))}`);
+  if (isOurs)
+    parts.say(`timing of the last node in the rolling upgrade: ${JSON.stringify(splitOf(entries))}`);
   for (const line of reach.nodes.flatMap((node) => turnLines(entries, node))) parts.say(line);
   const outs = reach.nodes.map((node) =>
     outOf(absencesOf(samples, node, { from, to }), turns?.get(node) ?? turnOf(entries, node) ?? { from, to }),
@@ -168,6 +169,6 @@ async function entriesOf(session: ClusterSession): Promise<readonly Entry[]> {
 /** Upgrades the cluster with Moult. Returns null instead of each node's replacement time, because the journal records those times. */
 async function rollOut(session: ClusterSession): Promise<null> {
   const code = await upgrade(session);
-  if (code !== 0) throw new Error(`the upgrade ended with ${String(code)}`);
+  if (code !== 0) throw new Error(`the upgrade ended with exit code ${String(code)}`);
   return null;
 }

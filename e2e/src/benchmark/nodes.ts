@@ -68,7 +68,7 @@ export async function untilVoter({ service, reach }: Procedure, node: string): P
       const said = await quorumProbe.look(AbortSignal.timeout(1_000));
       return said.kind === 'ok' && said.result.role === 'voter' && said.result.leader !== null
         ? { kind: 'done', value: undefined }
-        : { kind: 'not-yet', because: 'it follows no leader' };
+        : { kind: 'not-yet', because: 'the member reports no leader' };
     },
     { what: `${node} to vote again`, everyMs: 200, deadlineMs: backMs, isFatal: () => false },
   );

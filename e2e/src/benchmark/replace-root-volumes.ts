@@ -127,7 +127,7 @@ async function founded(probes: ReturnType<RehearsedService['quorumProbe']>[]): P
       );
       return isWhole
         ? { kind: 'done', value: undefined }
-        : { kind: 'not-yet', because: 'some follow no leader' };
+        : { kind: 'not-yet', because: 'some members report no leader' };
     },
     { what: 'the members to found a cluster', everyMs: 500, deadlineMs: foundedMs, isFatal: () => false },
   );

@@ -21,7 +21,7 @@ interface Flags {
 /** Parses a positive integer argument. */
 function counted(text: string): number {
   if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('It must be a number from 1 on.');
+  throw new InvalidArgumentError('It must be a number of at least 1.');
 }
 
 const names = quorumScenarios.map(({ name }) => name);

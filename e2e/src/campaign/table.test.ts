@@ -69,5 +69,5 @@ test('unknown figures are not shown as zero', () => {
 });
 
 test('a document without the table markers is refused', () => {
-  expect(() => withCampaignRow('# Numbers\n', story, [run()])).toThrow('no place between');
+  expect(() => withCampaignRow('# Numbers\n', story, [run()])).toThrow('lacks the markers');
 });

@@ -33,7 +33,7 @@ export interface CampaignRow {
  */
 export function withCampaignRow(document: string, story: CampaignRow, runs: readonly CampaignRun[]): string {
   const [from, to] = [document.indexOf(begin), document.indexOf(end)];
-  if (from < 0 || to < from) throw new Error(`the document has no place between ${begin} and ${end}`);
+  if (from < 0 || to < from) throw new Error(`the document lacks the markers ${begin} and ${end}`);
   const name = (row: readonly string[]): string => row.slice(0, 3).join(' ');
   const row = rowOf(story, runs);
   const others = rowsOf(document.slice(from, to)).filter((one) => name(one) !== name(row));

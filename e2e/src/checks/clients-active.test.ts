@@ -11,6 +11,6 @@ test('sampling at half the configured rate is undecided, because an outage may f
   const half = samplingCheck({ ...asked, samples: watched.samples.filter((one) => kept.has(one.asked)) });
   expect(half).toMatchObject({
     held: 'undecided',
-    evidence: expect.stringMatching(/^kv-1: \d+ samples of \d+ scheduled, at most 0\.2 s /) as string,
+    evidence: expect.stringMatching(/^kv-1: \d+ of \d+ scheduled samples, longest gap 0\.2 s/) as string,
   });
 });

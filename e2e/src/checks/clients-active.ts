@@ -55,7 +55,7 @@ export function samplingCheck({ nodes, samples, entries, maxGapMs }: SamplingPar
   });
   const bad = seen.filter((one) => one.heard < (1 - maxMissingShare) * due || one.longestMs > maxGapMs);
   const says = ({ node, heard, longestMs }: (typeof seen)[number]): string =>
-    `${node}: ${heard} samples of ${due.toFixed(0)} scheduled, at most ${secondsText(longestMs)} without one`;
+    `${node}: ${heard} of ${due.toFixed(0)} scheduled samples, longest gap ${secondsText(longestMs)}`;
   return {
     name: asked,
     held: bad.length === 0 && due > 0 ? 'yes' : 'undecided',

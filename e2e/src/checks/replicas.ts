@@ -73,6 +73,6 @@ function availabilityCheck(operations: readonly Operation[]): Check {
       held: 'yes',
       evidence: `none of ${operations.length} requests was refused as unavailable`,
     };
-  const evidence = `${others.length + 1} requests were refused as unavailable, first that of ${first.client} at ${clockText(first.start)}`;
+  const evidence = `${others.length + 1} requests were refused as unavailable, first one from ${first.client} at ${clockText(first.start)}`;
   return { name, held: 'no', evidence };
 }

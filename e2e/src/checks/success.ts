@@ -37,7 +37,7 @@ export function successCheck(
     ...neverSent.map(({ at }) => ({ from: at - defaultTraffic.deadlineMs, to: at })),
   ];
   const excused = given.filter((one) => rules.waited(one).ms >= (one.to - one.from) / 2).length;
-  const rest = `${evidence}; ${excused} unanswered writes mostly waited for this host`;
+  const rest = `${evidence}; ${excused} unanswered writes were delayed mainly by load on this host`;
   return answered / (wanted - excused) >= minAnsweredShare
     ? [{ name, held: 'undecided', evidence: tooBusy('the share of answered writes', rest) }]
     : [{ name, held: 'no', evidence: rest }];

@@ -40,6 +40,8 @@ test('overlapping waits of one party never exceed the elapsed time', () => {
 
 test('the party that waited longest is named first', () => {
   const waited = waitsIn([wait('kv-1', 1_000, 1_500, 200), wait('the clients', 1_000, 2_000, 600)], gap);
-  expect(describeWaits(waited)).toBe('0.60 s of it waiting for this host (the clients 0.60 s, kv-1 0.20 s)');
-  expect(describeWaits(waitsIn([], gap))).toBe('no process waited for the host');
+  expect(describeWaits(waited)).toBe(
+    '0.60 s of it caused by load on this host (the clients 0.60 s, kv-1 0.20 s)',
+  );
+  expect(describeWaits(waitsIn([], gap))).toBe('no process was delayed by load on this host');
 });

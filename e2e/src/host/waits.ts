@@ -94,8 +94,8 @@ function lowest(sorted: readonly number[], value: number): number {
 export function describeWaits({ ms, by }: WaitSummary): string {
   const who = by.slice(0, 2).map((one) => `${one.who} ${seconds(one.ms)}`);
   return who.length === 0
-    ? 'no process waited for the host'
-    : `${seconds(ms)} of it waiting for this host (${who.join(', ')})`;
+    ? 'no process was delayed by load on this host'
+    : `${seconds(ms)} of it caused by load on this host (${who.join(', ')})`;
 }
 
 /** Formats milliseconds as seconds: `0.35 s`. */

@@ -206,7 +206,7 @@ async function keepForInspection(
     for (const line of inspectionLines(await result({ kind: 'kept' }), found)) show.announce(line);
     if (local === null) return { kind: 'kept' };
     if (!interrupts.first.aborted)
-      await interrupts.until('once the cloud has stopped', () => once(interrupts.first, 'abort'));
+      await interrupts.until('once the local cloud has stopped', () => once(interrupts.first, 'abort'));
     // The environment disappears when the local cloud stops.
     return leftoversOf([]);
   } catch (error) {

@@ -74,7 +74,7 @@ const casEvery = 3;
 export function slotOf(settings: TrafficSettings, track: 'read' | 'write', number: number): Slot {
   const clients = clientsOf(settings);
   const client = clients[number % clients.length];
-  if (client === undefined) throw new Error('traffic needs a client');
+  if (client === undefined) throw new Error('generating traffic requires at least one client');
   const isOnce = settings.writesOnce === true && track === 'write';
   const key = isOnce
     ? number

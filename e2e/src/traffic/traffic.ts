@@ -55,7 +55,7 @@ export class Traffic {
   #forget: () => void = () => undefined;
 
   constructor(settings: TrafficSettings, parts: TrafficParts) {
-    if (parts.targets.length === 0) throw new Error('traffic needs a member to ask');
+    if (parts.targets.length === 0) throw new Error('generating traffic requires at least one member');
     this.#settings = settings;
     this.#parts = parts;
     this.#from = parts.clock.now();
@@ -141,7 +141,7 @@ export class Traffic {
     // If every member is being replaced (a cluster of one), that member is queried anyway.
     const among = those.length === 0 ? targets : those;
     const target = among[(turn + number) % among.length];
-    if (target === undefined) throw new Error('traffic needs a member to ask');
+    if (target === undefined) throw new Error('generating traffic requires at least one member');
     return target;
   }
 }

@@ -62,7 +62,7 @@ test('a Consul server that rejects the token blocks the adoption, and the variab
   expect(memberFindings(adoptable.consul.adoption, [], { members, unsafe: [] })).toMatchObject([
     {
       reason: 'not-let-in',
-      next: 'Set CONSUL_HTTP_TOKEN to a management token: Consul gives a snapshot to no other.',
+      next: 'Set CONSUL_HTTP_TOKEN to a management token: Consul requires one to take a snapshot.',
     },
   ]);
 });

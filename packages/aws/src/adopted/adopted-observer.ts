@@ -178,7 +178,7 @@ export class AdoptedObserver implements Observer {
         awaitsFiles === true
           ? `${dataOn}, with files that are not restored yet`
           : given === 'no'
-            ? `${dataOn}, as another user's`
+            ? `${dataOn}, owned by another user`
             : on,
     };
   }

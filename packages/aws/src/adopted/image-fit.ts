@@ -75,7 +75,7 @@ export function unfitFor(image: ImageFit, instances: readonly InstanceFit[]): re
   // volume").
   if (image.features?.source === 'marketplace')
     return [
-      `${image.image.id} is an AWS Marketplace image, from which EC2 replaces no root volume: build your own image from it.`,
+      `${image.image.id} is an AWS Marketplace image, which EC2 cannot use to replace a root volume: build your own image from it.`,
     ];
   return instances.flatMap(({ node, architecture, virtualization, rootGiB, features }) => [
     ...(architecture === image.architecture

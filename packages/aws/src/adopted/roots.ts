@@ -82,7 +82,7 @@ export class Ec2Roots implements Roots {
       const { ReplaceRootVolumeTask: task } = await ec2.send(fenced(command, call, now));
       const id = task?.ReplaceRootVolumeTaskId;
       return id === undefined
-        ? { kind: 'unknown', because: 'EC2 began a task and returned no id.' }
+        ? { kind: 'unknown', because: 'EC2 started a root volume replacement task, but returned no task ID.' }
         : done({ task: id });
     } catch (error) {
       const outcome = failureOf(error);

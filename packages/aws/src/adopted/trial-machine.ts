@@ -72,7 +72,7 @@ export async function makeTrialMachine(request: TrialRequest): Promise<TrialMach
     const [seen] = await describeInstances(ec2Reads, which);
     const found = seen?.data.find((one) => one.device === device)?.volume;
     return found === undefined
-      ? { kind: 'not-yet', because: `nothing is at its device ${device}` }
+      ? { kind: 'not-yet', because: `no volume is attached as its device ${device}` }
       : { kind: 'done', value: found };
   });
   return { instance, volume };
@@ -140,7 +140,7 @@ async function instanceOf({ ec2Reads, node }: TrialRequest): Promise<Instance> {
   const which = { InstanceIds: [node.instance] };
   const { Reservations = [] } = await ec2Reads.send(new DescribeInstancesCommand(which));
   const [found] = Reservations.flatMap(({ Instances = [] }) => Instances);
-  if (found === undefined) throw new Error(`${node.instance} is not there`);
+  if (found === undefined) throw new Error(`${node.instance} was not found`);
   return found;
 }
 

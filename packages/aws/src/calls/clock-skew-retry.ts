@@ -20,6 +20,6 @@ export class ClockSkewRetry extends StandardRetryStrategy {
     const { clockSkewCorrected, httpStatusCode = 0 } = ((info.error ?? {}) as Fault).$metadata ?? {};
     const isRefused = httpStatusCode >= 400 && httpStatusCode < 500;
     if (clockSkewCorrected === true && isRefused) return super.refreshRetryTokenForRetry(token, info);
-    return Promise.reject(new Error('A call that changes something is made once.'));
+    return Promise.reject(new Error('The AWS SDK must not retry a mutating call.'));
   }
 }

@@ -34,7 +34,7 @@ export class ReadRetry extends StandardRetryStrategy {
 
   override refreshRetryTokenForRetry(...[token, info]: Parameters<Retry>): ReturnType<Retry> {
     if (info.errorType !== 'THROTTLING' && token.getRetryCount() + 1 >= attempts) {
-      return Promise.reject(new Error(`${attempts} tries were made.`));
+      return Promise.reject(new Error(`${attempts} attempts were made.`));
     }
     return super.refreshRetryTokenForRetry(token, info);
   }

@@ -51,7 +51,7 @@ function isAt({ attachment }: VolumeFacts, { id }: InstanceFacts): boolean {
 
 function refuseMismatch(volume: VolumeFacts, instance: InstanceFacts): Outcome | null {
   if (volume.zone !== instance.zone) {
-    const because = `${volume.id} is in ${volume.zone} and ${instance.id} in ${instance.zone}: a volume never leaves its zone.`;
+    const because = `${volume.id} is in ${volume.zone} and ${instance.id} in ${instance.zone}: a volume can be attached only within its availability zone.`;
     return { kind: 'refused', because };
   }
   // EC2 would accept a second attachment of a Multi-Attach volume, so wait until EC2 reports such a volume as detached.

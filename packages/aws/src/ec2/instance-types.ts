@@ -64,7 +64,7 @@ export function unfit(
 ): string | null {
   if (type === null) return `Instance type ${name} does not exist in this region.`;
   if (type.hypervisor !== 'nitro') {
-    return `Instance type ${name} is not built on Nitro, whose console Moult reads the host keys from: choose one like t3.small.`;
+    return `Instance type ${name} is not a Nitro type, which Moult needs to read SSH host keys from the console: choose one like t3.small.`;
   }
   const isOther =
     architecture !== null && type.architectures.length > 0 && !type.architectures.includes(architecture);

@@ -50,8 +50,8 @@ test('nothing is launched into a subnet that has become private while instances 
   expect(outcome).toEqual({
     kind: 'refused',
     because:
-      'i-1 has the public address 203.0.113.1, and its subnet subnet-1 gives new machines none: the next one could neither be reached ' +
-      'nor read its secrets. Switch automatic public addresses of the subnet on, or give it a NAT gateway.',
+      'i-1 has the public address 203.0.113.1, and its subnet subnet-1 assigns none to new instances: a replacement would be unreachable ' +
+      'and could not read its secrets. Enable auto-assignment of public IP addresses in the subnet, or give it a NAT gateway.',
   });
   expect(changes()).toEqual([]);
 });

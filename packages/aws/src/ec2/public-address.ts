@@ -42,8 +42,8 @@ export async function findLostAddresses(
 export function describeLostAddress({ instance, address, subnet }: AddressLost): string {
   return (
     `${instance} has the public address ${address}, and its subnet ${subnet}` +
-    ' gives new machines none: the next one could neither be reached nor read its secrets. ' +
-    'Switch automatic public addresses of the subnet on, or give it a NAT gateway.'
+    ' assigns none to new instances: a replacement would be unreachable and could not read its secrets. ' +
+    'Enable auto-assignment of public IP addresses in the subnet, or give it a NAT gateway.'
   );
 }
 

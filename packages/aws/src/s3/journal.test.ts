@@ -94,7 +94,7 @@ test('an entry stored under the wrong number is reported as damage', async () =>
 
 test('a prefix that does not end in a slash is refused', () => {
   expect(() => new S3Journal(new MemoryS3().client(), { bucket: 'state', prefix: 'journal' })).toThrow(
-    'journal: a prefix consists of names that each end in a slash.',
+    'journal: each segment of an S3 prefix must end in a slash.',
   );
 });
 

@@ -44,7 +44,7 @@ export class Objects {
 
   constructor(s3: S3Client, place: ObjectLocation) {
     if (!/^([\w.-]+\/)+$/.test(place.prefix)) {
-      throw new TypeError(`${place.prefix}: a prefix consists of names that each end in a slash.`);
+      throw new TypeError(`${place.prefix}: each segment of an S3 prefix must end in a slash.`);
     }
     this.#s3 = s3;
     this.place = place;

@@ -46,7 +46,8 @@ export class S3Pins implements Pins {
     }
     const parsed = pinSchema.safeParse(raw);
     if (!parsed.success) throw new Error(`${where} holds no host keys: ${z.prettifyError(parsed.error)}`);
-    if (parsed.data.instance !== instance) throw new Error(`${where} is about ${parsed.data.instance}.`);
+    if (parsed.data.instance !== instance)
+      throw new Error(`${where} holds the host keys of another instance, ${parsed.data.instance}.`);
     return parsed.data.hostKeys.map((line) => {
       const key = parseHostKey(line);
       if (key === undefined) throw new Error(`${where} holds something that is not a host key.`);

@@ -104,7 +104,7 @@ async function connectFastest(target: SshTarget, carrier: Duplex, signal?: Abort
   const ways = [carrier, null].map((sock) => logIn({ target, sock }, ended));
   try {
     const first = await Promise.any(ways);
-    late.abort(new Error('another way was faster'));
+    late.abort(new Error('a connection over another route succeeded first'));
     // The direct login and the one through the jump host may both have succeeded, so close the one that is not used.
     for (const way of ways)
       void way.then((client) => (client === first ? undefined : hangUp(client))).catch(() => undefined);
@@ -235,6 +235,6 @@ function refusalOf(
   // disconnect, and ssh2's error level distinguishes only a timeout.
   const isHangUp = level !== 'client-timeout' && (auth.kind === 'agent' || auth.agent !== undefined);
   return isHangUp
-    ? 'ended the login while keys of the SSH agent were offered: a server refuses only a few before it hangs up'
+    ? 'closed the connection while the keys of the SSH agent were tried: the agent may hold more keys than the server allows attempts'
     : undefined;
 }

@@ -38,7 +38,7 @@ export class ProcessStream extends Duplex {
       // its last command's status.
       if (code === 0 && carried) this.push(null);
       else
-        this.destroy(new Error(`${name}: ${explain(lastLineOf(said) ?? `it ended with ${String(code)}`)}`));
+        this.destroy(new Error(`${name}: ${explain(lastLineOf(said) ?? `it exited with ${String(code)}`)}`));
     });
   }
 

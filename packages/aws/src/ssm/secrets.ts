@@ -113,7 +113,7 @@ export class ClusterSecrets {
     }
     const absent = names.filter((name) => !values.has(name));
     if (absent.length === 0) return values;
-    throw new Error(`below ${this.path} there is no secret ${absent.join(', ')}`);
+    throw new Error(`these secrets are missing below ${this.path}: ${absent.join(', ')}`);
   }
 
   /** Deletes every secret of the cluster, and returns their names. Idempotent. */

@@ -14,7 +14,7 @@ export function journalRules(make: () => Promise<Journal>): readonly Rule[] {
     run: async () => holds(await make()),
   });
   return [
-    rule('an empty journal reads as nothing', async (journal) => {
+    rule('reading an empty journal returns no entries', async (journal) => {
       deepEqual(await journal.read(0), []);
     }),
     rule('entries are read back in order, from any number on', async (journal) => {
@@ -24,13 +24,13 @@ export function journalRules(make: () => Promise<Journal>): readonly Rule[] {
       deepEqual(await journal.read(10), all.slice(10));
       deepEqual(await journal.read(12), []);
     }),
-    rule('a number that is taken stays what it is, whoever asks for it again', async (journal) => {
+    rule('an existing entry is never overwritten', async (journal) => {
       equal(await journal.append(entryOf(0)), 'appended');
       equal(await journal.append(entryOf(0, 'b')), 'taken');
       equal(await journal.append(entryOf(0)), 'taken');
       deepEqual(await journal.read(0), [entryOf(0)]);
     }),
-    rule('of many writers of one number exactly one succeeds', async (journal) => {
+    rule('exactly one of several concurrent writers of a sequence number succeeds', async (journal) => {
       const writers = ['a', 'b', 'c', 'd', 'e', 'f'];
       const answers = await Promise.all(writers.map((by) => journal.append(entryOf(0, by))));
       equal(answers.filter((answer) => answer === 'appended').length, 1);

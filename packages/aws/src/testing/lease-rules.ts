@@ -12,12 +12,12 @@ export interface LeaseWorld {
 
 /** The lease from an answer that granted it. Fails otherwise. */
 export function heldIn(answer: LeaseAnswer): Held {
-  return answer.kind === 'held' ? answer.held : fail(`the lease is ${answer.by}'s`);
+  return answer.kind === 'held' ? answer.held : fail(`the lease is held by ${answer.by}`);
 }
 
 /** The other holder from an answer that denied the lease. Fails otherwise. */
 function takenBy(answer: LeaseAnswer): string {
-  return answer.kind === 'taken' ? answer.by : fail('the lease was given');
+  return answer.kind === 'taken' ? answer.by : fail('the lease was granted');
 }
 
 /** The contract tests of a lease, which also run against the engine's in-memory one. `ms` is the lease duration. */
@@ -27,7 +27,7 @@ export function leaseRules(make: () => Promise<LeaseWorld>, ms: number): readonl
     run: async () => holds(await make()),
   });
   return [
-    rule('a free lease is given, and to one at a time', async ({ lease, now }) => {
+    rule('a free lease is granted to one holder at a time', async ({ lease, now }) => {
       const held = heldIn(await lease().acquire('a', ms));
       equal(held.holder, 'a');
       equal(held.epoch, 1);
@@ -45,7 +45,7 @@ export function leaseRules(make: () => Promise<LeaseWorld>, ms: number): readonl
       equal(takenBy(await lease().acquire('b', ms)), 'a');
     }),
     rule(
-      'a lease that ran out goes to the next with a higher epoch, and the old holder learns of it',
+      'an expired lease passes to the next holder with a higher epoch, and the old holder detects the loss',
       async (world) => {
         const { lease, pass } = world;
         const old = heldIn(await lease().acquire('a', ms));
@@ -59,7 +59,7 @@ export function leaseRules(make: () => Promise<LeaseWorld>, ms: number): readonl
         deepEqual(heldIn(await lease().check(held)), held);
       },
     ),
-    rule('a lease that is given back is free at once, with a higher epoch', async ({ lease }) => {
+    rule('a released lease can be acquired at once, with a higher epoch', async ({ lease }) => {
       const old = heldIn(await lease().acquire('a', ms));
       await lease().release(old);
       takenBy(await lease().check(old));

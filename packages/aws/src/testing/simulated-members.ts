@@ -19,7 +19,7 @@ export function simulatedSessions(world: World, site: ClusterSite): typeof conne
         const stdout = JSON.stringify(answerTo(String(input), machine, { world, site }));
         return Promise.resolve({ ended: { kind: 'exited', code: 0 }, stdout, stderr: '' });
       },
-      forward: () => Promise.reject(new Error('members are asked without a connection')),
+      forward: () => Promise.reject(new Error('simulated members are queried without a connection')),
       [Symbol.asyncDispose]: () => Promise.resolve(),
     });
   };
@@ -66,7 +66,7 @@ export function simulatedDriver(world: World, rules: ServiceRules, wayTo: WayToM
       const seen = world.service.look(nodes);
       const members = seen.members.map((member, at) => {
         if (ways[at]?.status === 'rejected')
-          return { ...member, answer: { kind: 'silent', because: 'no way leads there' } } as const;
+          return { ...member, answer: { kind: 'silent', because: 'there is no route to the host' } } as const;
         const { answer } = member;
         return answer.kind === 'silent'
           ? member

@@ -37,7 +37,10 @@ export function cassandraDriver({
       try {
         beforeSend();
         if (!(await ensureOwnSchema(connection, node)))
-          return { kind: 'refused', because: `the sentinels need a table, and ${mixedVersions}` };
+          return {
+            kind: 'refused',
+            because: `the table for sentinel keys must be created, and ${mixedVersions}`,
+          };
         const [member, nameOf] = [memberOf(connection, node), await namerOf(connection)];
         const ring = await readRing(member, await readIdentity(member, nameOf, limits), nameOf, limits);
         await sentinels.write(member, ring, plan, { ...limits, beforeSend });
@@ -95,7 +98,7 @@ export async function observe(
 async function queryNode(connection: ClusterConnection, node: string): Promise<MemberFacts> {
   const facts = await readFacts(memberOf(connection, node), await namerOf(connection), limits);
   // The tunnel leads to the wrong instance, so nothing is known about this node.
-  if (facts.node !== node) throw new Error(`${facts.node} answers in its place`);
+  if (facts.node !== node) throw new Error(`${facts.node} answers at its address`);
   return facts;
 }
 

@@ -34,7 +34,7 @@ export const access: ApplicationAccess = {
     if (!usableKeyspace.test(keyspace))
       return refused(`An application cannot use the keyspace "${keyspace}": name another one with --prefix.`);
     if (granted !== undefined && granted !== keyspace)
-      return refused(`${name} uses the keyspace ${granted}: revoke that first.`, {
+      return refused(`${name} uses the keyspace ${granted}: revoke that access first.`, {
         command: 'access',
         args: `end ${name}`,
       });

@@ -16,7 +16,7 @@ export function clusterProblems({ members, groups = [], waitsFor = [] }: Service
     .filter((group) => group.members.length <= group.needs)
     .map(
       ({ name }) =>
-        `${name} loses its quorum with one node: raise its replication factor to 3, and repair it`,
+        `${name} loses its quorum if one node is down: raise its replication factor to 3, and repair it`,
     );
   return [...new Set([...members.flatMap((one) => memberProblems(one, nodes)), ...waitsFor, ...tooSmall])];
 }
@@ -29,7 +29,7 @@ function memberProblems({ node, answer }: MemberSeen, nodes: readonly string[]):
     ...voters
       .filter((one) => !nodes.includes(one))
       .map((one) => `the member ${one} runs on none of these instances`),
-    ...nodes.filter((one) => !sees.includes(one)).map((one) => `${node} does not see ${one} up`),
+    ...nodes.filter((one) => !sees.includes(one)).map((one) => `${node} does not report ${one} as up`),
   ];
 }
 

@@ -59,5 +59,5 @@ async function requireWholeRing(connection: ClusterConnection, member: CqlMember
   const nameOf = await namerOf(connection);
   const { entries } = await readRing(member, await readIdentity(member, nameOf), nameOf);
   const missing = connection.nodes.filter((name) => !entries.some(({ node }) => node === name));
-  if (missing.length > 0) throw new Error(`${missing.join(', ')} has not joined the ring yet`);
+  if (missing.length > 0) throw new Error(`these nodes have not joined the ring yet: ${missing.join(', ')}`);
 }

@@ -51,7 +51,7 @@ function target(node: string, connection: WorkloadConnection): KvTarget {
         read.then(([found]) => ({ value: found?.value ?? null, version: found === undefined ? 0 : 1 })),
       );
     },
-    cas: () => Promise.reject(new Error('a rehearsal on replicas writes every key once')),
+    cas: () => Promise.reject(new Error('a rehearsal of a leaderless service writes each key only once')),
   };
 }
 

@@ -48,7 +48,7 @@ describe('the command, against a real cluster', () => {
   it('check of only some members is unhealthy, because the others are unknown', async () => {
     const { code, out, err } = await command('check', ...addresses.slice(0, 2));
     expect({ code, out }).toEqual({ code: 2, out: '' });
-    expect(err).toMatch(/^Unhealthy: consul-\d \([\d.]+:8300\) .*not asked[^\n]+\.\n$/);
+    expect(err).toMatch(/^Unhealthy: consul-\d \([\d.]+:8300\) .*not queried[^\n]+\.\n$/);
   });
 
   it('check --json is one document, with the same code', async () => {

@@ -72,7 +72,7 @@ const self: z.ZodType<AgentSelf> = z
   })
   .refine(({ Config, Stats }) => !Config.Server || Stats.raft !== undefined, {
     path: ['Stats', 'raft'],
-    error: 'a server without raft statistics',
+    error: 'the server reports no Raft statistics',
   })
   .transform(({ Config, DebugConfig, Stats }) => ({
     node: Config.NodeName,

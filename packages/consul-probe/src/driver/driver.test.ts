@@ -259,7 +259,7 @@ describe('an observation', () => {
       members.map(({ node, answer }) => [node, answer.kind === 'silent' ? answer.because : 'answered']),
     ).toEqual([
       ['a', 'answered'],
-      ['impostor', 'a answers in its place'],
+      ['impostor', 'a answers at its address'],
       ['gone', 'no way there'],
     ]);
   });

@@ -63,7 +63,7 @@ const leadership: Leadership<ConsulClient, LeaderClaim & { readonly peers: reado
     const { kind } = await client.transferLeader(target.id, limits);
     if (kind === 'unsupported') return { kind: 'refused', because: unsupported };
     return kind === 'declined'
-      ? { kind: 'again', because: `${from} did not hand over to ${to}` }
+      ? { kind: 'again', because: `${from} did not transfer leadership to ${to}` }
       : 'requested';
   },
   confirmedBy: 'old-leader',
@@ -77,6 +77,9 @@ function guardOutcome(outcome: GuardOutcome): Outcome {
     case 'changed-meanwhile':
       return { kind: 'again', because: 'autopilot’s settings have changed since they were read' };
     case 'contended':
-      return { kind: 'again', because: `lost ${String(outcome.attempts)} races for autopilot’s settings` };
+      return {
+        kind: 'again',
+        because: `autopilot’s settings were changed concurrently in each of ${String(outcome.attempts)} attempts to update them`,
+      };
   }
 }

@@ -38,8 +38,8 @@ describe('a recorded cluster', () => {
 describe('a complete cluster becomes unhealthy', () => {
   it('when a voter was not queried', () => {
     expect(reasons({ ...whole, members: whole.members.slice(0, 2) })).toEqual([
-      expect.stringMatching(/^consul-\d \(127\.0\.0\.\d+:8300\) is a voter and was not asked$/),
-      '2 healthy voters of 3 survive no loss',
+      expect.stringMatching(/^consul-\d \(127\.0\.0\.\d+:8300\) is a voter but was not queried$/),
+      '2 healthy voters of 3 cannot tolerate a failure',
     ]);
   });
 
@@ -78,10 +78,10 @@ describe('a complete cluster becomes unhealthy', () => {
   it('when a follower has not heard its leader for a heartbeat timeout', () => {
     const silent = withFacts(whole, followerAt, (facts) => raft(facts, { lastContactMs: 1001 }));
     expect(reasons(silent)).toContainEqual(
-      expect.stringContaining('heard the leader 1001 ms ago, 1000 ms allowed'),
+      expect.stringContaining('had its last contact with the leader 1001 ms ago, 1000 ms allowed'),
     );
     const never = withFacts(whole, followerAt, (facts) => raft(facts, { lastContactMs: null }));
-    expect(reasons(never)).toContainEqual(expect.stringContaining('never heard the leader'));
+    expect(reasons(never)).toContainEqual(expect.stringContaining('has had no contact with the leader'));
   });
 
   it('when a member runs an election', () => {

@@ -37,8 +37,8 @@ const words: Words<MemberReason> = {
   'peer-twice': ({ peer }) => `lists ${peer} twice`,
   'leader-unheard': ({ ms, allowedMs }) =>
     ms === null
-      ? 'never heard the leader'
-      : `heard the leader ${String(Math.round(ms))} ms ago, ${String(allowedMs)} ms allowed`,
+      ? 'has had no contact with the leader'
+      : `had its last contact with the leader ${String(Math.round(ms))} ms ago, ${String(allowedMs)} ms allowed`,
   gossip: ({ status, seenBy }) => `is ${status} according to ${seenBy.join(' and ')}`,
 };
 
@@ -50,7 +50,7 @@ export function describeMemberReason(reason: MemberReason): string {
 const ofCluster: Words<ClusterReason> = {
   ...clusterWords,
   member: ({ member, reason }) => `${member} ${describeMemberReason(reason)}`,
-  'unasked-voter': ({ node, address }) => `${node} (${address}) is a voter and was not asked`,
+  'unasked-voter': ({ node, address }) => `${node} (${address}) is a voter but was not queried`,
   'asked-twice': ({ node, labels }) => `${labels.join(' and ')} are the same member ${node}`,
   'autopilot-doubts': ({ servers }) => `autopilot does not report ${servers.join(' and ')} as healthy`,
   'autopilot-unread': ({ because }) => `autopilot’s health report could not be read: ${because}`,

@@ -31,7 +31,7 @@ export async function writeSentinel(
   await client.writeKey({ key, value, cas: 0 }, options);
   const { entries } = await client.readKey(key, 'consistent', options);
   const [entry] = entries;
-  if (entry === undefined) return { kind: 'taken', because: `another client deletes ${key}` };
+  if (entry === undefined) return { kind: 'taken', because: `another client keeps deleting ${key}` };
   if (textOf(entry) !== value) return { kind: 'taken', because: `${key} holds another value` };
   return { kind: 'written', sentinel: { key, value, index: entry.modifyIndex } };
 }

@@ -23,13 +23,13 @@ export const consulAdoption: AdoptionSupport = {
     file: 'CONSUL_HTTP_TOKEN_FILE',
     parameter: 'MOULT_CONSUL_TOKEN_PARAMETER',
     term: 'token (ACL)',
-    advice: 'Set CONSUL_HTTP_TOKEN to a management token: Consul gives a snapshot to no other.',
+    advice: 'Set CONSUL_HTTP_TOKEN to a management token: Consul requires one to take a snapshot.',
   },
   leaveCommand: ['consul', 'leave'],
   userDataHazards: [
     {
       pattern: /\bconsul\s+(leave|force-leave|operator\s+raft\s+remove-peer)\b/,
-      says: 'makes a member that exists leave its cluster, or join it again',
+      says: 'makes an existing member leave or rejoin its cluster',
     },
     { pattern: /\bconsul\b.*\bsnapshot["',\s]+restore\b/, says: 'restores a snapshot over the data' },
   ],

@@ -121,7 +121,7 @@ test('no round starts that would lock an application out, unless its access is r
     const refused = await check(from, to);
     expect(refused).toBeInstanceOf(CommandFailed);
     expect(refused).toMatchObject({ exitCode: 4, next: 'npx infra-v3 access issue orders' });
-    expect(String(refused)).toContain('in the next round: orders, shop.');
+    expect(String(refused)).toContain('would be locked out: orders, shop.');
   }
   // A rollback is still allowed.
   expect(await check('authority-signs', 'authority-trusted')).toBeUndefined();

@@ -20,7 +20,7 @@ export function replaceAuthority(afterDeletionMs: number = deletedMs): Rotation 
     plan: () =>
       Promise.resolve([
         'Consul gets a new certificate authority (CA). Every server is replaced three times, one at a time:',
-        `  1. ${says('authority-trusted')}; then every application needs new files`,
+        `  1. ${says('authority-trusted')}; then every application needs new certificate files`,
         `  2. ${says('authority-certified')}`,
         `  3. ${says('authority-alone')}`,
       ]),
@@ -32,7 +32,7 @@ export function replaceAuthority(afterDeletionMs: number = deletedMs): Rotation 
         'applications-not-ready',
         4,
         [
-          `These applications have files from the other CA, and would be locked out in the next round: ${[first, ...more].join(', ')}.`,
+          `These applications have certificates from the CA that the next stage stops trusting, and would be locked out: ${[first, ...more].join(', ')}.`,
           'Run access issue for each, and restart the application and its agent with the new files. For one that no longer exists, run access end. Moult cannot see which files an application uses.',
         ],
         place.typed?.other('access', `issue ${first}`),

@@ -98,7 +98,7 @@ async function install({ keyrings }: Gossip, key: string): Promise<void> {
         if (lacking.length === 0) return { kind: 'done', value: undefined };
         return {
           kind: 'not-yet',
-          because: `not every agent has it: ${lacking.map(({ name }) => name).join(', ')}`,
+          because: `these agents lack the key: ${lacking.map(({ name }) => name).join(', ')}`,
         };
       },
       { what: 'every agent to install the gossip key', everyMs: 1_000, deadlineMs: 120_000 },

@@ -37,7 +37,10 @@ function countServers(members: readonly GossipMember[]): number {
 /** The primary key of all agents. During a rotation, older Consul versions do not report which key is primary. Pure. */
 export function keyInUse(rings: readonly GossipRing[]): SharedSecretAnswer {
   const [key, ...others] = new Set(rings.flatMap(({ keys, inUse }) => inUse ?? [...keys.keys()]));
-  if (key === undefined) return { kind: 'not-told', because: 'servers have none' };
+  if (key === undefined) return { kind: 'not-told', because: 'the servers have no gossip key' };
   if (others.length === 0) return { kind: 'told', value: key };
-  return { kind: 'not-told', because: `servers have ${String(others.length + 1)} keys, and one is in use` };
+  return {
+    kind: 'not-told',
+    because: `the servers have ${String(others.length + 1)} gossip keys installed, and do not report which is primary`,
+  };
 }

@@ -104,13 +104,13 @@ describe('a snapshot', () => {
   it('whose state was changed after the sums were made is refused, though gzip and tar are sound', async () => {
     const at = tar.indexOf('state.bin') + 512 + 100;
     const verdict = await inspect(repacked((t) => t.writeUInt8(t.readUInt8(at) ^ 1, at)));
-    expect(verdict).toEqual({ kind: 'bad', because: 'state.bin is not what SHA256SUMS says' });
+    expect(verdict).toEqual({ kind: 'bad', because: 'state.bin does not match its checksum in SHA256SUMS' });
   });
 
   it('whose meta.json was changed after the sums were made is refused', async () => {
     const at = tar.indexOf('"Index":29') + 8;
     const verdict = await inspect(repacked((t) => t.write('3', at)));
-    expect(verdict).toEqual({ kind: 'bad', because: 'meta.json is not what SHA256SUMS says' });
+    expect(verdict).toEqual({ kind: 'bad', because: 'meta.json does not match its checksum in SHA256SUMS' });
   });
 
   it('with a header whose checksum is wrong is refused', async () => {
@@ -150,7 +150,7 @@ describe('a snapshot', () => {
         ['state.bin', 'state'],
         ['SHA256SUMS', `${sha(meta)}  meta.json\n`],
       ],
-      'SHA256SUMS says nothing of state.bin',
+      'SHA256SUMS has no checksum for state.bin',
     ],
     ['a file too many', [['../evil', 'x']], 'an unexpected file "../evil"'],
     [
@@ -159,7 +159,7 @@ describe('a snapshot', () => {
         ['state.bin', 'a'],
         ['state.bin', 'b'],
       ],
-      'state.bin is there twice',
+      'state.bin appears twice in the archive',
     ],
     [
       'a size that is not the state’s',

@@ -50,13 +50,13 @@ export async function inspectSnapshot(source: AsyncIterable<Uint8Array>): Promis
       if (problem !== null) return bad(problem);
     }
     // zlib silently ignores bytes after the compressed data.
-    if (gunzip.bytesWritten !== arrived) return bad('bytes follow the compressed data');
+    if (gunzip.bytesWritten !== arrived) return bad('unexpected bytes follow the compressed data');
     return judge(held);
   } catch (error) {
     if (isZlibError(error)) return bad(`the compressed data is damaged (${error.code})`);
     if (unread !== undefined) throw error;
     const isHeader = error instanceof Error && error.message.startsWith('Invalid tar header');
-    return bad(isHeader ? 'a file header whose checksum is wrong' : 'the archive ends in the middle');
+    return bad(isHeader ? 'a file header whose checksum is wrong' : 'the archive is truncated');
   } finally {
     gunzip.destroy();
     input.destroy();
@@ -71,7 +71,7 @@ async function hold(
   const { name, size, type } = file.header;
   if (!names.has(name)) return `an unexpected file ${JSON.stringify(name.slice(0, 80))}`;
   if (type !== 'file') return `${name} is not a plain file`;
-  if (held.has(name)) return `${name} is there twice`;
+  if (held.has(name)) return `${name} appears twice in the archive`;
   const isText = name !== 'state.bin';
   if (isText && size > maxTextBytes) return `${name} is larger than ${String(maxTextBytes)} bytes`;
   const one: Held = { name, size, hash: createHash('sha256'), content: [] };
@@ -91,8 +91,8 @@ function judge(held: ReadonlyMap<string, Held>): SnapshotVerdict {
   const expected = readSums(textOf(sums));
   for (const { name, hash } of [meta, state]) {
     const stated = expected.get(name);
-    if (stated === undefined) return bad(`SHA256SUMS says nothing of ${name}`);
-    if (stated !== hash.digest('hex')) return bad(`${name} is not what SHA256SUMS says`);
+    if (stated === undefined) return bad(`SHA256SUMS has no checksum for ${name}`);
+    if (stated !== hash.digest('hex')) return bad(`${name} does not match its checksum in SHA256SUMS`);
   }
   const read = readMeta(textOf(meta));
   if (typeof read === 'string') return bad(read);

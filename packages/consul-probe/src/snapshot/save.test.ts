@@ -37,7 +37,7 @@ describe('saving a snapshot', () => {
     const verdict = await saveSnapshot(agent.client(), store, { name: 'roll', atLeast: 30 });
     expect(verdict).toEqual({
       kind: 'bad',
-      because: 'it ends at index 29, before 30, which was written earlier',
+      because: 'it is stale: it ends at index 29, but 30 was written before it was taken',
     });
     expect(agent.requests).toHaveLength(2);
     expect(await readdir(folder)).toEqual([]);

@@ -44,7 +44,7 @@ export function consulQuorumProbe(node: string, connect: ConnectConsul): QuorumP
           client.raftPeers('own', options),
         ]);
         // A response from another server must not count for this node.
-        if (self.node !== node || self.raft === null) throw new Error(`${self.node} answers in its place`);
+        if (self.node !== node || self.raft === null) throw new Error(`${self.node} answers at its address`);
         return {
           term: self.raft.term,
           leader: peers.find(({ leader }) => leader)?.node ?? null,

@@ -41,7 +41,7 @@ function callProblems(call: Call, { programs = {} }: Description): readonly stri
     return ['a redirect is not an answer of the member itself, so status cannot accept one'];
   return call.program === undefined || Object.hasOwn(programs, call.program)
     ? []
-    : [`programs has no ${call.program}`];
+    : [`"programs" has no entry ${call.program}`];
 }
 
 function pathProblems(description: Description): readonly Problem[] {
@@ -57,7 +57,7 @@ function pathProblems(description: Description): readonly Problem[] {
     const [call = ''] = path.split(/[.[]/);
     return path === '{address}' || Object.hasOwn(ask, call)
       ? []
-      : [{ at, message: `ask has no call ${call}` }];
+      : [{ at, message: `"ask" defines no call named ${call}` }];
   });
 }
 
@@ -79,7 +79,9 @@ function placeholderProblems(
     const known = [...allowed, ...(mayHaveSecrets ? ['secret.VARIABLE'] : [])]
       .map((one) => `{${one}}`)
       .join(', ');
-    return allowed.includes(name) ? [] : [{ at, message: `{${name}} is unknown here; there are ${known}` }];
+    return allowed.includes(name)
+      ? []
+      : [{ at, message: `{${name}} is not a valid placeholder here; use one of ${known}` }];
   });
 }
 
@@ -96,7 +98,7 @@ function proofProblems(description: Description): readonly Problem[] {
     if (proof in description !== unproved.includes(proof)) return [];
     const message =
       proof in description
-        ? `${proof} is given, so it is not unproved`
+        ? `${proof} is defined, so remove it from "unproved"`
         : `give ${proof}, or list it here to accept that it is not checked`;
     return [{ at: ['unproved'], message }];
   });

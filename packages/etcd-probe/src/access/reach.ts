@@ -82,6 +82,6 @@ async function operatorTls(reach: EtcdReach): Promise<Tls> {
 
 function secretOf(secrets: ReadonlyMap<string, string>, name: string): string {
   const found = secrets.get(name);
-  if (found === undefined) throw new Error(`the cluster's secret ${name} is absent`);
+  if (found === undefined) throw new Error(`the cluster's secret ${name} is missing`);
   return found;
 }

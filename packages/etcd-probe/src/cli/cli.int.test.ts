@@ -57,7 +57,7 @@ describe('the command, against a real cluster that speaks TLS', () => {
   it('check of only some members is unhealthy, because the others are unknown', async () => {
     const { code, out, err } = await command('check', ...addresses(2));
     expect({ code, out }).toEqual({ code: 2, out: '' });
-    expect(err).toMatch(/^Unhealthy: etcd-3 \(https:\S+:2380\) .*not asked[^\n]+\.\n$/);
+    expect(err).toMatch(/^Unhealthy: etcd-3 \(https:\S+:2380\) .*not queried[^\n]+\.\n$/);
   });
 
   it('check --json is one document, with the same code', async () => {

@@ -32,7 +32,7 @@ export function hashKv(caller: Caller, revision: number, options: CallOptions): 
       }
       if (status !== 0) throw new EtcdRefused(asked, status, says);
       const fields = fieldsOf(body);
-      if (fields === null) throw new MemberUnreadable(asked, 'it is no protobuf message');
+      if (fields === null) throw new MemberUnreadable(asked, 'it is not a protobuf message');
       const hash = fields.get(2);
       if (hash === undefined) throw new MemberUnreadable(asked, 'a hash is missing');
       // Varints are unsigned on the wire, so -1 ("never compacted") arrives as the largest 64-bit number.

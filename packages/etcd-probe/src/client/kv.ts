@@ -109,7 +109,7 @@ function base64(value: string | Uint8Array): string {
 export function endOfPrefix(prefix: string): string {
   const end = Buffer.from(prefix);
   const last = end.at(-1);
-  if (last === undefined) throw new Error('an empty prefix is every key: not asked for');
+  if (last === undefined) throw new Error('the prefix must not be empty, because it would match every key');
   end[end.length - 1] = last + 1;
   return end.toString('base64');
 }

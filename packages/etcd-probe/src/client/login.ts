@@ -136,7 +136,7 @@ async function authenticateWith(
   if (answer.status !== 200) throw refusedLogin(asked, credentials.name, { said, status: answer.status });
   const read = authenticated.safeParse(said);
   if (read.success) return read.data.token;
-  throw new EtcdRefused(asked, null, 'an answer without a token');
+  throw new EtcdRefused(asked, null, 'the authentication response has no token');
 }
 
 const refusal = z.object({ code: z.number().int(), message: z.string().max(200) });

@@ -79,7 +79,10 @@ export async function memberHealth(caller: Caller, options: CallOptions): Promis
   const answer = await ask(caller, { ...options, path: '/health', accept: [503] });
   const read = parseAnswer(answer, health);
   if (read.health === 'true') return { kind: 'well' };
-  return { kind: 'unwell', because: read.reason === '' ? 'its /health says no' : read.reason };
+  return {
+    kind: 'unwell',
+    because: read.reason === '' ? 'its /health endpoint reports it as unhealthy' : read.reason,
+  };
 }
 
 /**

@@ -40,7 +40,7 @@ export async function memberFacts(client: EtcdClient, options: CallOptions): Pro
     healthOf(client, options),
     liveOf(client, options),
   ]);
-  const hash = { kind: 'unread', because: 'it was not asked for' } as const;
+  const hash = { kind: 'unread', because: 'it was not requested' } as const;
   return { kind: 'answered', status, members, health, live, hash };
 }
 

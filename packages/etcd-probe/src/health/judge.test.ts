@@ -58,7 +58,7 @@ describe('a cluster is not healthy any more', () => {
     [
       'cannot read',
       withFacts('etcd-2', { health: { kind: 'unwell', because: 'QGET ERROR' } }),
-      'etcd-2 could not read through the quorum: QGET ERROR',
+      'etcd-2 failed a linearizable read: QGET ERROR',
     ],
     [
       'is not alive',
@@ -74,8 +74,8 @@ describe('a cluster is not healthy any more', () => {
   it('when a voter was not queried, or one was queried twice in place of another', () => {
     const { at, members } = seenWith();
     expect(reasons({ at, members: members.slice(0, 2) })).toEqual([
-      'etcd-3 (https://10.0.0.3:2380) is a voter and was not asked',
-      '2 healthy voters of 3 survive no loss',
+      'etcd-3 (https://10.0.0.3:2380) is a voter but was not queried',
+      '2 healthy voters of 3 cannot tolerate a failure',
     ]);
     const [first, second] = members;
     if (first === undefined || second === undefined) throw new Error('two members were expected');

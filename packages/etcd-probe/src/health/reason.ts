@@ -43,7 +43,7 @@ const words: Words<MemberReason> = {
   'other-voters': ({ lists, most }) =>
     `has the voters ${lists.join(', ') || 'none'}, the others have ${most.join(', ')}`,
   complains: ({ says }) => `says ${says}`,
-  unwell: ({ because }) => `could not read through the quorum: ${because}`,
+  unwell: ({ because }) => `failed a linearizable read: ${because}`,
   'not-live': () => 'could not read its own data (/livez)',
 };
 
@@ -55,7 +55,7 @@ export function describeMemberReason(reason: MemberReason): string {
 const ofCluster: Words<ClusterReason> = {
   ...clusterWords,
   member: ({ member, reason }) => `${member} ${describeMemberReason(reason)}`,
-  'unasked-voter': ({ member, address }) => `${member} (${address}) is a voter and was not asked`,
+  'unasked-voter': ({ member, address }) => `${member} (${address}) is a voter but was not queried`,
   'never-started': ({ id, address }) => `the member ${id} (${address}) was added and has never started`,
   'asked-twice': ({ member, labels }) => `${labels.join(' and ')} are the same member ${member}`,
   'unequal-hashes': describeHashes,

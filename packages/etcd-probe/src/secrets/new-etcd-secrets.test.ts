@@ -60,6 +60,6 @@ describe('the secrets of a cluster', () => {
 
   it('are not created for a node without an address', async () => {
     const made = newEtcdSecrets({ nodes: [{ name: 'etcd-1', serviceAddress: 'etcd-1.local' }], validity });
-    await expect(made).rejects.toThrow('etcd-1: "etcd-1.local" is no address');
+    await expect(made).rejects.toThrow('etcd-1: "etcd-1.local" is not a valid address');
   });
 });

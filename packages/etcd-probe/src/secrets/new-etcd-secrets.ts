@@ -50,7 +50,7 @@ export async function newEtcdSecrets({
   applications,
 }: EtcdSecretsSpec): Promise<ReadonlyMap<string, string>> {
   const wrong = nodes.find(({ serviceAddress }) => !isIPv4(serviceAddress));
-  if (wrong !== undefined) throw new Error(`${wrong.name}: "${wrong.serviceAddress}" is no address`);
+  if (wrong !== undefined) throw new Error(`${wrong.name}: "${wrong.serviceAddress}" is not a valid address`);
   const [peers, clients] = await Promise.all([
     newAuthority('moult etcd peers', validity),
     newAuthority('moult etcd clients', validity),

@@ -30,7 +30,7 @@ export async function writeSentinel(
 ): Promise<SentinelWritten> {
   await client.writeKeyIf({ key, value, modRevision: 0 }, options);
   const [entry] = (await client.readKey(key, 'linearizable', options)).entries;
-  if (entry === undefined) return { kind: 'taken', because: `another client deletes ${key}` };
+  if (entry === undefined) return { kind: 'taken', because: `another client keeps deleting ${key}` };
   if (textOf(entry) !== value) return { kind: 'taken', because: `${key} holds another value` };
   return { kind: 'written', sentinel: { key, value, revision: entry.modRevision } };
 }

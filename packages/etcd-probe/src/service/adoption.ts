@@ -25,7 +25,7 @@ export const etcdAdoption: AdoptionSupport = {
     },
     {
       pattern: /\betcdctl\b.*\bmember["',\s]+(add|remove)\b/,
-      says: 'makes a member that exists leave its cluster, or join it again',
+      says: 'makes an existing member leave or rejoin its cluster',
     },
     { pattern: /\betcd[cu]tl\b.*\bsnapshot["',\s]+restore\b/, says: 'restores a snapshot over the data' },
   ],

@@ -30,11 +30,11 @@ export function readHead(bytes: Buffer): { readonly id: number; readonly overflo
  * https://github.com/etcd-io/bbolt
  */
 export function readPage(bytes: Buffer, what: string): Page {
-  if (bytes.byteLength < pageHeadBytes) throw new BoltDamaged(`${what} is cut short`);
+  if (bytes.byteLength < pageHeadBytes) throw new BoltDamaged(`${what} is truncated`);
   const kind = bytes.readUInt16LE(8);
   const count = bytes.readUInt16LE(10);
   if (pageHeadBytes + count * elementBytes > bytes.byteLength)
-    throw new BoltDamaged(`${what} has no room for its entries`);
+    throw new BoltDamaged(`${what} is too small for its entries`);
   const places = Array.from({ length: count }, (_, index) => pageHeadBytes + index * elementBytes);
   if (kind === flags.branch) return { kind: 'branch', children: places.map((at) => number64(bytes, at + 8)) };
   if (kind !== flags.leaf) throw new BoltDamaged(`${what} is neither branch nor leaf (${String(kind)})`);
@@ -45,7 +45,7 @@ function leafEntry(bytes: Buffer, at: number, what: string): LeafEntry {
   const begin = at + bytes.readUInt32LE(at + 4);
   const middle = begin + bytes.readUInt32LE(at + 8);
   const end = middle + bytes.readUInt32LE(at + 12);
-  if (end > bytes.byteLength) throw new BoltDamaged(`an entry of ${what} reaches beyond it`);
+  if (end > bytes.byteLength) throw new BoltDamaged(`an entry of ${what} extends beyond the page`);
   const isBucket = (bytes.readUInt32LE(at) & bucketEntry) !== 0;
   return {
     kind: isBucket ? 'bucket' : 'value',

@@ -28,7 +28,7 @@ export async function* boltEntries(file: StoredFile): AsyncGenerator<BoltEntry> 
   const seen = new Set<number>();
   const tree = { file, meta, seen };
   for await (const { kind, key, value } of leavesOf(tree, meta.root, 0)) {
-    if (kind !== 'bucket') throw new BoltDamaged('a key stands outside of any bucket');
+    if (kind !== 'bucket') throw new BoltDamaged('a key is outside any bucket');
     yield { kind: 'bucket', name: key };
     for await (const entry of bucketOf(tree, value)) {
       yield { kind: 'key', bucket: key, key: entry.key, value: entry.value };
@@ -48,14 +48,14 @@ type LeafEntries = Leaf['entries'][number];
 
 /** Yields a bucket's entries. A small bucket is stored inline, after its header of root page and sequence. */
 async function* bucketOf(tree: Tree, value: Buffer): AsyncGenerator<LeafEntries> {
-  if (value.byteLength < 16) throw new BoltDamaged('a bucket without a head');
+  if (value.byteLength < 16) throw new BoltDamaged('a bucket has no header');
   const root = number64(value, 0);
   if (root !== 0) {
     yield* leavesOf(tree, root, 0);
     return;
   }
-  const page = readPage(value.subarray(16), 'a bucket inside its entry');
-  if (page.kind !== 'leaf') throw new BoltDamaged('a bucket inside its entry is no leaf');
+  const page = readPage(value.subarray(16), 'an inline bucket');
+  if (page.kind !== 'leaf') throw new BoltDamaged('an inline bucket is not a leaf page');
   yield* page.entries;
 }
 
@@ -76,11 +76,11 @@ async function pageAt({ file, meta, seen }: Tree, id: number): Promise<ReturnTyp
   seen.add(id);
   const at = id * meta.pageSize;
   const first = await file.read(at, meta.pageSize);
-  if (first.byteLength < meta.pageSize) throw new BoltDamaged(`${what} is cut short`);
+  if (first.byteLength < meta.pageSize) throw new BoltDamaged(`${what} is truncated`);
   const head = readHead(first);
   if (head.id !== id) throw new BoltDamaged(`${what} says it is page ${String(head.id)}`);
   if (head.overflow === 0) return readPage(first, what);
-  if (id + head.overflow >= meta.end) throw new BoltDamaged(`${what} reaches beyond the file`);
+  if (id + head.overflow >= meta.end) throw new BoltDamaged(`${what} extends beyond the end of the file`);
   return readPage(await file.read(at, (head.overflow + 1) * meta.pageSize), what);
 }
 

@@ -59,10 +59,10 @@ async function contentOf(file: StoredFile): Promise<Omit<SnapshotContent, 'bytes
     keys += 1;
     if (!bucket.equals(keyBucket)) continue;
     // The keys of this bucket start with the revision as 8 big-endian bytes, followed by the sub-revision.
-    if (key.byteLength < 8) throw new BoltDamaged('a key that is no revision');
+    if (key.byteLength < 8) throw new BoltDamaged('a database key is not a valid revision');
     revision = Number(key.readBigUInt64BE(0));
   }
-  if (buckets === 0) throw new BoltDamaged('there is nothing in it');
+  if (buckets === 0) throw new BoltDamaged('the database is empty');
   return { hash, keys, revision };
 }
 

@@ -60,10 +60,10 @@ it('a headers-only error is read, and its message is decoded', async () => {
 });
 
 it.each<[string, string, Readonly<Record<string, string>>, string]>([
-  ['half a message', '000000000510', { 'grpc-status': '0' }, 'half a message of gRPC'],
-  ['no message at all', '', { 'grpc-status': '0' }, 'half a message of gRPC'],
-  ['a compressed message', '01000000021007', { 'grpc-status': '0' }, 'half a message of gRPC'],
-  ['an end without a status', '00000000021007', {}, 'the answer is not one of gRPC'],
+  ['half a message', '000000000510', { 'grpc-status': '0' }, 'the gRPC message is truncated'],
+  ['no message at all', '', { 'grpc-status': '0' }, 'the gRPC message is truncated'],
+  ['a compressed message', '01000000021007', { 'grpc-status': '0' }, 'the gRPC message is truncated'],
+  ['an end without a status', '00000000021007', {}, 'the response is not a gRPC response'],
 ])('%s is no answer', async (_, body, trailers, because) => {
   await expect(calling((stream) => answering(stream, body, trailers))).rejects.toThrow(because);
 });

@@ -64,12 +64,13 @@ export function frameOf(message: Uint8Array): Buffer {
 
 function answerOf(head: ReadonlyMap<string, unknown>, body: Buffer): GrpcAnswer {
   const said = head.get('grpc-status');
-  if (typeof said !== 'string' || !/^\d+$/.test(said)) throw new Error('the answer is not one of gRPC');
+  if (typeof said !== 'string' || !/^\d+$/.test(said)) throw new Error('the response is not a gRPC response');
   const status = Number(said);
   const words = head.get('grpc-message');
   const says = typeof words === 'string' ? decodeURIComponent(words) : '';
   if (status !== 0) return { status, says, message: new Uint8Array() };
   const length = body.byteLength < frameHeadBytes ? -1 : body.readUInt32BE(1);
-  if (body[0] !== 0 || length !== body.byteLength - frameHeadBytes) throw new Error('half a message of gRPC');
+  if (body[0] !== 0 || length !== body.byteLength - frameHeadBytes)
+    throw new Error('the gRPC message is truncated');
   return { status, says, message: body.subarray(frameHeadBytes) };
 }

@@ -88,7 +88,7 @@ function calling(transport: Transport): Call {
         for await (const chunk of body) chunks.push(chunk);
         // The status may be a trailer, so it is read after the body.
         const status = headers.get('grpc-status');
-        if (status === undefined) throw new Error('the answer is not one of gRPC');
+        if (status === undefined) throw new Error('the response is not a gRPC response');
         return [Number(status), headers.get('grpc-message') ?? '', Buffer.concat(chunks)] as const;
       })
       .catch((error: unknown) => {

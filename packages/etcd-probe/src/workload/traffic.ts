@@ -76,7 +76,7 @@ function ownStatus(
 ): Omit<QuorumAnswer, 'configuration' | 'spoken'> {
   const own = members.find(({ id }) => id === status.memberId);
   // A response from another member must not count for this node.
-  if (own?.name !== node) throw new Error(`${own?.name ?? 'a stranger'} answers in its place`);
+  if (own?.name !== node) throw new Error(`${own?.name ?? 'an unknown member'} answers at its address`);
   return {
     term: status.term,
     leader: members.find(({ id }) => id === status.leaderId)?.name ?? null,

@@ -39,7 +39,7 @@ test('a build goes to a zone that has its instance type', async () => {
 
 test.each([
   [types('arm64'), 'is for arm64, and the image for x86_64'],
-  [types('x86_64', 'xen'), 'is not built on Nitro'],
+  [types('x86_64', 'xen'), 'is not a Nitro type'],
   [ec2Error('InvalidInstanceType'), 'does not exist in this region'],
 ])('an unsuitable instance type is refused before any resource is created: %j', async (type, because) => {
   await expect(choose({ DescribeInstanceTypes: type }).subnet).rejects.toThrow(because);

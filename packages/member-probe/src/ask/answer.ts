@@ -39,6 +39,6 @@ export function parseAnswer<T>(
   if (read.success) return read.data;
   const [issue] = read.error.issues;
   const field = issue?.path.map(String).join('.') ?? '';
-  const where = field === '' ? 'the whole of it' : `field ${field}`;
+  const where = field === '' ? 'the whole response' : `field ${field}`;
   throw new MemberUnreadable(asked, `${where}: ${issue?.message ?? '?'}`);
 }

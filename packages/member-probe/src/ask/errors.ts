@@ -49,7 +49,7 @@ export class MemberRefused extends Error {
   /** `shown` is a prefix for the message, such as an HTTP status. */
   constructor(asked: Asked, says: string, shown = '') {
     const words = says.trim().slice(0, 300);
-    const what = [shown, words || (shown === '' ? 'refused without a word' : 'without a word')];
+    const what = [shown, words || (shown === '' ? 'refused without an error message' : 'without a word')];
     const reason = about(asked, what.join(' ').trim());
     super(`${asked.member}: ${reason}`);
     this.reason = reason;

@@ -39,6 +39,6 @@ function sentenceOf(health: AnyHealth, sentences: readonly string[]): string {
   const { kind, leader, term, voters, failureTolerance, notes = [] } = health;
   if (kind === 'unhealthy')
     return `${isUnknown(health) ? 'Unknown' : 'Unhealthy'}: ${[...sentences, ...notes].join('; ')}.`;
-  const led = `${leader ?? 'nobody'} leads ${String(voters.length)} voters in term ${String(term)}`;
-  return `Healthy: ${led}, all of them well; ${String(failureTolerance)} may be lost.${notes.map((note) => ` ${note}.`).join('')}`;
+  const led = `the leader is ${leader ?? 'unknown'} in term ${String(term)}, with ${String(voters.length)} voters`;
+  return `Healthy: ${led}, all healthy; ${String(failureTolerance)} may be lost.${notes.map((note) => ` ${note}.`).join('')}`;
 }

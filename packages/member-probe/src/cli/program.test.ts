@@ -72,7 +72,7 @@ it('check queries the given addresses once, prints a sentence and sets the exit 
     code: 0,
     err: '',
     said: ['look a,b 1000 once'],
-    out: 'Healthy: node-1 leads 1 voters in term 3, all of them well; 0 may be lost.\n',
+    out: 'Healthy: the leader is node-1 in term 3, with 1 voters, all healthy; 0 may be lost.\n',
   });
   expect(await run('unhealthy', 'check')).toEqual({
     code: 2,

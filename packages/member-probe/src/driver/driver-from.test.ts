@@ -89,7 +89,7 @@ test('a node whose tunnel leads to the leader counts as unreachable, not as the 
   const driver = cluster.driver();
   expect((await driver.look(nodes)).members[0]?.answer).toEqual({
     kind: 'silent',
-    because: 'b answers in its place',
+    because: 'b answers at its address',
   });
   await driver.transferLeadership('b', 'c', call);
   expect(cluster.sent).toEqual(['transfer b c']);

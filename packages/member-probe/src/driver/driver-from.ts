@@ -99,7 +99,7 @@ async function verifyTransfer<Client, Claim extends LeaderClaim>(
   }
   const current = await currentLeader(context, leadership, limits.signal);
   if (current?.node === to) return done({ leader: to });
-  return { kind: 'again', because: `${current?.node ?? 'nobody'} leads, not ${to}` };
+  return { kind: 'again', because: `the leader is ${current?.node ?? 'unknown'}, not ${to}` };
 }
 
 function backupOutcome(verdict: BackupVerdict | null, sentinel: number): Outcome {

@@ -54,7 +54,7 @@ async function queryNode<Client, Facts extends Answered, Sentinels>(
     const name = observer.nameOf(answer);
     if (name === label) return { label, at, answer, client, sentinels };
     // The tunnel leads to the wrong instance, so nothing is known about this node.
-    return { label, at, answer: { kind: 'silent', because: `${name} answers in its place` }, client: null };
+    return { label, at, answer: { kind: 'silent', because: `${name} answers at its address` }, client: null };
   } catch (error) {
     return { label, at: began, answer: silenceOf(error), client: null };
   } finally {

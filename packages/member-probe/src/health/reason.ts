@@ -32,7 +32,7 @@ export const memberWords: Words<MemberReason> = {
   silent: ({ because, heard }) =>
     `${heard === undefined ? 'does not answer' : refusalDescriptions[heard]}: ${because}`,
   'old-evidence': ({ ageMs, allowedMs }) =>
-    `was last heard ${String(ageMs)} ms ago, ${String(allowedMs)} ms allowed`,
+    `last responded ${String(ageMs)} ms ago, ${String(allowedMs)} ms allowed`,
   'no-leader': () => 'knows no leader',
   'other-leader': ({ names, most }) => `follows ${names}, the others follow ${most}`,
   'old-term': ({ term, highest }) => `is in term ${String(term)}, the highest is ${String(highest)}`,
@@ -45,8 +45,8 @@ export const clusterWords: Words<ClusterReason> = {
   'no-quorum': ({ healthy, needed }) =>
     `${String(healthy)} healthy voters, ${String(needed)} needed for a quorum`,
   'no-tolerance': ({ healthy, voters }) =>
-    `${String(healthy)} healthy voters of ${String(voters)} survive no loss`,
-  'nobody-asked': () => 'no member was asked',
+    `${String(healthy)} healthy voters of ${String(voters)} cannot tolerate a failure`,
+  'nobody-asked': () => 'no member was queried',
 };
 
 /** Describes a reason with the function for its kind. */

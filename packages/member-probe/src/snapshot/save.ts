@@ -55,6 +55,6 @@ function reaching<Good extends { readonly kind: 'good' }>(
   if (verdict.kind === 'bad') return verdict;
   const ends = reached(verdict);
   if (ends >= atLeast) return verdict;
-  const because = `it ends at ${counts} ${String(ends)}, before ${String(atLeast)}, which was written earlier`;
+  const because = `it is stale: it ends at ${counts} ${String(ends)}, but ${String(atLeast)} was written before it was taken`;
   return { kind: 'bad', because };
 }

@@ -3,7 +3,7 @@ import { printAddress, readAddress } from './address.js';
 
 const malformed = 'not of the form host:port or http://host:port';
 
-const hasPathOrQuery = 'an address has no path or query';
+const hasPathOrQuery = 'an address must not have a path or query';
 
 describe('an address', () => {
   it.each([

@@ -53,7 +53,7 @@ function addressProblem(field: string): string {
     case 'password':
       return 'credentials do not belong in an address; use a file';
     default:
-      return 'an address has no path or query';
+      return 'an address must not have a path or query';
   }
 }
 

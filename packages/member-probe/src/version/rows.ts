@@ -78,6 +78,6 @@ function spanOf([oldest, newest]: VersionRange): string {
 
 function isIn([oldest, newest]: VersionRange, version: Version): boolean {
   const [low, high] = [readVersion(oldest), readVersion(newest)];
-  if (low === null || high === null) throw new Error(`${oldest} to ${newest} is no range of versions`);
+  if (low === null || high === null) throw new Error(`${oldest} to ${newest} is not a valid version range`);
   return compareVersions(version, low) >= 0 && compareVersions(version, high) <= 0;
 }

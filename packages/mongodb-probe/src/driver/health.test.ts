@@ -43,8 +43,8 @@ test.each<[Partial<MemberFacts>, string[]]>([
   [{ state: 'STARTUP2' }, ['its state is STARTUP2']],
   [{ isTooStale: true }, ['it is too stale to catch up, and needs an initial sync']],
   [{ isLocked: true }, ['it is locked by fsyncLock, and applies no writes']],
-  [{ primary: null }, ['it knows no primary']],
-  [{ primary: 'c', state: 'PRIMARY' }, ['it follows another primary than the others']],
+  [{ primary: null }, ['it reports no primary']],
+  [{ primary: 'c', state: 'PRIMARY' }, ['it reports a different primary than the other members']],
   [{ term: 1 }, ['it is in an old term']],
   [{ reachable: ['c'] }, ['it does not reach a majority of the voters']],
 ])('the problems of a member with %j', (change, problems) => {

@@ -29,10 +29,10 @@ export function problemsOf(member: MemberFacts, consensus: Consensus): readonly 
     [member.state !== 'PRIMARY' && member.state !== 'SECONDARY', `its state is ${member.state}`],
     [member.isTooStale, 'it is too stale to catch up, and needs an initial sync'],
     [member.isLocked, 'it is locked by fsyncLock, and applies no writes'],
-    [member.primary === null, 'it knows no primary'],
+    [member.primary === null, 'it reports no primary'],
     [
       member.primary !== null && member.primary !== consensus.leader,
-      'it follows another primary than the others',
+      'it reports a different primary than the other members',
     ],
     [member.term < (consensus.term ?? 0), 'it is in an old term'],
     [reachable.length * 2 <= voters.length, 'it does not reach a majority of the voters'],

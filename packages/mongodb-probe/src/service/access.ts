@@ -49,7 +49,7 @@ export const access: ApplicationAccess = {
     if (!/^[\w-]{1,63}$/.test(database) || reservedDatabases.includes(database.toLowerCase()))
       return refused(`An application cannot use the database "${database}": name another one with --prefix.`);
     if (granted !== undefined && granted !== database)
-      return refused(`${name} uses the database ${granted}: revoke that first.`, {
+      return refused(`${name} uses the database ${granted}: revoke that access first.`, {
         command: 'access',
         args: `end ${name}`,
       });

@@ -28,7 +28,7 @@ export async function checkReplacement(
   );
   const problems = answers.flatMap((answer) => {
     if (answer.kind === 'allowed' || (intent === 'rollback' && answer.kind !== 'denied')) return [];
-    const verdict = answer.kind === 'unknown' ? 'did not say whether it would' : 'would refuse to';
+    const verdict = answer.kind === 'unknown' ? 'did not confirm that it would' : 'would refuse to';
     return [
       {
         kind: answer.kind,

@@ -58,27 +58,27 @@ test.each(['silent', 'ill', 'behind', 'unseen'])(
   'while a member is %s no other one is stopped',
   async (state) => {
     const { turns, moved } = cluster((node, _, done) => (done.includes(node) ? state : own(node)));
-    await expect(moveOneByOne(['a', 'b'], turns)).rejects.toThrow('a are not healthy');
+    await expect(moveOneByOne(['a', 'b'], turns)).rejects.toThrow('a is not healthy');
     expect(moved).toEqual(['a']);
   },
 );
 
 test('nothing is moved if a member is unhealthy at the start', async () => {
   const { turns, moved } = cluster((node) => (node === 'c' ? 'ill' : own(node)));
-  await expect(moveOneByOne(['a'], turns)).rejects.toThrow('c are not healthy');
+  await expect(moveOneByOne(['a'], turns)).rejects.toThrow('c is not healthy');
   expect(moved).toEqual([]);
 });
 
 // Safety rule: a member that returns empty under its old name has lost its Raft votes and log.
 test.each([['another'], ['untold']])('a member that returns as %s stops the move', async (now) => {
   const { turns, moved } = cluster((node, _, done) => (done.includes(node) ? now : own(node)));
-  await expect(moveOneByOne(['a', 'b'], turns)).rejects.toThrow('a came back as member');
+  await expect(moveOneByOne(['a', 'b'], turns)).rejects.toThrow('a restarted with the member ID');
   expect(moved).toEqual(['a']);
 });
 
 test('a member whose identity was unknown before the move does not count as unchanged', async () => {
   const { turns } = cluster(() => 'untold');
-  await expect(moveOneByOne(['a'], turns)).rejects.toThrow('came back as member ?, and was ?');
+  await expect(moveOneByOne(['a'], turns)).rejects.toThrow('restarted with the member ID ? instead of ?');
 });
 
 // Safety rule: only the process that holds the lease may stop members.

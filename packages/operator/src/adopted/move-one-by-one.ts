@@ -40,7 +40,7 @@ export async function moveOneByOne(order: readonly string[], turns: MoveSteps): 
       throw CommandFailed.of(
         'member-changed',
         3,
-        `${node} came back as member ${is ?? '?'}, and was ${was ?? '?'}.`,
+        `${node} restarted with the member ID ${is ?? '?'} instead of ${was ?? '?'}.`,
       );
   }
 }
@@ -70,7 +70,9 @@ async function allHealthy({ look, all, stop, settleMs = 0 }: MoveSteps): Promise
   );
   if (isSettled()) return members;
   const because =
-    row > 0 ? 'Members have only just become healthy' : `${unhealthy.join(', ')} are not healthy`;
+    row > 0
+      ? 'Members have only just become healthy'
+      : `${unhealthy.join(', ')} ${unhealthy.length === 1 ? 'is' : 'are'} not healthy`;
   throw CommandFailed.of('member-unhealthy', 3, `${because}, so no other member is stopped.`);
 }
 

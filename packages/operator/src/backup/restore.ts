@@ -212,6 +212,10 @@ async function sayApplications(session: ClusterSession): Promise<void> {
   if (grants.length === 0) return;
   const { say, typed } = session;
   say(`applications: ${grants.map(({ name }) => name).join(', ')}`);
-  say(`A new cluster has new CAs. Issue new files to an application: ${typed.other('access', 'issue NAME')}`);
-  say(`Access that was revoked after the backup is back. Revoke it: ${typed.other('access', 'end NAME')}`);
+  say(
+    `A new cluster has new CAs. Issue new credentials to each application: ${typed.other('access', 'issue NAME')}`,
+  );
+  say(
+    `The restore brought back access that was revoked after the backup. Revoke it again: ${typed.other('access', 'end NAME')}`,
+  );
 }

@@ -81,7 +81,7 @@ export async function applyChange(change: Change, options: ApplyOptions): Promis
       : {};
   refuseStalePlan(planned, { ...basis, ...own }, next);
   const status = await statusOf(change, options.rehearsal);
-  if (isResume) say('an unfinished run leads to this definition, and will be resumed');
+  if (isResume) say('an unfinished run is applying this definition, and will be resumed');
   else if ((await change.plan(() => undefined)) === 0) return change.finish();
   const override = admit(change, status, options.skipRehearsal);
   if (

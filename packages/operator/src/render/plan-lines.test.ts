@@ -9,7 +9,7 @@ test('a plan shows the old and new versions, its gates and the bake times', asyn
   expect(lines.slice(-4)).toEqual([
     'kv-1, kv-2, kv-3: image ami-1 → ami-2 (kv-v2 2), kv 1 → 2',
     'before a node goes down: no other node is out; the others hold the quorum without it; no setting is unsafe; automatic removal of members is off; the saved snapshot was verified; it is not the leader, or goes last',
-    'before it counts as back: every member lists all as healthy voters; it runs the planned version; at most 250 entries behind; one leader, identical data digests; the test key from before the upgrade is readable',
+    'before it counts as back: every member lists all as healthy voters; it runs the planned version; at most 250 entries behind; one leader, identical data digests; the sentinel key from before the upgrade is readable',
     'bake time: 2 s (canary: 3 s), with 3 consecutive health checks about 1 s apart; the run halts if a node is not healthy within 15 min',
   ]);
 });

@@ -51,7 +51,7 @@ function changeLines({ moves, image, serviceVersion, service }: Plan, seen: Obse
 
 const replicaGates: readonly string[] = [
   'before a node goes down: no node outside its wave is out; every replica group keeps enough members without it; all members see each other up; the cluster is settled; no setting is unsafe',
-  'before it counts as back: it is the same member, on the planned version; all members see it up; no writes are pending for it; the test key from before the upgrade is readable',
+  'before it counts as back: it is the same member, on the planned version; all members see it up; no writes are pending for it; the sentinel key from before the upgrade is readable',
 ];
 
 /** Gates do not apply while a cluster is being created. */
@@ -59,7 +59,9 @@ function gateLines({ forms, moves, settings, service }: Plan): readonly string[]
   if (forms === 'yes' || moves.length === 0) return [];
   const { passes, pollMs, bakeMs, canaryBakeMs, maxLag, deadlinesMs } = settings;
   const digest = isUnproved(service, 'digest') ? '' : ', identical data digests';
-  const marker = isUnproved(service, 'sentinel') ? '' : '; the test key from before the upgrade is readable';
+  const marker = isUnproved(service, 'sentinel')
+    ? ''
+    : '; the sentinel key from before the upgrade is readable';
   const quorumGates = [
     'before a node goes down: no other node is out; the others hold the quorum without it; no setting is unsafe; automatic removal of members is off; the saved snapshot was verified; it is not the leader, or goes last',
     `before it counts as back: every member lists all as healthy voters; it runs the planned version; at most ${String(maxLag)} entries behind; one leader${digest}${marker}`,

@@ -34,7 +34,7 @@ export async function verifyConverged(
   throw CommandFailed.of(
     'not-converged',
     3,
-    `The rollout is done, but the cluster has not converged: ${left.join('; ')}.`,
+    `The run has finished, but the cluster has not converged: ${left.join('; ')}.`,
     hints.other('plan'),
   );
 }
@@ -42,6 +42,6 @@ export async function verifyConverged(
 /** Exit code 4 would say that nothing was changed. */
 function asNotConverged(error: unknown): never {
   if (!(error instanceof CommandFailed) || error.exitCode !== 4) throw error;
-  const sentences = ['The rollout is done, but the final check failed.', ...error.sentences];
+  const sentences = ['The run has finished, but the final check failed.', ...error.sentences];
   throw CommandFailed.of(['not-converged', ...error.reasons], 3, sentences, error.next);
 }

@@ -33,7 +33,7 @@ describe('a switchover', () => {
     const handed = await handing.driver.transferLeadership('pg-1', 'pg-3', call);
     expect(handed).toEqual({ kind: 'done', result: { leader: 'pg-3' } });
     const idle = await fakeCluster().driver.transferLeadership('pg-1', 'pg-3', call);
-    expect(idle).toEqual({ kind: 'again', because: 'pg-1 leads, not pg-3' });
+    expect(idle).toEqual({ kind: 'again', because: 'the leader is pg-1, not pg-3' });
   });
 
   it('from a member that does not lead changes nothing', async () => {
@@ -157,7 +157,7 @@ describe('an observation', () => {
       members.map(({ node, answer }) => [node, answer.kind === 'silent' ? answer.because : 'answered']),
     ).toEqual([
       ['pg-2', 'answered'],
-      ['impostor', 'pg-1 answers in its place'],
+      ['impostor', 'pg-1 answers at its address'],
       ['gone', 'no way there'],
     ]);
   });

@@ -23,7 +23,7 @@ export function postgresDriver(options: PostgresDriverOptions): ServiceDriver {
     leadership,
     writeSentinel: async (client, { key, value }, limits) => {
       const row = await client.writeKeyOnce({ key, value }, limits);
-      if (row === null) return { kind: 'again', because: `another client deletes ${key}` };
+      if (row === null) return { kind: 'again', because: `another client keeps deleting ${key}` };
       return row.value === value ? row.position : { kind: 'refused', because: `${key} holds another value` };
     },
     removalGuard: {

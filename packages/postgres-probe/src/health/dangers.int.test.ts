@@ -173,7 +173,7 @@ describe('a real cluster', () => {
     for (let files = 0; files < 4; files += 1) await leader.fillLog(1_000_000);
     await leader.query('checkpoint');
     await victim.startAgain();
-    await seen(new RegExp(`${victim.spec.node} receives nothing`));
+    await seen(new RegExp(`${victim.spec.node} receives no WAL`));
     await until('Patroni to call it running', async () => {
       const said = await victim.client.patroni().catch(() => null);
       return said?.state === 'running' ? true : null;
@@ -185,7 +185,7 @@ describe('a real cluster', () => {
       expect(said).toContain(`${victim.spec.node} has `);
       // not-a-message: the lag has no reason code of its own, and this tells it from the other diagnoses.
       expect(said).toContain('of WAL to replay');
-      return said.includes(`${victim.spec.node} receives nothing`) ? true : null;
+      return said.includes(`${victim.spec.node} receives no WAL`) ? true : null;
     });
   });
 });

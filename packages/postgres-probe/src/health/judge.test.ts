@@ -46,8 +46,8 @@ describe('a cluster is not healthy any more when a member', () => {
       withDatabase('pg-2', { system: '8' }),
       'pg-2 has data of another cluster: system 8, the others 7',
     ],
-    ['receives nothing', withReceiver('pg-2', null), 'pg-2 receives nothing from the leader'],
-    ['waits for WAL', withReceiver('pg-2', { status: 'waiting' }), 'pg-2 receives nothing from the leader'],
+    ['receives nothing', withReceiver('pg-2', null), 'pg-2 receives no WAL from the leader'],
+    ['waits for WAL', withReceiver('pg-2', { status: 'waiting' }), 'pg-2 receives no WAL from the leader'],
     [
       'replicates from a member that is not the leader',
       withReceiver('pg-2', { sender: '10.0.0.3:5432' }),
@@ -61,7 +61,7 @@ describe('a cluster is not healthy any more when a member', () => {
     [
       'has diverged on the same timeline',
       withDatabase('pg-2', { history: { kind: 'read', digest: 'b' } }),
-      'pg-2 has another history of timeline 2 than the leader: each has writes that the other lacks',
+      'pg-2 has diverged from the leader on timeline 2: each has writes that the other lacks',
     ],
     [
       'does not report its timeline history',
@@ -82,12 +82,12 @@ describe('a cluster is not healthy any more when a member', () => {
     [
       'has a different collation order',
       withFacts('pg-2', { order: [{ database: 'shop', kind: 'wrong', index: 'names', says: 'item order' }] }),
-      'pg-2 sorts text in another order than the index names of the database shop, and must not lead: item order',
+      'pg-2 sorts text differently from the index names of the database shop, and must not become the leader: item order',
     ],
     [
       'may have a different collation order',
       withFacts('pg-2', { order: [{ database: 'shop', kind: 'unread', because: 'no amcheck' }] }),
-      'pg-2 has other locales than those that wrote the indexes of the database shop, and their order is not known: no amcheck',
+      'pg-2 has different locales from those that built the indexes of the database shop, and their sort order is unverified: no amcheck',
     ],
   ])('%s', (_, seen, sentence) => {
     expect(judge(seen).kind).toBe('unhealthy');
@@ -102,7 +102,7 @@ it('a standby whose WAL was removed names the remedy', () => {
       ? facts
       : { ...facts, database: { ...facts.database, slots: [{ name: 'pg_2', wal: 'lost' }] } };
   });
-  expect(reasons(lost)[0]).toMatch(/^pg-2 receives nothing: .* run patronictl reinit$/);
+  expect(reasons(lost)[0]).toMatch(/^pg-2 receives no WAL: .* run patronictl reinit$/);
 });
 
 describe('a quiet WAL stream', () => {
@@ -113,7 +113,7 @@ describe('a quiet WAL stream', () => {
   it('is stalled if the primary has written since, or there is no primary', () => {
     const behind = withReceiver('pg-2', { silentMs: 6_000, received: 99_999_000 });
     expect(reasons(behind)).toContain(
-      'pg-2 has heard nothing from the leader for 6000 ms, 5000 ms allowed while it writes',
+      'pg-2 has had no contact with the leader for 6000 ms, 5000 ms allowed while it writes',
     );
     const alone = seenWith((facts, name) => {
       const { receiver } = facts.database;
@@ -136,7 +136,7 @@ describe('after a partition', () => {
 
   it('two primaries are unhealthy, and the newest timeline leads', () => {
     expect(judge(left(3))).toMatchObject({ kind: 'unhealthy', leader: 'pg-2', term: 3 });
-    expect(reasons(left(3))).toContain('pg-1 takes writes although pg-2 leads');
+    expect(reasons(left(3))).toContain('pg-1 accepts writes although pg-2 is the leader');
   });
 
   it('a leader without the lock leads no more', () => {
@@ -146,7 +146,7 @@ describe('after a partition', () => {
   });
 });
 
-const noCandidate = 'no other member may lead if the leader is lost';
+const noCandidate = 'no other member can be promoted if the leader fails';
 
 describe('no failover is possible', () => {
   it('when the primary reports no synchronous standby', () => {
@@ -201,8 +201,8 @@ describe('a member', () => {
   it('that was not queried is reported', () => {
     const { at, members } = seenWith();
     expect(reasons({ at, members: members.slice(0, 2) })).toEqual([
-      'pg-3 (10.0.0.3:5432) is a member and was not asked',
-      '2 healthy voters of 3 survive no loss',
+      'pg-3 (10.0.0.3:5432) is a member but was not queried',
+      '2 healthy voters of 3 cannot tolerate a failure',
     ]);
   });
 

@@ -81,7 +81,7 @@ function notesOf(seen: ClusterSeen, { leader }: Consensus): readonly string[] {
       const names = collations.map(({ database }) => database).join(', ');
       const next =
         rebuildsIndexes === true ? 'the leader rebuilds them' : 'reindex and refresh the collation version';
-      return `${patroni.name} has other locales than those that wrote the indexes of ${names}: once all members have them, ${next}`;
+      return `${patroni.name} has different locales from those that built the indexes of ${names}: once all members have them, ${next}`;
     }),
     ...(bare.length === 0 ? [] : ['data checksums are off: damage by a disk stays unnoticed']),
   ];

@@ -41,20 +41,20 @@ const words: Words<MemberReason> = {
   'other-system': ({ id, most }) => `has data of another cluster: system ${id}, the others ${most}`,
   'not-streaming': ({ log }) =>
     log === 'gone'
-      ? 'receives nothing: the leader has removed the WAL that it needs; run patronictl reinit'
-      : 'receives nothing from the leader',
+      ? 'receives no WAL: the leader has removed the WAL that it needs; run patronictl reinit'
+      : 'receives no WAL from the leader',
   'sender-silent': ({ silentMs, allowedMs }) =>
-    `has heard nothing from the leader for ${String(Math.round(silentMs))} ms, ${String(allowedMs)} ms allowed while it writes`,
+    `has had no contact with the leader for ${String(Math.round(silentMs))} ms, ${String(allowedMs)} ms allowed while it writes`,
   'other-history': ({ timeline }) =>
-    `has another history of timeline ${String(timeline)} than the leader: each has writes that the other lacks`,
+    `has diverged from the leader on timeline ${String(timeline)}: each has writes that the other lacks`,
   'history-unread': ({ because }) => `does not report its timeline history: ${because}`,
-  'leads-too': ({ leader }) => `takes writes although ${leader} leads`,
+  'leads-too': ({ leader }) => `accepts writes although ${leader} is the leader`,
   'not-running': ({ state }) => `is not running according to Patroni, but ${state}`,
   'damaged-pages': ({ pages }) => `has found ${String(pages)} damaged pages in its data (checksums)`,
   'wrong-order': ({ database, index, says }) =>
-    `sorts text in another order than the index ${index} of the database ${database}, and must not lead: ${says}`,
+    `sorts text differently from the index ${index} of the database ${database}, and must not become the leader: ${says}`,
   'order-unread': ({ database, because }) =>
-    `has other locales than those that wrote the indexes of the database ${database}, and their order is not known: ${because}`,
+    `has different locales from those that built the indexes of the database ${database}, and their sort order is unverified: ${because}`,
 };
 
 /** Describes a member's reason as a phrase without a full stop. */
@@ -65,12 +65,12 @@ export function describeMemberReason(reason: MemberReason): string {
 const ofCluster: Words<ClusterReason> = {
   ...clusterWords,
   member: ({ member, reason }) => `${member} ${describeMemberReason(reason)}`,
-  unasked: ({ member, address }) => `${member} (${address}) is a member and was not asked`,
+  unasked: ({ member, address }) => `${member} (${address}) is a member but was not queried`,
   'asked-twice': ({ member, labels }) => `${labels.join(' and ')} are the same member ${member}`,
   'nobody-leads': () => 'no member accepts writes',
   'no-synchronous-standby': ({ strict }) =>
     `no standby is synchronous: ${strict ? 'commits wait for one' : 'commits are acknowledged by the leader alone'}`,
-  'no-candidate': () => 'no other member may lead if the leader is lost',
+  'no-candidate': () => 'no other member can be promoted if the leader fails',
   paused: () => 'Patroni is paused: no member takes over if the leader is lost (patronictl resume)',
 };
 

@@ -211,7 +211,7 @@ describe('a certificate rotation of PostgreSQL', () => {
     }
     expect(ends).toEqual([
       'old',
-      'The last round has begun, and applications may trust only the new CA, so the rotation cannot be undone.',
+      'The last stage has begun, and applications may trust only the new CA, so the rotation cannot be undone.',
       'new',
     ]);
   }, 120_000);

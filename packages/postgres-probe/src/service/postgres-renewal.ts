@@ -35,7 +35,7 @@ function rotationBlocker(folder: string, step: RotationStep, place: RotationCont
       'applications-not-ready',
       4,
       [
-        'Applications that trust only the old CA would be locked out in the next round.',
+        'Applications that trust only the old CA would be locked out in the next stage.',
         `Give each of them the new ca.pem, with both CAs, from the SSM parameter ${file}. Moult cannot see which file an application uses: run the next command only when all of them use the new one.`,
       ],
       typed?.other('renew-certificates', '--applications-ready'),
@@ -45,7 +45,7 @@ function rotationBlocker(folder: string, step: RotationStep, place: RotationCont
     return CommandFailed.of(
       'too-late-to-undo',
       4,
-      'The last round has begun, and applications may trust only the new CA, so the rotation cannot be undone.',
+      'The last stage has begun, and applications may trust only the new CA, so the rotation cannot be undone.',
       typed?.other('renew-certificates'),
     );
   return null;

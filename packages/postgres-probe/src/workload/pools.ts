@@ -117,7 +117,7 @@ export class PostgresPools {
 
   /** Runs a statement on the primary, and retries after a failover if it certainly had no effect. */
   async atLeader(statement: Statement, signal: AbortSignal): Promise<Answer<readonly Row[]>> {
-    let because = 'no member takes writes';
+    let because = 'no member accepts writes';
     while (!signal.aborted) {
       const node = (this.#leader ??= await this.#findLeader(signal));
       if (node !== null) {

@@ -9,7 +9,7 @@ const longAbsenceMs = 15_000;
 /** Conformance checks for the driver methods that change the cluster. */
 export const acting: readonly Row[] = [
   {
-    name: 'leadership is handed over, or refused by a service that cannot',
+    name: 'transferLeadership moves the leader, or is refused if the service does not support it',
     check: async (subject) => {
       const from = await leaderOf(subject);
       const [to = ''] = await followersOf(subject);
@@ -19,17 +19,23 @@ export const acting: readonly Row[] = [
       if (subject.driver.rules.traits.leadership !== 'transfer') {
         return outcome.kind === 'refused'
           ? []
-          : [`the service cannot hand over, and the answer is ${outcome.kind}`];
+          : [
+              `transferLeadership returned "${outcome.kind}"; expected "refused", because the service does not support it`,
+            ];
       }
       await subject.wait(subject.settleMs);
       // The new leader may not have been ready yet. The engine also retries a call that returns `again`.
       if (outcome.kind === 'again') outcome = await handOver();
       const leader = await leaderOf(subject);
-      return outcome.kind === 'done' && leader === to ? [] : [`${outcome.kind}; ${leader} leads, not ${to}`];
+      return outcome.kind === 'done' && leader === to
+        ? []
+        : [
+            `transferLeadership returned "${outcome.kind}" and the leader is ${leader}; expected "done" and ${to}`,
+          ];
     },
   },
   {
-    name: 'handing over from a member that does not lead changes nothing',
+    name: 'transferLeadership from a follower succeeds without changing the leader',
     check: async (subject) => {
       if (subject.driver.rules.traits.leadership !== 'transfer') return [];
       const leader = await leaderOf(subject);
@@ -38,11 +44,13 @@ export const acting: readonly Row[] = [
       const after = await leaderOf(subject);
       return outcome.kind === 'done' && after === leader
         ? []
-        : [`${outcome.kind}; ${after} leads, not ${leader}`];
+        : [
+            `transferLeadership returned "${outcome.kind}" and the leader is ${after}; expected "done" and ${leader}`,
+          ];
     },
   },
   {
-    name: 'a snapshot is saved and inspected, and its sentinel is readable on every member',
+    name: 'saveSnapshot saves and verifies a snapshot, and its sentinel key is readable on every member',
     check: async (subject) => {
       const outcome = await subject.driver.saveSnapshot(
         'conformance',
@@ -53,34 +61,37 @@ export const acting: readonly Row[] = [
       await subject.wait(subject.settleMs);
       const isInspected = outcome.result['inspected'] === 'yes';
       const isOfVolume = subject.driver.rules.traits.snapshot === 'volume';
-      const problems = isInspected || isOfVolume ? [] : ['the snapshot was not inspected'];
-      if (!(Number(outcome.result['index']) > 0)) problems.push('the snapshot has no index');
+      const problems = isInspected || isOfVolume ? [] : ['the result of saveSnapshot lacks inspected: "yes"'];
+      if (!(Number(outcome.result['index']) > 0))
+        problems.push('the result of saveSnapshot lacks a positive index');
       return [...problems, ...(await unreadSentinels(subject))];
     },
   },
   {
-    name: 'the guard is set and put back exactly, each as often as one likes',
+    name: 'setGuard and restoreGuard are idempotent, and the original settings are restored exactly',
     check: async (subject) => {
       const { guard } = await subject.driver.look(subject.nodes);
       if (guard.kind === 'not-needed') return [];
-      if (guard.kind !== 'off') return [`the guard is ${guard.kind} before it was set`];
+      if (guard.kind !== 'off') return [`the guard is "${guard.kind}" before setGuard; expected "off"`];
       const problems: string[] = [];
       for (const time of ['first', 'second']) {
         await subject.driver.setGuard(guard.settings, callFor(subject, 'guard'));
         const { kind } = (await subject.driver.look(subject.nodes)).guard;
-        if (kind !== 'on') problems.push(`the guard was set a ${time} time and is ${kind}`);
+        if (kind !== 'on') problems.push(`the guard is "${kind}" after the ${time} setGuard; expected "on"`);
       }
       for (const time of ['first', 'second']) {
         await subject.driver.restoreGuard(guard.settings, callFor(subject, 'guard'));
         const after = (await subject.driver.look(subject.nodes)).guard;
         if (JSON.stringify(after) !== JSON.stringify(guard))
-          problems.push(`put back a ${time} time: ${JSON.stringify(after)}`);
+          problems.push(
+            `the ${time} restoreGuard did not restore the original settings: ${JSON.stringify(after)}`,
+          );
       }
       return problems;
     },
   },
   {
-    name: 'with the guard on, a member that stays away remains a voter',
+    name: 'after setGuard, a member that is down for a long time remains a voter',
     check: async (subject) => {
       const { guard } = await subject.driver.look(subject.nodes);
       if (guard.kind === 'off') await subject.driver.setGuard(guard.settings, callFor(subject, 'guard'));
@@ -91,11 +102,13 @@ export const acting: readonly Row[] = [
       await subject.start(victim);
       await subject.wait(subject.settleMs);
       if (guard.kind === 'off') await subject.driver.restoreGuard(guard.settings, callFor(subject, 'guard'));
-      return voters.includes(victim) ? [] : [`${victim} was dropped: ${voters.join()}`];
+      return voters.includes(victim)
+        ? []
+        : [`${victim} was removed from the voters while it was down; the voters are ${voters.join()}`];
     },
   },
   {
-    name: 'staying at a version is always allowed, forth and back',
+    name: 'the version rules allow an upgrade and a rollback that keep the same version',
     check: async (subject) => {
       const { rules } = subject.driver;
       const version = [...(await answersOf(subject)).values()][0]?.version ?? '';
@@ -103,7 +116,9 @@ export const acting: readonly Row[] = [
       const back = rules.wayBack({ from: version, to: version, spread: 'upgraded' });
       return forth.kind === 'allowed' && back.kind === 'allowed'
         ? []
-        : [`${version}: ${forth.kind}, ${back.kind}`];
+        : [
+            `from ${version} to itself, versionPath is "${forth.kind}" and wayBack is "${back.kind}"; expected "allowed"`,
+          ];
     },
   },
 ];
@@ -114,6 +129,6 @@ async function unreadSentinels(subject: Subject): Promise<readonly string[]> {
   const answers = await answersOf(subject);
   return holders.flatMap((node) => {
     const sentinel = answers.get(node)?.sentinel ?? 'unread';
-    return sentinel === 'readable' ? [] : `${node}: the sentinel is ${sentinel}`;
+    return sentinel === 'readable' ? [] : `the sentinel key on ${node} is "${sentinel}"; expected "readable"`;
   });
 }

@@ -99,7 +99,7 @@ describe('the suite detects a driver that', () => {
       },
     });
     expect(await failing(() => simulated(patient))).toEqual([
-      'a frozen member is silent, and the look ends in the time of a call with the answers of the others',
+      'a frozen member is reported as unreachable, and the others are still observed within the call timeout',
     ]);
   });
 
@@ -107,7 +107,7 @@ describe('the suite detects a driver that', () => {
     const trusting: Break = (driver, { service }) =>
       changing(driver, (all, node) => all.get(service.wrongWays.get(node) ?? node) ?? null);
     expect(await failing(() => simulated(trusting))).toEqual([
-      'a member that answers in the place of another is not taken for it',
+      'a member is reported as unreachable if a different member answers at its address',
     ]);
   });
 
@@ -119,7 +119,7 @@ describe('the suite detects a driver that', () => {
         return own === null ? null : { ...own, appliedIndex };
       });
     expect(await failing(() => simulated(flattering))).toEqual([
-      'a member that is far behind is seen with its own index, and not healthy until it has caught up',
+      'a lagging member is reported with its own applied index, and as unhealthy until it has caught up',
     ]);
   });
 
@@ -135,7 +135,7 @@ describe('the suite detects a driver that', () => {
     const found = await failing(() => simulated(hopeful));
     expect(found).toHaveLength(rows);
     expect(found).toContain(
-      'without a quorum nobody is healthy, who answers knows no leader, and a change waits',
+      'without a quorum, no member is healthy or reports a leader, and saveSnapshot asks for a retry',
     );
   });
 
@@ -148,7 +148,7 @@ describe('the suite detects a driver that', () => {
       },
     });
     expect(await failing(() => simulated(bold))).toEqual([
-      'without a quorum nobody is healthy, who answers knows no leader, and a change waits',
+      'without a quorum, no member is healthy or reports a leader, and saveSnapshot asks for a retry',
     ]);
   });
 
@@ -158,8 +158,8 @@ describe('the suite detects a driver that', () => {
       setGuard: () => Promise.resolve({ kind: 'done', result: {} }),
     });
     expect(await failing(() => simulated(idle))).toEqual([
-      'the guard is set and put back exactly, each as often as one likes',
-      'with the guard on, a member that stays away remains a voter',
+      'setGuard and restoreGuard are idempotent, and the original settings are restored exactly',
+      'after setGuard, a member that is down for a long time remains a voter',
     ]);
   });
 
@@ -169,8 +169,8 @@ describe('the suite detects a driver that', () => {
       saveSnapshot: () => Promise.resolve({ kind: 'done', result: {} }),
     });
     expect(await failing(() => simulated(shortBakeTimes))).toEqual([
-      'a snapshot is saved and inspected, and its sentinel is readable on every member',
-      'without a quorum nobody is healthy, who answers knows no leader, and a change waits',
+      'saveSnapshot saves and verifies a snapshot, and its sentinel key is readable on every member',
+      'without a quorum, no member is healthy or reports a leader, and saveSnapshot asks for a retry',
     ]);
   });
 });
@@ -194,6 +194,6 @@ describe('without a leader', () => {
 
   test('a driver that reports every peer as up is detected', async () => {
     const sees = ['kv-1', 'kv-2', 'kv-3'];
-    expect(await failingWith({ sees })).toEqual([expect.stringContaining('see a stopped peer down')]);
+    expect(await failingWith({ sees })).toEqual([expect.stringContaining('report a stopped peer as down')]);
   });
 });

@@ -12,7 +12,7 @@ const stepDownLooks = 20;
 /** Conformance checks for a driver while members are failing. */
 export const enduring: readonly Row[] = [
   {
-    name: 'a frozen member is silent, and the look ends in the time of a call with the answers of the others',
+    name: 'a frozen member is reported as unreachable, and the others are still observed within the call timeout',
     check: async (subject) => {
       const [victim = ''] = await followersOf(subject);
       await subject.freeze(victim);
@@ -22,12 +22,13 @@ export const enduring: readonly Row[] = [
       await subject.thaw(victim);
       await subject.wait(subject.settleMs);
       const problems = onlySilent(answers, [victim]);
-      if (tookMs >= defaultSettings.callMs) problems.push(`the look took ${String(tookMs)} ms`);
+      if (tookMs >= defaultSettings.callMs)
+        problems.push(`the observation took ${String(tookMs)} ms, which exceeds the call timeout`);
       return [...problems, ...(await notWell(subject))];
     },
   },
   {
-    name: 'a member that answers in the place of another is not taken for it',
+    name: 'a member is reported as unreachable if a different member answers at its address',
     check: async (subject) => {
       const [victim = '', other = ''] = await followersOf(subject);
       await subject.misroute(victim, other);
@@ -37,7 +38,7 @@ export const enduring: readonly Row[] = [
     },
   },
   {
-    name: 'a member that is far behind is seen with its own index, and not healthy until it has caught up',
+    name: 'a lagging member is reported with its own applied index, and as unhealthy until it has caught up',
     check: async (subject) => {
       if (!hasLeader(subject.driver.rules.traits)) return [];
       const [victim = ''] = await followersOf(subject);
@@ -52,13 +53,13 @@ export const enduring: readonly Row[] = [
       // Only half the lag is required: writes continue, and members are not queried at the same instant.
       const lag = furthest - (own?.appliedIndex ?? furthest);
       if (own !== null && lag < farBehind / 2)
-        problems.push(`${victim} is ${String(lag)} entries behind, by the driver`);
-      if (own?.healthy === true) problems.push(`${victim} is far behind and seen healthy`);
+        problems.push(`the driver reports a lag of only ${String(lag)} entries for ${victim}`);
+      if (own?.healthy === true) problems.push(`${victim} lags far behind, but is reported as healthy`);
       return [...problems, ...(await notWell(subject))];
     },
   },
   {
-    name: 'without a quorum nobody is healthy, who answers knows no leader, and a change waits',
+    name: 'without a quorum, no member is healthy or reports a leader, and saveSnapshot asks for a retry',
     check: async (subject) => {
       if (!hasLeader(subject.driver.rules.traits)) return [];
       const gone = (await followersOf(subject)).slice(0, Math.ceil(subject.nodes.length / 2));
@@ -66,7 +67,8 @@ export const enduring: readonly Row[] = [
       const problems = await leaderless(subject, gone);
       const call = callFor(subject, 'no-quorum');
       const outcome = await subject.driver.saveSnapshot('no-quorum', subject.nodes[0] ?? '', call);
-      if (outcome.kind !== 'again') problems.push(`a change without a quorum is ${outcome.kind}, not again`);
+      if (outcome.kind !== 'again')
+        problems.push(`without a quorum, saveSnapshot returned "${outcome.kind}"; expected "again"`);
       // Start them in parallel, because none becomes healthy until a majority is up.
       await Promise.all(gone.map((node) => subject.start(node)));
       await subject.wait(subject.settleMs);
@@ -77,14 +79,14 @@ export const enduring: readonly Row[] = [
 
 /** Waits for the leader to step down, then returns the problems in the driver's observation. */
 async function leaderless(subject: Subject, gone: readonly string[]): Promise<string[]> {
-  let problems = ['nothing was seen'];
+  let problems = ['the cluster was not observed'];
   for (let look = 0; look < stepDownLooks && problems.length > 0; look += 1) {
     await subject.wait(subject.settleMs);
     const answers = await answersOf(subject);
     problems = onlySilent(answers, gone);
     for (const [node, answer] of answers) {
-      if (answer?.healthy === true) problems.push(`${node} is seen healthy without a quorum`);
-      if (answer?.leader != null) problems.push(`${node} follows ${answer.leader} still`);
+      if (answer?.healthy === true) problems.push(`${node} is reported as healthy without a quorum`);
+      if (answer?.leader != null) problems.push(`${node} still reports ${answer.leader} as the leader`);
     }
   }
   return problems;
@@ -96,8 +98,8 @@ type Answers = Awaited<ReturnType<typeof answersOf>>;
 function onlySilent(answers: Answers, silent: readonly string[]): string[] {
   return [...answers].flatMap(([node, answer]) => {
     if (silent.includes(node))
-      return answer === null ? [] : [`${node} cannot answer and is seen ${JSON.stringify(answer)}`];
-    return answer === null ? [`${node} answers and is seen silent`] : [];
+      return answer === null ? [] : [`${node} is unreachable, but is reported as ${JSON.stringify(answer)}`];
+    return answer === null ? [`${node} is running, but is reported as unreachable`] : [];
   });
 }
 
@@ -106,5 +108,5 @@ async function notWell(subject: Subject): Promise<readonly string[]> {
   const answers = await answersOf(subject);
   return [...answers]
     .filter(([, answer]) => answer?.healthy !== true)
-    .map(([node, answer]) => `${node} is not back: ${JSON.stringify(answer)}`);
+    .map(([node, answer]) => `${node} did not become healthy again: ${JSON.stringify(answer)}`);
 }

@@ -13,12 +13,14 @@ const rows: readonly Row[] = [
       );
       return [
         ...ungrouped.map((node) => `${node} is in no replica group`),
-        ...invented.map(({ node }) => `${node} reports a field of a replicated log`),
+        ...invented.map(
+          ({ node }) => `${node} reports a term, leader, index or digest, although the service has no leader`,
+        ),
       ];
     },
   },
   {
-    name: 'without a leader, members see a stopped peer down, and up again once it is back',
+    name: 'without a leader, members report a stopped peer as down, and as up after it restarts',
     check: async (subject) => {
       const [victim = '', witness = ''] = subject.nodes;
       const seen = async (): Promise<string> => {
@@ -32,8 +34,10 @@ const rows: readonly Row[] = [
       return [
         ...(away === subject.nodes.slice(1).toSorted().join()
           ? []
-          : [`without ${victim}, ${witness} sees ${away}`]),
-        ...(back === subject.nodes.toSorted().join() ? [] : [`with ${victim} back, ${witness} sees ${back}`]),
+          : [`while ${victim} is stopped, ${witness} reports these members as up: ${away}`]),
+        ...(back === subject.nodes.toSorted().join()
+          ? []
+          : [`after ${victim} restarted, ${witness} reports these members as up: ${back}`]),
       ];
     },
   },

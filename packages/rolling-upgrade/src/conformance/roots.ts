@@ -24,7 +24,7 @@ export interface RootsSubject {
 /** The conformance checks for an implementation of the optional `Roots` port. Declare one test per row. */
 export const rootsConformance: readonly Row<RootsSubject>[] = [
   {
-    name: 'a root volume is replaced by an image under the same instance, and the old one is kept, free',
+    name: 'replacing a root volume from an image keeps the instance, and leaves the old volume detached',
     check: async (subject) => {
       const old = await rootOf(subject);
       await subject.write('old');
@@ -32,17 +32,20 @@ export const rootsConformance: readonly Row<RootsSubject>[] = [
       await subject.wait(subject.settleMs);
       const seen = await look(subject, { volumes: [old], tasks: [task] });
       const now = seen.attached[0]?.volume ?? 'none';
-      const problems = now === old || now === 'none' ? [`the root is ${now}`] : [];
+      const problems =
+        now === old || now === 'none' ? [`the instance has no new root volume (attached: ${now})`] : [];
       const [state] = seen.tasks.map((one) => one.state);
-      if (state !== 'succeeded') problems.push(`the task is ${state ?? 'not visible'}`);
+      if (state !== 'succeeded') problems.push(`the replacement task is ${state ?? 'not visible'}`);
       const [kept] = seen.volumes.map(({ attachment }) => attachment.kind);
-      if (kept !== 'free') problems.push(`the old root is ${kept ?? 'gone'}`);
-      if (await subject.has('old')) problems.push('the new root has what only the old one had');
+      if (kept !== 'free')
+        problems.push(`the old root volume is ${kept ?? 'gone'}; expected it to be detached`);
+      if (await subject.has('old'))
+        problems.push('the new root volume has a file that was written only to the old one');
       return problems;
     },
   },
   {
-    name: 'a snapshot of a root brings back what only that root had',
+    name: 'replacing a root volume from a snapshot restores the files in that snapshot',
     check: async (subject) => {
       const old = await rootOf(subject);
       await subject.write('own');
@@ -58,12 +61,13 @@ export const rootsConformance: readonly Row<RootsSubject>[] = [
         call,
       );
       await subject.wait(subject.settleMs);
-      if (outcome.kind !== 'done') return [`going back is ${outcome.kind}: ${outcome.because}`];
-      return (await subject.has('own')) ? [] : ['the file of the old root is not there'];
+      if (outcome.kind !== 'done')
+        return [`restoring the snapshot returned "${outcome.kind}": ${outcome.because}`];
+      return (await subject.has('own')) ? [] : ['a file of the old root volume is missing after the restore'];
     },
   },
   {
-    name: 'the same token is the same snapshot and the same task, another token another',
+    name: 'the same idempotency token returns the same snapshot or task, and a new token creates a new snapshot',
     check: async (subject) => {
       const old = await rootOf(subject);
       const problems: string[] = [];
@@ -72,29 +76,38 @@ export const rootsConformance: readonly Row<RootsSubject>[] = [
       if (taken[0] !== taken[1] || taken[1] === taken[2]) problems.push(`snapshots: ${taken.join()}`);
       const first = idIn(await byImage(subject, 'once', old), 'task');
       const second = idIn(await byImage(subject, 'once', old), 'task');
-      if (first !== second) problems.push(`tasks: ${first}, ${second}`);
+      if (first !== second)
+        problems.push(`the same token started two replacement tasks: ${first}, ${second}`);
       await subject.wait(subject.settleMs);
       const late = idIn(await byImage(subject, 'once', old), 'task');
-      return late === first ? problems : [...problems, `the task that is over was begun again: ${late}`];
+      return late === first
+        ? problems
+        : [...problems, `the token of a finished task started another task: ${late}`];
     },
   },
   {
-    name: 'a root that is in use is not removed, and one that was replaced is, as often as one likes',
+    name: 'removing an attached root volume is refused, and removing a replaced one is idempotent',
     check: async (subject) => {
       const old = await rootOf(subject);
       const remove = (volume: string): Promise<Outcome> =>
         subject.roots.remove({ kind: 'remove-root', volume }, callFor(subject, 'remove'));
       const early = await remove(old);
-      const problems = early.kind === 'refused' ? [] : [`removing a root in use is ${early.kind}`];
+      const problems =
+        early.kind === 'refused'
+          ? []
+          : [`removing an attached root volume returned "${early.kind}"; expected "refused"`];
       await byImage(subject, 'replaced', old);
       await subject.wait(subject.settleMs);
       for (const time of ['first', 'second']) {
         const { kind } = await remove(old);
-        if (kind !== 'done') problems.push(`removing it a ${time} time is ${kind}`);
+        if (kind !== 'done')
+          problems.push(`the ${time} removal of the old root volume returned "${kind}"; expected "done"`);
         await subject.wait(subject.settleMs);
       }
       const { volumes } = await look(subject, { volumes: [old], tasks: [] });
-      return volumes.length === 0 ? problems : [...problems, 'it is still there'];
+      return volumes.length === 0
+        ? problems
+        : [...problems, 'the old root volume still exists after its removal'];
     },
   },
 ];

@@ -5,44 +5,44 @@ import type { Row, Subject } from './subject.js';
 /** Conformance checks for a driver's observations. */
 export const seeing: readonly Row[] = [
   {
-    name: 'a healthy cluster is seen healthy: same leader, same voters, same digest, everywhere',
+    name: 'in a healthy cluster, every member is healthy and reports the same leader, voters and digest',
     check: async (subject) => {
       const answers = await answersOf(subject);
       const problems: string[] = [];
       for (const [node, answer] of answers) {
-        if (answer === null || !answer.healthy) problems.push(`${node} is not seen healthy`);
+        if (answer === null || !answer.healthy) problems.push(`${node} is not reported as healthy`);
         else if ([...answer.voters].sort().join() !== [...subject.nodes].sort().join())
-          problems.push(`${node}: voters ${answer.voters.join()}`);
+          problems.push(`${node} reports the wrong voters: ${answer.voters.join()}`);
       }
       if (!hasLeader(subject.driver.rules.traits)) return problems;
       const of = (pick: (answer: MemberAnswer) => string): number =>
         new Set([...answers.values()].map((one) => (one === null ? '' : pick(one)))).size;
       if (of((answer) => answer.leader ?? 'none') !== 1)
-        problems.push('the leader is not the same everywhere');
+        problems.push('the members report different leaders');
       if ([...answers.values()].some((one) => one !== null && !reportsItsLog(one)))
         problems.push('a member omits its term, leader, index or digest');
-      if (of((answer) => answer.digest ?? '') !== 1) problems.push('the digest is not the same everywhere');
+      if (of((answer) => answer.digest ?? '') !== 1) problems.push('the members report different digests');
       return problems;
     },
   },
   {
-    name: 'every named member is reported, in the time of the look',
+    name: 'an observation reports every requested member, with a timestamp taken during the call',
     check: async (subject) => {
       const before = subject.now();
       const { members } = await subject.driver.look([...subject.nodes, 'nobody']);
       const after = subject.now();
       const problems = members
         .filter((one) => one.at < before || one.at > after)
-        .map((one) => `${one.node} was asked at ${String(one.at)}`);
+        .map((one) => `${one.node} has a timestamp outside the call: ${String(one.at)}`);
       const names = members.map((one) => one.node).join();
       if (names !== [...subject.nodes, 'nobody'].join()) problems.push(`reported: ${names}`);
       return members.at(-1)?.answer.kind === 'silent'
         ? problems
-        : [...problems, 'a member that does not exist is not silent'];
+        : [...problems, 'a member that does not exist is not reported as unreachable'];
     },
   },
   {
-    name: 'a stopped member is silent, not filled in from what others say, and a healthy voter once it is back',
+    name: 'a stopped member is reported as unreachable whatever its peers say, and as a healthy voter after a restart',
     check: async (subject) => {
       const [victim = ''] = await followersOf(subject);
       const before = (await answersOf(subject)).get(victim);
@@ -52,9 +52,10 @@ export const seeing: readonly Row[] = [
       await subject.start(victim);
       await subject.wait(subject.settleMs);
       const back = (await answersOf(subject)).get(victim);
-      const problems = away === null ? [] : [`${victim} was stopped and seen ${JSON.stringify(away)}`];
+      const problems =
+        away === null ? [] : [`${victim} was stopped, but is reported as ${JSON.stringify(away)}`];
       if (back?.healthy !== true || !back.voters.includes(victim))
-        problems.push(`${victim} did not come back`);
+        problems.push(`${victim} is not a healthy voter after its restart`);
       return [...problems, ...sameMember(before, back)];
     },
   },
@@ -70,7 +71,7 @@ function sameMember(
   back: MemberAnswer | null | undefined,
 ): readonly string[] {
   const [was, is] = [before, back].map((one) => one?.member ?? 'unknown');
-  return was === is ? [] : [`it was member ${was ?? ''}, and is ${is ?? ''}`];
+  return was === is ? [] : [`the member ID changed from ${was ?? ''} to ${is ?? ''} in a restart`];
 }
 
 /** Each member's own status, or null if it is unreachable. */

@@ -54,7 +54,10 @@ function rollbackIfUnreachable(here: NodeSite, watch: Watch): Decided | null {
   if (streak === null) return null;
   if (streak.last - streak.since >= 2 * settings.freshMs && !mayBeBooting(here))
     return { decision: reopening(here), watch: {} };
-  const verdict = notYet('new-root', 'checking whether its member serves before it returns to its old root');
+  const verdict = notYet(
+    'new-root',
+    'checking whether its member is serving before the rollback to its old root volume',
+  );
   const waits = [{ subject, step: 'replace-root', for: [verdict] }] as const;
   return { decision: { kind: 'wait', waits }, watch: { [silenceKey]: streak } };
 }

@@ -66,8 +66,8 @@ function abortWithout(node: string): NextCommand {
 function guardAfterAbort(situation: Situation, step: StepName): string {
   if (guardFound(situation.progress) === null) return '';
   const out = nodesOut(situation);
-  if (out.length > 0) return `; the guard stays on until ${out.join(', ')} is back`;
+  if (out.length > 0) return `; automatic removal of members stays off until ${out.join(', ')} is back`;
   return step === 'restore-guard'
-    ? '; the guard stays on until the next run puts it back'
-    : '; the guard is put back';
+    ? '; automatic removal of members stays off until the next run restores it'
+    : '; the settings for automatic removal of members are restored';
 }

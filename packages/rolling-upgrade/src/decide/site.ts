@@ -75,7 +75,8 @@ export interface Step<Here> {
 /** Builds the context in which a node's gates and steps are evaluated. */
 export function nodeSite(situation: Situation, move: Move): NodeSite {
   const node = situation.plan.nodes.find((one) => one.name === move.node);
-  if (node === undefined) throw new Error(`The plan moves ${move.node}, which it does not describe.`);
+  if (node === undefined)
+    throw new Error(`The plan replaces ${move.node}, which is not in its list of nodes.`);
   return {
     ...situation,
     subject: move.node,

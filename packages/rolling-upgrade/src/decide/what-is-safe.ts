@@ -104,7 +104,9 @@ function instancesOf(situation: Situation, move: Move): readonly string[] {
 
 function recoveryText({ progress }: Situation, node: string): string {
   const { root } = subjectOf(progress, node);
-  return root === undefined || root.course === 'forth' ? 'was replaced and' : 'went back to its old root and';
+  return root === undefined || root.course === 'forth'
+    ? 'was replaced and'
+    : 'was rolled back to its old root volume and';
 }
 
 /** Describes the node's old root volume and its snapshot. */

@@ -48,7 +48,7 @@ describe('a journal', () => {
       const start = entries.slice(0, at);
       expect(() => replay(nothingYet, [...start, there]), `without ${String(at)}`).toThrow('was expected');
       expect(() => replay(nothingYet, [...start, here, here]), `twice ${String(at)}`).toThrow(
-        'is not possible here',
+        'is invalid after the preceding entries',
       );
     }
   });
@@ -57,7 +57,7 @@ describe('a journal', () => {
     const progress = await underway(2);
     const fact: Fact = { kind: 'step-started', subject: 'cluster.opening', step: 'set-guard' };
     expect(() => advance(progress, next(progress, fact, 'runner-0'))).toThrow(
-      'runner-0 is not the attached runner',
+      'runner-0 is not the current runner of this run',
     );
     expect(advance(progress, next(progress, fact)).next).toBe(3);
   });
@@ -66,7 +66,7 @@ describe('a journal', () => {
     const progress = await underway(2);
     expect(() =>
       advance(progress, next(progress, { kind: 'runner-attached', epoch: 1 }, 'runner-0')),
-    ).toThrow('a later runner');
+    ).toThrow('a runner with a newer lease');
     expect(
       advance(progress, next(progress, { kind: 'runner-attached', epoch: 2 }, 'runner-2')).runner?.by,
     ).toBe('runner-2');

@@ -22,7 +22,7 @@ const transitions: { readonly [Kind in Fact['kind']]: Transition<Kind> } = {
   'runner-attached': (progress, { epoch }, entry) => {
     // Each new lease holder has a higher epoch, so a lower one belongs to a runner that has lost the lease.
     if (epoch <= (progress.runner?.epoch ?? 0))
-      throw new IllegalFact(entry, 'a later runner attached already');
+      throw new IllegalFact(entry, 'a runner with a newer lease has taken over the run');
     return { ...progress, runner: { by: entry.by, epoch }, attachedAt: entry.at };
   },
   'step-started': stepStarted,
@@ -63,11 +63,11 @@ export function advance(progress: Progress, entry: Entry): Progress {
   expect(progress.phase.kind !== 'finished', 'the run is finished');
   expect(
     (progress.plan === null) === (fact.kind === 'plan-accepted'),
-    'a journal begins with its plan, and has one',
+    'the plan must be the first entry of a journal, and must appear only once',
   );
   expect(
     !byRunner.has(fact.kind) || entry.by === progress.runner?.by,
-    `${entry.by} is not the attached runner`,
+    `${entry.by} is not the current runner of this run`,
   );
   const transition = transitions[fact.kind] as Transition<Fact['kind']>;
   return checksAfter(transition({ ...progress, next: progress.next + 1 }, fact, entry), entry);

@@ -6,7 +6,9 @@ export class IllegalFact extends Error {
   readonly entry: Entry;
 
   constructor(entry: Entry, because: string) {
-    super(`Journal entry ${String(entry.seq)} (${entry.fact.kind}) is not possible here: ${because}.`);
+    super(
+      `Journal entry ${String(entry.seq)} (${entry.fact.kind}) is invalid after the preceding entries: ${because}.`,
+    );
     this.entry = entry;
   }
 }

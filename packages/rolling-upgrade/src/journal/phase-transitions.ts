@@ -49,7 +49,10 @@ function phaseAfter(from: Phase, fact: PhaseFact, entry: Entry): Phase {
       return { kind: 'aborting', because: fact.because, after: from.kind === 'halted' ? from.halt : null };
     case 'finished':
       if ((fact.outcome === 'aborted') !== (from.kind === 'aborting')) {
-        throw new IllegalFact(entry, `a run that is ${from.kind} does not end ${fact.outcome}`);
+        throw new IllegalFact(
+          entry,
+          `a run that is ${from.kind} cannot finish with the outcome "${fact.outcome}"`,
+        );
       }
       return { kind: 'finished', outcome: fact.outcome, left: fact.left };
   }

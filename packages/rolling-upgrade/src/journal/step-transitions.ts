@@ -55,7 +55,7 @@ export function stepReopened(progress: Progress, fact: FactOf<'step-reopened'>, 
   const undone = subject.steps[fact.step];
   if (undone === undefined) throw illegal(entry, fact, 'was never taken');
   if (fact.attempt !== attemptOf(subject, fact.step) + 1)
-    throw illegal(entry, fact, 'counts its attempts one by one');
+    throw illegal(entry, fact, 'must number its attempts consecutively');
   const names = Object.keys(subject.steps) as StepName[];
   const kept = names.slice(0, names.indexOf(fact.step)).map((name) => [name, subject.steps[name]]);
   const root = rootAfter(subject.root, fact, { effect: null, result: {} });

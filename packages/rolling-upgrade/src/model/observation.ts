@@ -224,9 +224,9 @@ export interface MemberAnswer {
   /** Why this member has not caught up yet, a phrase each: `kv-2 holds hints for it`. Required without a leader. */
   readonly waitsFor?: readonly string[];
   readonly appliedIndex?: number;
-  /** Whether this member's own copy has the marker key that was written before the replacement. */
+  /** Whether this member's own copy has the sentinel that was written before the replacement. */
   readonly sentinel: 'readable' | 'missing' | 'unread';
-  /** The hash of the plan that wrote this member's marker key, if the driver cannot tell by itself whether the key is the latest. */
+  /** The hash of the plan that wrote this member's sentinel, if the driver cannot tell by itself whether the key is the latest. */
   readonly sentinelOf?: string;
   /** A digest of the replicated data at a revision that all members have. Equal digests mean equal data. */
   readonly digest?: string;

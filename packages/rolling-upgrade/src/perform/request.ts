@@ -30,7 +30,7 @@ export async function ask(ports: Pick<Ports, 'journal' | 'clock'>, wish: Ask): P
       throw cause;
     }
   }
-  return { kind: 'refused', because: 'the journal kept changing' };
+  return { kind: 'refused', because: 'other writers kept appending to the journal; try again' };
 }
 
 function factOf({ kind, because }: Ask): Fact {

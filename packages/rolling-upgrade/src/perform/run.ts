@@ -285,7 +285,7 @@ class Run {
 
   #plan(): Plan {
     const { plan } = this.#recorder.progress;
-    if (plan === null) throw new Error('A run has a plan before it begins.');
+    if (plan === null) throw new Error('The run cannot start, because its journal has no plan.');
     return plan;
   }
 }

@@ -27,7 +27,7 @@ export function printPlan(plan: Plan): string {
 function paceOf({ forms, restart, strategy, moves, service }: Plan): string {
   const empty = hasLeader(service) ? 'there is no quorum yet' : 'there is no cluster yet';
   if (forms === 'yes')
-    return `all side by side: ${restart === undefined ? empty : 'no running member is stopped'}`;
+    return `all in parallel: ${restart === undefined ? empty : 'no running member is stopped'}`;
   const waves = moves.at(-1)?.wave ?? moves.length;
   return waves === moves.length
     ? `${strategy}, one node at a time`

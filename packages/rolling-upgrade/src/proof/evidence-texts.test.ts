@@ -46,9 +46,9 @@ test.each([
 });
 
 test.each([
-  ['unread', 'the marker key has not been read back yet'],
-  ['missing', 'the marker key is missing'],
-] as const)('a marker key that is %s is worded as "%s"', async (state, text) => {
+  ['unread', 'the sentinel has not been read back yet'],
+  ['missing', 'the sentinel is missing'],
+] as const)('a sentinel that is %s is worded as "%s"', async (state, text) => {
   const here = await siteWith((seen) => {
     says(seen, 'kv-1', (answer) => (answer.sentinel = state));
   });

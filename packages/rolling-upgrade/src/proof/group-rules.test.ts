@@ -115,6 +115,6 @@ describe('a returned node of a ring', () => {
 
   test('halts the run if it is another member', async () => {
     const decision = await after((seen) => says(seen, 'kv-1', (answer) => (answer.member = 'new')));
-    expect(reasons(decision)).toEqual(['halt: it is member new, and was member-of-vol-1']);
+    expect(reasons(decision)).toEqual(['halt: its member ID changed from member-of-vol-1 to new']);
   });
 });

@@ -52,7 +52,7 @@ describe('before a node counts as healthy', () => {
     );
   });
 
-  test('the marker key must be readable on the member itself', async () => {
+  test('the sentinel must be readable on the member itself', async () => {
     expect(
       await afterLongWatch((seen) => says(seen, 'kv-1', (answer) => (answer.sentinel = 'missing'))),
     ).toBe('wait');

@@ -47,7 +47,7 @@ describe('before the service of a node is stopped in place', () => {
     const decision = here.decide((seen) => guest(seen, (answer) => (answer.dataOn = 'vol-root-of-i-001')));
     expect(decision).toMatchObject({
       kind: 'halt',
-      halt: { because: 'the data of kv-1 lies on vol-root-of-i-001, not on vol-1' },
+      halt: { because: 'the data of kv-1 is on vol-root-of-i-001, not on vol-1' },
     });
     const recorded = here.decide((seen, plan) => {
       plan.roots = [{ node: 'kv-1', volume: 'vol-root-of-i-001', image: 'ami-1' }];
@@ -112,7 +112,7 @@ describe('before a node counts as healthy', () => {
     const empty = (seen: Seen): void => says(seen, 'kv-1', (answer) => (answer.member = 'member-of-nothing'));
     expect(here.decide(empty, longWatched('kv-1', here))).toMatchObject({
       kind: 'halt',
-      halt: { because: 'it is member member-of-nothing, and was member-of-vol-1' },
+      halt: { because: 'its member ID changed from member-of-vol-1 to member-of-nothing' },
     });
   });
 });

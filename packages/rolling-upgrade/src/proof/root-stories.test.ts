@@ -64,8 +64,8 @@ describe('a root volume is replaced', () => {
 
   test.each([
     ['failed', /task-1 failed$/],
-    ['failed-detached', /without a root$/],
-    ['mute', /nothing answers from vol-root-1$/],
+    ['failed-detached', /without a root volume$/],
+    ['mute', /the instance is unreachable on root volume vol-root-1$/],
   ] as const)('after a task that ends %s the node is rolled back automatically', async (end, because) => {
     const scenario = threeNodes();
     const plan = await scenario.mustPlan('upgrade', '2');
@@ -113,7 +113,9 @@ describe('a root volume is replaced', () => {
     const scenario = threeNodes();
     const plan = await scenario.mustPlan('upgrade', '2');
     scenario.world.roots.ends.push('mute', 'mute');
-    expect(await scenario.runOnce(plan)).toMatchObject(wentBack(/nothing answers from vol-root-1$/));
+    expect(await scenario.runOnce(plan)).toMatchObject(
+      wentBack(/the instance is unreachable on root volume vol-root-1$/),
+    );
     expect(rootOf(scenario)).toMatchObject({ id: 'vol-root-3', image: 'ami-1', files: ['made-by-hand'] });
     expect([...scenario.world.roots.free.keys()]).toEqual([]);
   });

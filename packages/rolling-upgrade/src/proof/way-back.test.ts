@@ -49,7 +49,7 @@ function guestsSay(change: Partial<Extract<GuestSeen['answer'], { kind: 'answere
 
 describe('a start without data', () => {
   test.each(['test-replacement', 'mount-volume', 'start-service', 'prove'] as const)(
-    'rolls the node back although its member serves: %s',
+    'rolls the node back although its member is serving: %s',
     async (step) => {
       const here = await atStep(step, { strategy });
       const decision = here.decide(guestsSay({ emptyStart: 'add a line' }), longWatched('kv-1', here));

@@ -23,7 +23,7 @@ export function aftermath(world: World, plan: Plan): readonly string[] {
     const attachment = cloud.disks.get(volume)?.attachment;
     expect(
       attachment?.kind === 'attached' && attachment.instance === machine?.id,
-      `${volume} is not at ${name}`,
+      `${volume} is not attached to ${name}`,
     );
     expect(machine?.addresses.has(address) === true, `${name} lacks its address`);
     expect(service.isUp(name), `${name} is not up`);

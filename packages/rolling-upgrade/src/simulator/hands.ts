@@ -100,7 +100,7 @@ export class Hands {
     this.#effects += 1;
     // Like every real adapter, do not send a call after the lease has expired.
     if (this.#world.time.now > call.notAfter)
-      return { kind: 'again', because: 'the lease ran out before the call' };
+      return { kind: 'again', because: 'the lease expired before the call' };
     const { throttle = 0, loseShare = 0 } = this.#faults;
     const luck = this.#world.random();
     return this.touch(cost.effect, () => {

@@ -45,7 +45,7 @@ export class Sampler {
     const away = others.filter((name) => !this.#service.isUp(name) && this.#awayMs(name) > unknowableMs);
     const needed = quorumOf(this.#service.voters.length);
     if (others.length - away.length < needed)
-      this.#blame(`${node} was taken down, leaving less than ${String(needed)}`);
+      this.#blame(`${node} was taken down, leaving fewer than ${String(needed)} voters`);
     if (away.length > 0) this.#blame(`${node} was taken down while ${away.join(', ')} was away`);
     if (this.#ours.size > 1) this.#blame(`${[...this.#ours].join(', ')} are out at once`);
   }
@@ -57,7 +57,7 @@ export class Sampler {
       (!this.#ours.has(name) && !this.#service.isUp(name) && this.#awayMs(name) <= unknowableMs);
     for (const { name, members, needs } of ring.groups()) {
       if (members.includes(node) && members.filter(isLeft).length < needs)
-        this.#blame(`${node} was taken down, leaving ${name} less than ${String(needs)}`);
+        this.#blame(`${node} was taken down, leaving ${name} with fewer than ${String(needs)} replicas`);
     }
   }
 

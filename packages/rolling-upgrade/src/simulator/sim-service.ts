@@ -109,7 +109,7 @@ export class SimService {
     if (act === 'convert') this.converts = node;
     if (!this.#atWork.delete(`${act} ${node}`) && this.converted.has(node) === (act === 'restore')) {
       this.#atWork.add(`${act} ${node}`);
-      return { kind: 'again', because: `${node} is at work` };
+      return { kind: 'again', because: `${node} is busy` };
     }
     return this.#endWork(act, member);
   }
@@ -151,7 +151,7 @@ export class SimService {
     const machine = member === undefined ? null : this.#servingMachine(member);
     const disk = member === undefined ? undefined : this.#cloud.disks.get(member.node.volume);
     if (member === undefined || machine === null || disk === undefined) {
-      const because = wrong === undefined ? 'connection refused' : `${wrong} answers in its place`;
+      const because = wrong === undefined ? 'connection refused' : `${wrong} answers at its address`;
       return { node, at, answer: { kind: 'silent', because } };
     }
     return {

@@ -61,7 +61,7 @@ test('both projects type-check, lint and pass their tests, which include conform
 test('the generated conformance test fails for a driver that ignores lag', async () => {
   const path = `${probe}/src/driver/observer.ts`;
   await scratch.write(path, (await scratch.read(path)).replace('maxLag = 250', 'maxLag = Infinity'));
-  const { exitCode, all } = await scratch.run('vitest', ['run', '--root', probe, '-t', 'far behind']);
+  const { exitCode, all } = await scratch.run('vitest', ['run', '--root', probe, '-t', 'lagging member']);
   expect(exitCode).toBe(1);
-  expect(all).toContain('is far behind and seen healthy');
+  expect(all).toContain('lags far behind, but is reported as healthy');
 });

@@ -115,7 +115,7 @@ export const groupRules: readonly Mutation[] = [
     test: ['proof/group-rules.test.ts', 'while the schemas differ'],
   },
   {
-    rule: 'the marker key is this plan’s',
+    rule: 'the sentinel is this plan’s',
     file: 'decide/gates/whole-again.ts',
     find: 'if (sentinelOf !== here.plan.hash)',
     put: 'if (false)',

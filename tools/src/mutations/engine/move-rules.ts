@@ -177,11 +177,11 @@ export const moveRules: readonly Mutation[] = [
     test: [proofs, 'must give the same answer'],
   },
   {
-    rule: 'the member has the marker key',
+    rule: 'the member has the sentinel',
     file: after,
     find: 'sentinelReadable, (here)',
     put: '(here)',
-    test: [proofs, 'the marker key must be readable on the member itself'],
+    test: [proofs, 'the sentinel must be readable on the member itself'],
   },
   {
     rule: 'health checks pass several times in a row',

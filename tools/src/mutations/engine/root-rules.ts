@@ -96,7 +96,7 @@ export const rootRules: readonly Mutation[] = [
   {
     rule: 'an unbootable root volume is rolled back automatically',
     file: steps,
-    find: "late: (here) => rollbackUnlessServing(here, `nothing answers from ${rootVolume(here) ?? 'no root'}`),",
+    find: "late: (here) => rollbackUnlessServing(here, `the instance is unreachable on root volume ${rootVolume(here) ?? '(none)'}`),",
     put: '',
     test: [stories, 'an unbootable root volume is created again'],
   },

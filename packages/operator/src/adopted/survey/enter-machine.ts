@@ -55,7 +55,7 @@ const unreachableAdvice = {
 
 const advice = {
   'host-key':
-    'Compare its key with what ssh-keyscan shows from inside, then ssh-keygen -R ADDRESS, and log in once with ssh.',
+    'Compare its key with what ssh-keyscan shows on the machine itself, then ssh-keygen -R ADDRESS, and log in once with ssh.',
   authentication: 'Specify the user with --user, and a key with --identity-file.',
 } as const;
 

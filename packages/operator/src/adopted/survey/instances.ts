@@ -101,7 +101,7 @@ function judgeInstance(instance: InstanceSurvey): readonly Finding[] {
           refused(
             'created-by-moult',
             'Moult created it.',
-            'Use the commands of its release: upgrade, status.',
+            'It needs no adoption: use moult apply if moult.config.ts defines it, or else the upgrade command of its release.',
           ),
         ]),
     ...(keyPair === null

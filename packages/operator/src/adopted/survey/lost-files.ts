@@ -100,7 +100,7 @@ const carryProblems = {
   program: 'programs and units come from the image',
   elsewhere: 'it is not on the root volume',
   large: `a node carries at most ${String(carryLimits.files)} files and ${String(carryLimits.mebibytes)} MiB`,
-  system: 'a new root volume needs its own',
+  system: 'each root volume must have its own version of this file',
 } as const;
 
 /** Refuses a `--carry` path that cannot be copied. The path may be missing on some nodes, like a certificate that is named after its node. */

@@ -75,7 +75,7 @@ export function judgeMachine(
     ? []
     : (judgeStorage(server) ?? judgeData(server, instance, rootData));
   const ofCompanions = companions.flatMap((one) => [
-    ...judgeUnit({ ...one, service: `the companion in ${one.data}`, stop: '' }),
+    ...judgeUnit({ ...one, service: `the companion service with data in ${one.data}`, stop: '' }),
     ...(one.container ? [] : judgeCompanionData(one, server)),
   ]);
   const harms = places.flatMap((place) => judgeUserData(userData, place, services));
@@ -171,7 +171,7 @@ function containsInOrder(text: string, [word, ...rest]: readonly string[]): bool
 function judgeStorage({ storage, data, volumes }: ServerFacts): readonly Finding[] | null {
   const next = 'Move the data to one EBS volume per node.';
   if (storage === 'instance-store') {
-    const says = `the data in ${data} is on instance store, of which EC2 takes no snapshot.`;
+    const says = `the data in ${data} is on instance store, which EC2 cannot snapshot.`;
     return [{ kind: 'refused', reason: 'data-on-instance-store', says, next }];
   }
   if (storage !== 'raid' || volumes.length < 2) return null;

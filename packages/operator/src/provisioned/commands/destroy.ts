@@ -112,7 +112,7 @@ async function refuseForeignResources(session: ClusterSession, things: readonly 
   throw CommandFailed.of(
     'security-group-in-use',
     4,
-    `${users.join(', ')} uses a security group of this cluster (${groups.join(', ')}). AWS cannot delete a security group that is in use: detach it first. Nothing was changed.`,
+    `${users.join(', ')} ${users.length === 1 ? 'uses' : 'use'} a security group of this cluster (${groups.join(', ')}). AWS cannot delete a security group that is in use: detach it first. Nothing was changed.`,
     session.typed.again,
   );
 }

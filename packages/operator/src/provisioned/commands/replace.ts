@@ -26,7 +26,7 @@ export async function replace(
   await session.login();
   const cluster = await readProvisioned(session);
   const action = decideAction('replace', cluster);
-  if (cluster.stack === null) throw new Error('the stack is not in the state any more');
+  if (cluster.stack === null) throw new Error('the stack is no longer in the Terraform state');
   const only = { ...asked, nodes: knownNodes(asked.nodes, cluster.stack) };
   const moves = cluster.last.progress.plan?.moves ?? [];
   if (action.kind === 'resume') {
@@ -57,7 +57,7 @@ export async function replace(
           observed: await observeStack(session, ready),
         });
   const planned = target === checked ? first : await planRollout(target, request);
-  if (planned.kind !== 'planned') throw new Error('the named nodes were not planned');
+  if (planned.kind !== 'planned') throw new Error('the plan does not include the requested nodes');
   if (rebuiltBy(planned).some((node) => !rebuiltBy(first).includes(node)))
     await confirmRebuild(session, planned, confirm);
   return startRun(cluster, { target, planned, last: cluster.last });
@@ -103,7 +103,7 @@ export async function confirmRebuild(
   const { excused = [], moves } = planned.plan;
   const out = moves.flatMap(({ node, place }) => (place === 'unhealthy' && node !== nodes[0] ? [node] : []));
   if (needs === 'all' && excused.length + out.length > 0) {
-    const because = `${service.name} accepts a new member only while all others are healthy, and ${[...excused, ...out].join(', ')} is not. Repair it first. If it has lost its data too, take a backup and restore it.`;
+    const because = `${service.name} accepts a new member only while all others are healthy. Repair the unhealthy nodes first: ${[...excused, ...out].join(', ')}. If their data is lost too, take a backup and restore it.`;
     throw CommandFailed.of('other-node-out', 4, because, typed.other('status'));
   }
   const question = `Discard the data of ${nodes.join(', ')}, and copy it from the other members? A snapshot of the volume is kept.`;

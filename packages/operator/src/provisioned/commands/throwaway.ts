@@ -90,7 +90,7 @@ export async function openThrowaway(
   const close = async (): Promise<void> => {
     await session[Symbol.asyncDispose]();
   };
-  const safePoint = `when everything of ${environment} is removed`;
+  const safePoint = `when all resources of ${environment} are removed`;
   const throwaway: OpenThrowaway = {
     session,
     login,

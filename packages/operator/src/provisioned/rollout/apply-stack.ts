@@ -244,6 +244,6 @@ function refuseStrays(spec: ChosenSpec['spec'], volumes: Readonly<Record<string,
   throw CommandFailed.of(
     'extra-volumes',
     4,
-    `There are volumes of ${strays.join(', ')}, which a cluster of ${String(spec.nodes)} does not have: use --nodes 5.`,
+    `Data volumes exist for ${strays.join(', ')}, which a cluster of ${String(spec.nodes)} does not have: use --nodes 5.`,
   );
 }

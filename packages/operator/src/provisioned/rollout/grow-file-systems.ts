@@ -138,7 +138,7 @@ async function growOne(
     // Safety rule: a healthy member is stopped only while all others are healthy.
     const isDown = (await healthy('now')).get(growth.node) === false;
     if (!isDown && [...(await healthy('wait')).values()].includes(false))
-      return 'its service has to stop for that, and another member is unhealthy';
+      return 'growing it requires stopping the service, and another member is unhealthy';
     outcome = await grow(growth, 'offline');
   }
   return outcome.kind === 'done' ? null : outcome.because;

@@ -175,6 +175,6 @@ function hasInstances({ kind }: Situation): boolean {
 
 /** The command table refuses before any step that needs a stack. */
 function required(stack: ClusterDescription | null): ClusterDescription {
-  if (stack === null) throw new Error('the stack is not in the state any more');
+  if (stack === null) throw new Error('the stack is no longer in the Terraform state');
   return stack;
 }

@@ -23,7 +23,7 @@ test('a plan is refused if its new instances would have no network access', asyn
     });
   const plan = { moves: [{ ...move, from: 'i-1' }] };
   await expect(refuseUnreachable(clients(false), plan)).rejects.toThrow(
-    /^i-1 has the public address 203\.0\.113\.1, and its subnet subnet-0a gives new machines none/,
+    /^i-1 has the public address 203\.0\.113\.1, and its subnet subnet-0a assigns none to new instances/,
   );
   await expect(refuseUnreachable(clients(true), plan)).resolves.toBeUndefined();
   await expect(

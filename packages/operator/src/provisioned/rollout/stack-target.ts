@@ -126,7 +126,7 @@ export function stackDeployment(session: ClusterSession, stack: RunStack): Deplo
     },
     recheck: async () => {
       const { existing, changes: pending, partlyCreated, image, strategy } = await planStack(session);
-      if (existing === null) throw new Error('the stack is not in the state any more');
+      if (existing === null) throw new Error('the stack is no longer in the Terraform state');
       return {
         target: stackTarget(session, { description: existing, image, strategy }),
         pending: [

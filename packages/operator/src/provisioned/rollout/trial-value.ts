@@ -44,7 +44,7 @@ export async function readWithRetry(
 /** Retries a member that is unreachable or rejects a write during an election. */
 function retryOptions({ clock, stop }: Patience): PollOptions {
   return {
-    what: 'a value on every member',
+    what: 'a test value to be readable on every member',
     everyMs: againMs,
     deadlineMs: limitMs,
     signal: stop,

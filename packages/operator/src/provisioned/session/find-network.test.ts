@@ -57,7 +57,7 @@ test.each<[string, object[], string]>([
   [
     'one that does not exist',
     [subnet('subnet-0000000a', 0)],
-    'subnet-0000000b, subnet-0000000c does not exist',
+    'subnet-0000000b, subnet-0000000c do not exist',
   ],
   ['two in one zone', ids.map((id, at) => subnet(id, at % 2)), needsThreeZones],
   [
@@ -101,7 +101,7 @@ test('a needed address that is taken is refused by name, before anything is crea
   const DescribeNetworkInterfacesCommand = { NetworkInterfaces: [taker] };
   const asked = findNetwork(inAccount({ DescribeNetworkInterfacesCommand }, {}), { ...anew, kept });
   await expect(asked).rejects.toThrow(
-    'network interface eni-9 (theirs) has 10.0.1.9, the address of consul-2, by which the other members know it',
+    'network interface eni-9 (theirs) uses 10.0.1.9, which is the fixed address of consul-2',
   );
   await expect(asked).rejects.toMatchObject({ exitCode: 4 });
 });

@@ -99,7 +99,7 @@ async function newNetwork(
 export function takenSentences(taken: readonly AddressTaken[]): readonly string[] {
   return taken.map(
     ({ node, address, by }) =>
-      `${by} has ${address}, the address of ${node}, by which the other members know it: give that interface another address.`,
+      `${by} uses ${address}, which is the fixed address of ${node}: give that interface another address.`,
   );
 }
 
@@ -142,7 +142,7 @@ async function subnetsHere(
     throw CommandFailed.of(
       'invalid-subnets',
       4,
-      `${flag}: ${missing.join(', ')} does not exist in this region.`,
+      `${flag}: ${missing.join(', ')} ${missing.length === 1 ? 'does' : 'do'} not exist in this region.`,
     );
   const where = found.map(({ id, vpc, zone }) => `${id} in ${vpc}, ${zone}`).join('; ');
   const isApart = new Set(found.map(({ zone }) => zone)).size === 3;

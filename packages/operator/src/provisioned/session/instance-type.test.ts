@@ -27,7 +27,7 @@ test('named zones without the type are refused, and so are fewer than three zone
 });
 
 test.each([
-  [{ hypervisor: 'xen', architectures: ['x86_64'] }, 'is not built on Nitro'],
+  [{ hypervisor: 'xen', architectures: ['x86_64'] }, 'is not a Nitro type'],
   [{ hypervisor: 'nitro', architectures: ['arm64'] }, 'is for arm64, and the image for x86_64'],
   [null, 'does not exist in this region'],
 ])('an unsuitable type is refused before anything is created: %j', (type, because) => {

@@ -65,7 +65,7 @@ export function zonesForType(
     throw CommandFailed.of(
       'instance-type-unavailable',
       1,
-      `${missing.join(' and ')} does not offer the instance type ${name}, which is available in ${where.join(', ')}: specify other --zones or another --instance-type.`,
+      `${missing.join(' and ')} ${missing.length === 1 ? 'does' : 'do'} not offer the instance type ${name}, which is available in ${where.join(', ')}: specify other --zones or another --instance-type.`,
     );
   }
   if (zones !== null) return zones;

@@ -100,7 +100,7 @@ test.each<[string, Partial<Config>, string]>([
   [
     'another block',
     { cidr: '10.8.0.0/16' },
-    'prod has the block 10.7.0.0/16 and cannot be moved to 10.8.0.0/16',
+    'prod has the CIDR block 10.7.0.0/16 and cannot be moved to 10.8.0.0/16',
   ],
   ['other zones', { zones: ['a', 'b', 'd'] }, 'The volumes of this cluster are in a, b, c'],
   ['smaller volumes', { dataVolumeGiB: 8 }, 'The data volumes have 20 GiB: a volume cannot shrink to 8.'],

@@ -91,7 +91,7 @@ export function isClosedTo(operatorCidr: string | null, has: ClusterDescription 
 
 /** The message that refuses a change of CIDR block. */
 export function movedBlock(environment: string, from: string, to: string): string {
-  return `${environment} has the block ${from} and cannot be moved to ${to}: its nodes keep their addresses.`;
+  return `${environment} has the CIDR block ${from} and cannot be moved to ${to}: its nodes keep their addresses.`;
 }
 
 /** A cluster's zones, in the order of its nodes. */

@@ -75,7 +75,7 @@ const rules: readonly { readonly pattern: RegExp; readonly advice: string }[] = 
   },
   {
     pattern: /VcpuLimitExceeded|LimitExceeded|QuotaExceeded/i,
-    advice: 'raise the quota the error names, or use less',
+    advice: 'raise the quota the error names, or delete unused resources',
   },
   {
     pattern: /Failed to query available provider packages|could not connect to registry/i,

@@ -138,7 +138,7 @@ describe('a failure of Terraform', () => {
     } as const;
     expect(explain([error], 'x.log')).toEqual({
       sentence: 'aws_vpc.v: creating VPC: VpcLimitExceeded',
-      advice: 'raise the quota the error names, or use less',
+      advice: 'raise the quota the error names, or delete unused resources',
     });
   });
 

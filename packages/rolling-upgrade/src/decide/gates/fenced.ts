@@ -6,7 +6,7 @@ import { oldInstances, type NodeSite } from '../site.js';
 /** Gate: no other instance of this node can write. Each is stopped, or reports that its service is stopped and its data volume unmounted. */
 export function fenced(here: NodeSite): Verdict {
   const loose = unfenced(here).map((one) => one.id);
-  if (loose.length === 0) return holds('fenced', 'the old member cannot write data');
+  if (loose.length === 0) return holds('fenced', 'the old member can no longer write to the data volume');
   return notYet('fenced', `${loose.join(', ')} may still write`, { loose });
 }
 

@@ -18,7 +18,8 @@ export function replacementLives({ observation, replacement }: NodeSite): Verdic
   const on = 'replacement-lives';
   const seen = replacement === null ? undefined : byId(observation.cloud.instances).get(replacement);
   const state = seen?.state;
-  if (state !== 'terminated' && state !== 'shutting-down') return holds(on, 'it was not seen to be gone');
+  if (state !== 'terminated' && state !== 'shutting-down')
+    return holds(on, 'its termination has not been observed');
   // Only the cloud knows the cause, such as a denied KMS key, a volume quota or a host failure.
   const because = seen?.because === undefined ? '' : ` (${seen.because})`;
   return reopen(on, 'launch', `${replacement ?? 'it'} is ${state}${because}`);
@@ -37,16 +38,16 @@ export function replacementReady(here: NodeSite): Verdict {
   const instance = replacement === null ? undefined : byId(observation.cloud.instances).get(replacement);
   if (instance === undefined) return notYet(on, 'it is not visible yet');
   if (instance.image !== plan.image.id) {
-    return no(on, `${instance.id} runs ${instance.image}, planned was ${plan.image.id}`, {
+    return no(on, `${instance.id} runs ${instance.image}, but the plan has ${plan.image.id}`, {
       image: instance.image,
     });
   }
   const guest = guestOf(here);
   if (guest === null) return notYet(on, `${instance.id} does not answer yet${reasonOf(here)}`);
-  if (guest.imageTest === 'failed') return no(on, `${instance.id} fails the image's own test`);
+  if (guest.imageTest === 'failed') return no(on, `${instance.id} fails the image's boot test`);
   return guest.imageTest === 'passed'
     ? holds(on, `${instance.id} passed the image's test`)
-    : notYet(on, 'its test still runs');
+    : notYet(on, 'its boot test is still running');
 }
 
 /** Gate: the replacement's instance metadata lists the node's service address. */
@@ -68,8 +69,8 @@ export function identityMatches(here: NodeSite): Verdict {
     return no(on, `the volume belongs to ${node} of ${cluster}`, { cluster, node });
   // An image may mount the volume itself. The mount step still has to run, because it fixes the ownership of the data.
   return data === 'of-another-user'
-    ? notYet(on, `the data of ${node} belongs to another user of the machine`)
-    : holds(on, `the volume is ${node}'s`);
+    ? notYet(on, `the data of ${node} belongs to another operating system user`)
+    : holds(on, `the volume belongs to ${node}`);
 }
 
 /** Gate: the service process is running on the replacement. */

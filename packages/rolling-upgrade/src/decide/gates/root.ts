@@ -33,11 +33,11 @@ export function rootReplaceable(here: NodeSite): Verdict {
   if (at.kind !== 'holds') return at;
   const guest = rootGuest(here);
   if (guest === null)
-    return notYet(on, `${move.from ?? 'its instance'} does not answer from its root volume`);
+    return notYet(on, `${move.from ?? 'its instance'} is not reachable on its current root volume`);
   const { service, dataOn = 'an unknown volume' } = guest;
   const wasInPlace = move.place === 'unhealthy' || recordedRoots(here).length > 0;
   return !wasInPlace && service === 'running' && dataOn !== node.volume
-    ? no(on, `the data of ${node.name} lies on ${dataOn}, not on ${node.volume}`)
+    ? no(on, `the data of ${node.name} is on ${dataOn}, not on ${node.volume}`)
     : holds(on, `${move.from ?? ''} keeps ${node.volume}`);
 }
 
@@ -46,8 +46,11 @@ export function dataVolumeHere(here: NodeSite): Verdict {
   const attachment = volumeOf(here)?.attachment;
   const isHere = attachment?.kind === 'attached' && attachment.instance === here.move.from;
   return isHere
-    ? holds('data-volume-here', `${here.node.volume} is at ${attachment.instance}`)
-    : notYet('data-volume-here', `${here.node.volume} is not at ${here.move.from ?? 'its instance'}`);
+    ? holds('data-volume-here', `${here.node.volume} is attached to ${attachment.instance}`)
+    : notYet(
+        'data-volume-here',
+        `${here.node.volume} is not attached to ${here.move.from ?? 'its instance'}`,
+      );
 }
 
 /**
@@ -84,17 +87,17 @@ export function rootReplaced(here: NodeSite): Verdict {
   const effect = intendedReplacement(here);
   if (effect === null) {
     return hasOldRoot(here)
-      ? holds(on, `${instance} has its old root ${root ?? ''}`)
-      : notYet(on, `${instance} has not got its root yet`);
+      ? holds(on, `${instance} has its old root volume ${root ?? ''}`)
+      : notYet(on, `${instance} does not have the expected root volume yet`);
   }
   const id = taskOf(subjectOf(progress, subject));
   const task = observation.cloud.roots?.tasks.find((one) => one.id === id);
-  if (task === undefined) return notYet(on, 'no task is visible yet');
+  if (task === undefined) return notYet(on, 'no root volume replacement task is visible yet');
   if (task.state === 'failed') return reopen(on, 'replace-root', `${task.id} failed`);
   if (task.state === 'failed-detached')
-    return reopen(on, 'replace-root', `${task.id} failed and left ${instance} without a root`);
+    return reopen(on, 'replace-root', `${task.id} failed and left ${instance} without a root volume`);
   return task.state === 'succeeded' && root !== null && root !== effect.volume
-    ? holds(on, `${instance} has a new root ${root}`)
+    ? holds(on, `${instance} has a new root volume ${root}`)
     : notYet(on, `${task.id} is ${task.state}`, { state: task.state });
 }
 
@@ -109,10 +112,12 @@ export function rootAnswers(here: NodeSite): Verdict {
   const on = 'root-answers';
   const guest = rootGuest(here);
   const who = `${here.move.from ?? 'it'} from ${rootVolume(here) ?? 'no root'}`;
-  if (guest === null) return notYet(on, `nothing answers on ${who}`);
+  if (guest === null) return notYet(on, `${who} is unreachable`);
   if (isRollingBack(here)) return holds(on, `${who} answers`);
-  if (guest.imageTest === 'failed') return rollbackUnlessServing(here, `${who} fails the image's own test`);
-  return guest.imageTest === 'passed' ? holds(on, `${who} answers`) : notYet(on, 'its test still runs');
+  if (guest.imageTest === 'failed') return rollbackUnlessServing(here, `${who} fails the image's boot test`);
+  return guest.imageTest === 'passed'
+    ? holds(on, `${who} answers`)
+    : notYet(on, 'its boot test is still running');
 }
 
 /**
@@ -127,9 +132,9 @@ export function rollbackUnlessServing(here: NodeSite, says: string): Verdict {
     const refusal = isRollingBack(here) ? null : downgradeRefusal(here);
     return refusal === null ? reopen(on, 'replace-root', says) : no(on, `${says}, and ${refusal}`);
   }
-  if (isRollingBack(here)) return notYet(on, `${says}, and its member serves`);
+  if (isRollingBack(here)) return notYet(on, `${says}, and its member is serving`);
   const version = answerOf(observation, node.name, plan.settings.freshMs)?.version ?? '';
-  return no(on, `${says}, and its member serves with version ${version}`);
+  return no(on, `${says}, and its member is serving with version ${version}`);
 }
 
 /**
@@ -139,8 +144,8 @@ export function rollbackUnlessServing(here: NodeSite, says: string): Verdict {
 export function dataInPlace(here: NodeSite): Verdict {
   const on = 'data-in-place';
   const dataOn = rootGuest(here)?.dataOn;
-  if (dataOn === here.node.volume) return holds(on, `its data lies on ${dataOn}`);
-  return notYet(on, `its data lies on ${dataOn ?? 'an unknown volume'}, not on ${here.node.volume}`);
+  if (dataOn === here.node.volume) return holds(on, `its data is on ${dataOn}`);
+  return notYet(on, `its data is on ${dataOn ?? 'an unknown volume'}, not on ${here.node.volume}`);
 }
 
 /** Gate: the service is running, with its data on the planned volume. */
@@ -159,9 +164,9 @@ export function servesFromItsData(here: NodeSite): Verdict {
 export function noEmptyStart(here: NodeSite): Verdict {
   const on = 'no-empty-start';
   const cause = emptyStartOf(here);
-  if (cause === null) return holds(on, 'no start without data');
+  if (cause === null) return holds(on, 'the service did not start without its data');
   const refusal = rootGuest(here)?.volume.kind === 'mounted' ? downgradeRefusal(here) : null;
-  if (refusal !== null) return no(on, `${cause}. The node keeps its new root, because ${refusal}`);
+  if (refusal !== null) return no(on, `${cause}. The node keeps its new root volume, because ${refusal}`);
   const spared = quorumAllowsStop(here);
   return spared.kind === 'holds' ? reopen(on, 'replace-root', cause) : notYet(on, `${cause}. ${spared.says}`);
 }
@@ -184,7 +189,10 @@ export function dataMounted(here: NodeSite): Verdict {
   }
   // The mount script has stopped the service, and there is no other root volume to roll back to.
   return guest?.emptyStart !== undefined && guest.service === 'stopped' && guest.volume.kind === 'unmounted'
-    ? no(on, `the service started without its data on the old root: mount ${here.node.volume} manually`)
+    ? no(
+        on,
+        `the service started without its data on the old root volume: mount ${here.node.volume} manually`,
+      )
     : mounted;
 }
 
@@ -198,7 +206,7 @@ export function sameMember({ observation, plan, node, move }: NodeSite): Verdict
   if (was === undefined) return holds(on, `it is member ${member}; before, it did not answer`);
   return member === was
     ? holds(on, `it is member ${member}, as before`)
-    : no(on, `it is member ${member}, and was ${was}`, { member, was });
+    : no(on, `its member ID changed from ${was} to ${member}`, { member, was });
 }
 
 /** The detached root volumes that this run or an earlier one replaced. A volume that is attached elsewhere is in use, and is left alone. */

@@ -46,7 +46,7 @@ export function guardOn({ observation, plan }: Situation): Verdict {
  */
 export function snapshotInspected(here: NodeSite): Verdict {
   const on = 'snapshot-inspected';
-  if (hasNoSentinel(here)) return holds(on, 'it was not healthy, so no marker key is written');
+  if (hasNoSentinel(here)) return holds(on, 'it was not healthy, so no sentinel is written');
   const { plan, progress, subject } = here;
   const saved = subjectOf(progress, subject).steps['save-snapshot'];
   const result = saved === undefined || saved.kind === 'started' ? {} : saved.result;
@@ -55,13 +55,13 @@ export function snapshotInspected(here: NodeSite): Verdict {
   if (plan.service.snapshot === 'volume' && result['index'] !== undefined)
     return holds(on, `${markerText(here, String(result['index']))}; the volume snapshot is the backup`);
   if (result['inspected'] === undefined) return notYet(on, 'no snapshot was saved');
-  return no(on, `the saved snapshot is not good: ${String(result['inspected'])}`);
+  return no(on, `the saved snapshot failed verification: ${String(result['inspected'])}`);
 }
 
 function markerText({ plan }: NodeSite, index: string): string {
   return isUnproved(plan.service, 'sentinel')
-    ? 'no marker key is written'
-    : `the marker key is written at ${index}`;
+    ? 'no sentinel is written'
+    : `the sentinel is written at ${index}`;
 }
 
 /**
@@ -77,17 +77,21 @@ export function notLeader(here: NodeSite): Verdict {
   if (here.plan.service.leadership === 'transfer') return reopen(on, 'hand-over', `${leader} leads again`);
   // The stop may already have been requested. Waiting would deadlock, because no other node may stop while this one counts as down.
   if (subjectOf(here.progress, here.node.name).stage === 'out')
-    return holds(on, 'it leads since its take-down was intended: one election is accepted', { accepted: 1 });
+    return holds(on, 'it became the leader after its shutdown was decided: one election is accepted', {
+      accepted: 1,
+    });
   const left = unfinished(here).filter((move) => move.node !== here.node.name).length;
-  if (left === 0) return holds(on, 'it leads and goes last: one election is accepted', { accepted: 1 });
-  return notYet(on, `it leads, and ${String(left)} other nodes can go before it`, { left });
+  if (left === 0)
+    return holds(on, 'it is the leader and is replaced last: one election is accepted', { accepted: 1 });
+  return notYet(on, `it is the leader, and ${String(left)} other nodes can be replaced first`, { left });
 }
 
 /** Gate: another member is the leader, or the service cannot transfer leadership. */
 export function leadershipElsewhere(here: NodeSite): Verdict {
   const on = 'leadership-elsewhere';
   if (!hasLeader(here.plan.service)) return holds(on, 'this service has no leader');
-  if (here.plan.service.leadership === 'election') return holds(on, 'this service cannot hand over');
+  if (here.plan.service.leadership === 'election')
+    return holds(on, 'this service cannot transfer leadership');
   const leader = leaderOf(here.observation, here.plan.settings.freshMs);
   if (leader === null) return notYet(on, 'the members do not agree on a leader');
   return leader === here.node.name ? notYet(on, `${leader} leads`) : holds(on, `${leader} leads`);

@@ -21,7 +21,8 @@ export function volumeReleased(here: NodeSite): Verdict {
   const attachment = volumeOf(here)?.attachment;
   if (attachment === undefined) return notYet(on, `${here.node.volume} is not visible`);
   if (attachment.kind === 'free') return holds(on, `${here.node.volume} is free`);
-  if (attachment.instance === here.replacement) return holds(on, `${here.node.volume} is at the replacement`);
+  if (attachment.instance === here.replacement)
+    return holds(on, `${here.node.volume} is attached to the replacement`);
   return notYet(on, `${here.node.volume} is ${attachment.kind} (${attachment.instance})`, { ...attachment });
 }
 
@@ -59,7 +60,7 @@ export function volumeStillReleased(here: NodeSite): Verdict {
     return reopen(
       'volume-still-released',
       'detach-volume',
-      `${here.node.volume} is still at ${attachment.instance}`,
+      `${here.node.volume} is still attached to ${attachment.instance}`,
     );
   }
   return volumeReleased(here);
@@ -69,7 +70,7 @@ export function volumeStillReleased(here: NodeSite): Verdict {
 export function volumeHome(here: NodeSite): Verdict {
   const attachment = volumeOf(here)?.attachment.kind ?? 'not visible';
   return isAtReplacement(here)
-    ? holds('volume-home', `${here.node.volume} is at ${here.replacement ?? ''}`)
+    ? holds('volume-home', `${here.node.volume} is attached to ${here.replacement ?? ''}`)
     : notYet('volume-home', `${here.node.volume} is ${attachment}`, { attachment });
 }
 
@@ -78,7 +79,7 @@ export function volumeSurvives(here: NodeSite): Verdict {
   const on = 'volume-survives';
   for (const one of othersOf(here)) {
     if (one.deletesOnTermination === 'unread')
-      return notYet(on, `what ${one.id} deletes with itself was not read`);
+      return notYet(on, `the DeleteOnTermination settings of ${one.id} could not be read`);
     if (one.deletesOnTermination.includes(here.node.volume)) {
       return no(on, `${here.node.volume} would be deleted together with ${one.id}`, { instance: one.id });
     }
@@ -97,7 +98,7 @@ export function snapshotTaken(here: NodeSite): Verdict {
   const told = justRequestedSnapshot(here);
   if (good !== undefined || (mine.length === 0 && told !== null)) {
     const snapshot = good?.id ?? told ?? '';
-    return holds(on, `${snapshot} holds the data as it was`, { snapshot });
+    return holds(on, `${snapshot} holds the previous data`, { snapshot });
   }
   return mine.length > 0 ? no(on, 'the snapshot failed') : notYet(on, 'no snapshot is visible yet');
 }

@@ -73,7 +73,7 @@ export function versionRight(here: NodeSite): Verdict {
   if (here.plan.forms === 'yes' && version === here.plan.convertsFrom)
     return holds('version-right', `it runs ${version}, on data that was not converted`);
   if (version === wanted) return holds('version-right', `it runs ${version}`);
-  return notYet('version-right', `it reports ${version}, planned is ${wanted}`, { version, wanted });
+  return notYet('version-right', `it reports ${version}, but the plan has ${wanted}`, { version, wanted });
 }
 
 /** Gate: the replaced member's replication lag is at most `maxLag`. */
@@ -114,13 +114,13 @@ export function sameAnswer(here: NodeSite): Verdict {
 export function sentinelReadable(here: NodeSite): Verdict {
   const on = 'sentinel-readable';
   if (here.plan.forms === 'yes') return holds(on, 'a new cluster holds no data yet');
-  if (here.plan.moves.length === 0) return holds(on, 'no node was replaced, so none was written');
+  if (here.plan.moves.length === 0) return holds(on, 'no node was replaced, so no sentinel was written');
   if (hasNoSentinel(here) || isUnproved(here.plan.service, 'sentinel'))
-    return holds(on, 'no marker key was written');
+    return holds(on, 'no sentinel was written');
   const { sentinel = 'unread', sentinelOf = here.plan.hash } = own(here) ?? {};
-  if (sentinelOf !== here.plan.hash) return notYet(on, 'its marker key is that of an earlier run');
-  if (sentinel === 'readable') return holds(on, 'the marker key was read back');
-  return notYet(on, `the marker key ${sentinel === 'missing' ? 'is missing' : 'has not been read back yet'}`);
+  if (sentinelOf !== here.plan.hash) return notYet(on, 'its sentinel was written by an earlier run');
+  if (sentinel === 'readable') return holds(on, 'the sentinel was read back');
+  return notYet(on, `the sentinel ${sentinel === 'missing' ? 'is missing' : 'has not been read back yet'}`);
 }
 
 function own(here: NodeSite): MemberAnswer | null {

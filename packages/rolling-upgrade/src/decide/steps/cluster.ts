@@ -85,7 +85,10 @@ function guardRestored(here: Site): Verdict {
   if (found === null) return holds(on, 'it was not changed');
   const out = nodesOut(here);
   if (out.length > 0)
-    return holds(on, `${out.join(', ')} is out: the guard stays on for the run that brings it back`);
+    return holds(
+      on,
+      `${out.join(', ')} is out: automatic removal of members stays off until a run brings it back`,
+    );
   const { guard } = here.observation.service;
   if (guard.kind === 'unread' || guard.kind === 'not-needed') return notYet(on, `the guard is ${guard.kind}`);
   const same = Object.entries(found).every(([name, value]) => guard.settings[name] === value);

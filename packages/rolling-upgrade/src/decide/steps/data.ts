@@ -76,7 +76,7 @@ export const snapshotLeft: Step<Site> = {
   after: [
     (here) =>
       lastSwitchedMember(here) === undefined
-        ? holds('snapshot-taken', 'no member has left its data in this run')
+        ? holds('snapshot-taken', 'no member has switched to other data in this run')
         : snapshotBegun(here),
   ],
   acts: 'on-this-look',
@@ -217,7 +217,7 @@ function snapshotBegun({ progress, subject, observation }: Site): Verdict {
   const seen = observation.cloud.snapshots.find((one) => one.id === id);
   return seen?.state === 'error'
     ? no(on, `the snapshot ${id} failed`)
-    : holds(on, `${id} holds the data as it was`, { snapshot: id });
+    : holds(on, `${id} holds the previous data`, { snapshot: id });
 }
 
 function convertedByOne(here: Site): Verdict {

@@ -91,7 +91,8 @@ export const testRoot: Step<NodeSite> = {
   before: [],
   act: () => null,
   after: [rootAnswers, noEmptyStart],
-  late: (here) => rollbackUnlessServing(here, `nothing answers from ${rootVolume(here) ?? 'no root'}`),
+  late: (here) =>
+    rollbackUnlessServing(here, `the instance is unreachable on root volume ${rootVolume(here) ?? '(none)'}`),
 };
 
 /** Mounts the data unless the image has, and makes the service depend on that mount. */
@@ -113,7 +114,10 @@ export const mountInPlace: Step<NodeSite> = {
         },
   after: [dataMounted, noEmptyStart],
   late: (here) =>
-    rollbackUnlessServing(here, `${here.node.volume} is not mounted on ${rootVolume(here) ?? 'no root'}`),
+    rollbackUnlessServing(
+      here,
+      `${here.node.volume} is not mounted on root volume ${rootVolume(here) ?? '(none)'}`,
+    ),
 };
 
 /** Starts the service, unless the image has already started it. */
@@ -198,9 +202,12 @@ function stateKept(here: NodeSite): Verdict {
   const called = intendedReplacement(here);
   // The root volume is already replaced. Repeating the idempotent call only retrieves the task id.
   if (called !== null && called.volume !== rootVolume(here))
-    return holds('state-kept', 'the old root is out');
+    return holds('state-kept', 'the old root volume is detached');
   const verdicts = [serviceStopped, dataSnapshotTaken, rootSnapshotTaken].map((gate) => gate(here));
-  return verdicts.find(({ kind }) => kind !== 'holds') ?? holds('state-kept', 'data and old root are kept');
+  return (
+    verdicts.find(({ kind }) => kind !== 'holds') ??
+    holds('state-kept', 'the data volume and the old root volume are kept')
+  );
 }
 
 /**

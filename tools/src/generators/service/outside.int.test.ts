@@ -64,7 +64,7 @@ async function run(program: string, ...args: string[]): Promise<string> {
 test('a service outside the repository type-checks against the packed packages and passes conformance', async () => {
   await run('tsc');
   const report = await run('vitest', 'run', '--no-color', '--reporter=verbose', '--dir', 'src');
-  expect(report).toMatch(/✓ .* conformance: a frozen member is silent/);
+  expect(report).toMatch(/✓ .* conformance: a frozen member is reported as unreachable/);
 });
 
 test('the example in the README of @moult/service runs', async () => {

@@ -1,4 +1,5 @@
-// The errors that a command line tells apart, and its output, without the AWS and Terraform code of the main entry point.
+// A lightweight entry point with the error classes and output functions that the CLI needs, without the AWS and Terraform code of the main
+// one.
 export { ConfigUnreadable } from './config/load.js';
 export { printJson, printText, recordFailure, recordOutput, recordResult, say } from './program/say.js';
 export { TerraformFailed } from './provisioned/terraform/terraform.js';

@@ -9,7 +9,7 @@ import { nextAction } from './rollout/next-action.js';
 import type { Situation } from './rollout/situation.js';
 import { adoptable } from './testing/adopted-account.js';
 
-// Machine tests assert the codes of these messages. Their wording is pinned here.
+// These tests check the wording of messages. The integration tests assert only their reason codes.
 
 const typed = commandHints('infra-v2', 'upgrade', 'nx');
 

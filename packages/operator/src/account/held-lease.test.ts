@@ -74,7 +74,8 @@ async function removeThree({ still }: HeldLease): Promise<void> {
   }
 }
 
-// Safety rule: taking the renewal out of `still` makes this test fail: all three are removed.
+// Safety rule: a process that has lost its lease changes nothing. If `still` did not renew the lease, all three items would be removed and
+// this test would fail.
 test("a process that slept past the lease's expiry removes nothing after a takeover", async () => {
   await expect(withLease(lease({ renew: byGrace }), who, removeThree)).rejects.toMatchObject({
     exitCode: 3,

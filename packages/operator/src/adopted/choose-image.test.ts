@@ -32,7 +32,7 @@ test('a rollback is refused if the nodes ran different images', () => {
   expect(() => previousTarget({ ...nothingYet, plan })).toThrow(/different images: ami-2, ami-1/);
 });
 
-// Safety rule: the image from before a rollback is the rejected one.
+// Safety rule: a rollback cannot itself be rolled back, because that would reinstall the image that the operator rejected.
 test.each([
   ['no upgrade has run', nothingYet, /No upgrade is on record/],
   ['the previous image is unknown', after('upgrade', { image: null }), /No upgrade is on record/],

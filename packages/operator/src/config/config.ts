@@ -19,12 +19,12 @@ export interface Config {
   readonly cluster?: string;
   readonly cloud: 'aws' | 'local';
   readonly region: string;
-  /** Default: the first three zones of the region. */
+  /** The cluster's three availability zones. Default: the first three of the region. */
   readonly zones?: readonly string[];
-  /** Like every property of a cluster, defaults to its current value, or to the default for a new cluster. */
+  /** The number of nodes. If omitted, an existing cluster keeps its value and a new one gets the default, as with every cluster property. */
   readonly nodes?: number;
   readonly instanceType?: string;
-  /** Default: a free block, allocated when the environment is created. */
+  /** The CIDR block of the VPC. Default: a free block, allocated when the environment is created. */
   readonly cidr?: string;
   /** Three subnets of an existing VPC. By default a new cluster gets its own VPC. */
   readonly subnets?: readonly string[];
@@ -34,23 +34,23 @@ export interface Config {
   readonly reserveAddresses?: 'yes' | 'no';
   /** Id of the Route 53 zone for the cluster's records; `none` for no records. */
   readonly hostedZone?: string;
-  /** Name of the cluster in that zone. */
+  /** The cluster's DNS name in the hosted zone. */
   readonly domain?: string;
   /** Name of the EC2 key pair. */
   readonly keyPair: string;
-  /** The private key file of that pair. Default: search the SSH agent and `~/.ssh`. */
+  /** The private key file of the EC2 key pair. Default: search the SSH agent and `~/.ssh`. */
   readonly identityFile?: string;
   /** A bastion, or the id of an EC2 Instance Connect Endpoint. Default: follow the user's SSH configuration. */
   readonly via?: string;
-  /** Default: this machine's address as seen from outside, as a /32; `auto` restores that default. */
+  /** The CIDR block with SSH access. Default: this machine's public address, as a /32; `auto` restores that default. */
   readonly operatorCidr?: string;
   /** Allowed clients: security groups, prefix lists or CIDR blocks; `group` for the clients' security group only; or `none`. */
   readonly clients?: readonly string[];
-  /** Default: the account's bucket, which `infra/setup` creates. */
+  /** The S3 bucket for Terraform state and journals. Default: the account's bucket, which `infra/setup` creates. */
   readonly stateBucket?: string;
   readonly strategy?: 'swap' | 'replace';
   readonly dataVolumeGiB?: number;
-  /** Overrides the search by name, version and status; `by-name` restores the search. */
+  /** The AMI to use instead of searching by the release's image name and version; `by-name` restores the search. */
   readonly imageId?: string;
   /** ARN of the permissions boundary for a new cluster's instance role. */
   readonly permissionsBoundary?: string;
@@ -78,7 +78,7 @@ const subnets = words.pipe(
     .refine((all) => new Set(all).size === all.length, { error: 'must be three different subnets' }),
 );
 
-/** Accepts yes, no, true and false. */
+/** The schema of a yes/no setting, which also accepts true and false. */
 const choice = z
   .union([z.boolean(), z.string()])
   .transform((said) => String(said).trim().toLowerCase())
@@ -131,7 +131,10 @@ export function settingsProblems(given: Readonly<Record<string, unknown>>): read
   );
 }
 
-/** Flags and variables are strings. Other types are refused, because coercion would read null as 0 and true as 1. */
+/**
+ * The schema of a numeric setting: a number, or a string from a flag or variable. Other types are refused, because coercion would read null
+ * as 0 and true as 1.
+ */
 const number = z
   .union([z.number(), z.string().trim().min(1).transform(Number)], 'must be a number')
   .pipe(z.number('must be a number'));
@@ -148,7 +151,10 @@ export function quorumSizeProblem(count: number): string | null {
 
 const notATime = 'must be a time with a zone, like 2026-01-31T12:00:00Z or 2026-01-31T13:00:00+01:00';
 
-/** Accepts what `date -Iseconds`, `-Iminutes`, `--rfc-3339=seconds` and `+%FT%T%z` print. The result is in UTC, as tags require. */
+/**
+ * The schema of a timestamp. It accepts the output of `date -Iseconds`, `-Iminutes`, `--rfc-3339=seconds` and `+%FT%T%z`, and converts it
+ * to UTC, as tags require.
+ */
 const time = z
   .string(notATime)
   .transform((text) =>

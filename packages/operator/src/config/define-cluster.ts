@@ -20,11 +20,11 @@ export interface ServiceOptions {
 
 /** A file to add to the image. */
 export interface ImageFileOptions {
-  /** Relative to the folder of `moult.config.ts`, or to `image.folder`. */
+  /** The source path, relative to the folder of `moult.config.ts` or to `image.folder`. */
   readonly from: string;
   /** The absolute path on the image. */
   readonly to: string;
-  /** Default: `0o644`. */
+  /** The file's permissions on the image. Default: `0o644`. */
   readonly mode?: number;
 }
 
@@ -32,7 +32,7 @@ export interface ImageFileOptions {
 export interface ImageOptions {
   /** The base image: a name pattern, and the accounts that may own it. Default: the Debian release that the service version is tested on. */
   readonly base?: { readonly name: string; readonly owners?: readonly string[] };
-  /** Default: `x86_64`. */
+  /** The CPU architecture. Default: `x86_64`. */
   readonly architecture?: 'x86_64' | 'arm64';
   readonly files?: readonly ImageFileOptions[];
   /** Scripts that run as root, in order, after the service is installed. */
@@ -47,7 +47,7 @@ export interface ImageOptions {
 
 /** The network of a cluster. By default it gets a VPC of its own. */
 export interface NetworkOptions {
-  /** The address block of that VPC, /16 to /22. Default: a free one. */
+  /** The CIDR block of a new VPC, /16 to /22. Default: a free one. */
   readonly cidr?: string;
   /** Three availability zones. Default: the first three that offer the instance type. */
   readonly zones?: readonly string[];
@@ -59,16 +59,16 @@ export interface NetworkOptions {
   readonly reserveAddresses?: boolean;
   /** The id of a Route 53 zone for the cluster's records. */
   readonly hostedZone?: string;
-  /** The cluster's name in that zone. Default: `CLUSTER.ENVIRONMENT`. */
+  /** The cluster's DNS name in the hosted zone. Default: `CLUSTER.ENVIRONMENT`. */
   readonly domain?: string;
 }
 
 /** A port that monitoring may connect to. */
 export interface MonitoringPort {
   readonly port: number;
-  /** Default: `tcp`. */
+  /** The port's protocol. Default: `tcp`. */
   readonly protocol?: 'tcp' | 'udp';
-  /** Security groups, prefix lists or CIDR blocks. */
+  /** The security groups, prefix lists or CIDR blocks that may connect. */
   readonly from: readonly string[];
 }
 
@@ -76,11 +76,14 @@ export interface MonitoringPort {
 export interface HookOptions {
   /** Identifies the hook in the plan and the journal. */
   readonly name: string;
-  /** The exit code counts at `before-node` and `after-node`: 0 continues, 75 tries again later, and any other pauses the run. */
+  /**
+   * The events at which the hook runs. Its exit code counts at `before-node` and `after-node`: 0 continues, 75 tries again later, and any
+   * other pauses the run.
+   */
   readonly on: readonly ('run-start' | 'before-node' | 'after-node' | 'run-halt' | 'run-end')[];
   /** The program and its arguments. No shell is involved. */
   readonly command: readonly string[];
-  /** The limit of one execution. Default: 60. */
+  /** The timeout of one execution of the hook. Default: 60. */
   readonly timeoutSeconds?: number;
   /** How long the hook may keep exiting with 75 before the run pauses. Default: 30. */
   readonly waitMinutes?: number;
@@ -90,7 +93,7 @@ export interface HookOptions {
 export interface AlarmOptions {
   /** Metric or composite alarms in the cluster's account and region. */
   readonly names: readonly string[];
-  /** How long they are watched after each node's bake time. Default: the longest evaluation time plus a minute, at most 15 minutes. */
+  /** How long the alarms are watched after each node's bake time. Default: the longest evaluation time plus a minute, at most 15 minutes. */
   readonly watchSeconds?: number;
   /** Whether a firing alarm rolls back, if the service supports the downgrade and no write is lost. Default: false. */
   readonly rollback?: boolean;
@@ -98,7 +101,7 @@ export interface AlarmOptions {
 
 /** A recurring maintenance window. It ends on the next day if `end` is before `start`. */
 export interface WindowOptions {
-  /** The days on which it starts. Default: every day. */
+  /** The days on which the window starts. Default: every day. */
   readonly days?: readonly ('mon' | 'tue' | 'wed' | 'thu' | 'fri' | 'sat' | 'sun')[];
   /** The start time, like `22:00`. */
   readonly start: string;
@@ -110,7 +113,10 @@ export interface MaintenanceOptions {
   /** An IANA name like `Europe/Berlin`. */
   readonly timeZone: string;
   readonly windows: readonly WindowOptions[];
-  /** The expected time for one node, without its bake time. A slower node of the run raises it. Default: 10. */
+  /**
+   * The expected time to replace one node, without its bake time. If a node of the run takes longer, that time is used instead. Default:
+   * 10.
+   */
   readonly nodeMinutes?: number;
   /** The expected time for a data conversion, which cannot be paused. Default: 60. */
   readonly conversionMinutes?: number;
@@ -119,7 +125,7 @@ export interface MaintenanceOptions {
 /** Checks between the nodes of an upgrade. They never delay a repair or a rollback. */
 export interface CheckOptions {
   readonly hooks?: readonly HookOptions[];
-  /** When an operator must approve. Default: `none`. */
+  /** After which nodes an operator must approve before the upgrade continues. Default: `none`. */
   readonly approval?: 'canary' | 'every-node' | 'none';
   /** `false` turns inherited alarms off in an environment. */
   readonly alarms?: AlarmOptions | false;
@@ -190,7 +196,7 @@ export interface ClusterDefinition extends ClusterOptions {
   readonly environments: Readonly<Record<string, EnvironmentOptions>>;
 }
 
-// A registered symbol, because the configuration file may load another copy of this module.
+// Marks the results of `defineCluster`. It is a registered symbol, because the configuration file may load another copy of this module.
 const marker = Symbol.for('moult.ClusterDefinition');
 
 /** Defines a cluster. Export the result from `moult.config.ts`. Commands validate it when they load the file. */

@@ -34,7 +34,10 @@ export const meanings: Readonly<Record<keyof Config, string>> = {
   settings: 'engine settings that differ from their defaults, as JSON',
 };
 
-/** The settings of a defined cluster that flags and variables may give. All others come only from its definition, so that nothing changes it unnoticed. */
+/**
+ * The settings of a defined cluster that flags and environment variables may override. All others come only from its definition, so that a
+ * stray variable cannot change the cluster.
+ */
 export const accessKeys: readonly (keyof Config)[] = [
   'cloud',
   'region',
@@ -69,7 +72,7 @@ export function withConfigFlags(
 export function configFlags(options: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
   return Object.fromEntries(
     (Object.keys(sources) as (keyof Config)[]).flatMap((key) => {
-      // Commander derives the name: `--data-volume-gib` is `dataVolumeGib`.
+      // Commander derives an option's property name from its flag: `--data-volume-gib` becomes `dataVolumeGib`.
       const name = new Option(`${sources[key].flag} <value>`).attributeName();
       const value = options[name];
       return value === undefined ? [] : [[key, value] as const];

@@ -18,7 +18,7 @@ const ownPackages = ['@moult/moult', '@moult/source'];
 
 /** The exports of a configuration file. */
 export interface ConfigModule {
-  /** The flat settings, unvalidated. */
+  /** The settings that the file exports outside any cluster definition, not yet validated. */
   readonly settings: unknown;
   /** The results of `defineCluster`, unvalidated. */
   readonly clusters: readonly ClusterDefinition[];
@@ -46,13 +46,15 @@ export async function importConfigFile(folder: string): Promise<ConfigModule> {
   });
   if (start === null) return { settings: {}, clusters: [] };
   const [first = 0, second = 0] = start;
-  // The TypeScript loader reads only UTF-8, and would report an invisible character.
+  // Refuses a UTF-16 file by its byte order mark, because the TypeScript loader reads only UTF-8 and would report a confusing invalid
+  // character.
   if (first + second === 0xff + 0xfe)
     throw new ConfigUnreadable(`${configFileName} is saved in UTF-16; save it in UTF-8.`);
   try {
-    // Imported lazily: most folders have no configuration file.
+    // The TypeScript loader is imported lazily, because most folders have no configuration file.
     const { createJiti } = await import('jiti');
-    // The file loads even where Moult is not installed beside it, as in an export of another revision.
+    // Supplies Moult's packages as virtual modules, so that the file loads even where Moult is not installed, as in a copy of another Git
+    // revision.
     const virtualModules = Object.fromEntries(ownPackages.map((name) => [name, { defineCluster }]));
     const loader = createJiti(import.meta.url, { virtualModules, moduleCache: false });
     return splitExports(await loader.import(path));
@@ -61,7 +63,10 @@ export async function importConfigFile(folder: string): Promise<ConfigModule> {
   }
 }
 
-/** A file without cluster definitions is flat: its default export, or else its named exports, are the settings. */
+/**
+ * Separates a configuration file's cluster definitions from its plain settings. In a file without definitions, the default export, or else
+ * the named exports, are the settings.
+ */
 function splitExports(module: unknown): ConfigModule {
   const exported: Readonly<Record<string, unknown>> = typeof module === 'object' ? { ...module } : {};
   const clusters = [...new Set(Object.values(exported).flat().filter(isClusterDefinition))];
@@ -70,7 +75,7 @@ function splitExports(module: unknown): ConfigModule {
   return { settings: main === undefined || [main].flat().some(isClusterDefinition) ? {} : main, clusters };
 }
 
-/** Far more than a hand-written file needs. */
+/** Size limit of the configuration file (MiB), far more than a hand-written file needs. */
 const longestMiB = 16;
 
 async function startOf(path: string): Promise<Buffer> {

@@ -16,7 +16,10 @@ export type Merged =
 
 const keys = Object.keys(sources) as (keyof Config)[];
 
-/** Flags override environment variables, which override the file. `any` allows the sizes of a service without a leader. Pure. */
+/**
+ * Merges and validates the settings: flags override environment variables, which override the file. With `size` set to `any`, the node
+ * count need not be 3 or 5, as for a leaderless service. Pure.
+ */
 export function mergeConfig(layers: Layers, size: 'quorum' | 'any' = 'quorum'): Merged {
   const chosen = chooseValues(layers);
   const parsed = configSchema.safeParse(
@@ -61,7 +64,7 @@ function sizeProblems(
   return problem === null ? [] : [`${nodes.from}: ${problem}.`];
 }
 
-/** Cleans up a string value. A path keeps its trailing spaces. */
+/** Removes stray whitespace and line ends from a string setting. The identity file's path keeps its trailing spaces. */
 function meant<T>(key: keyof Config, value: T): T | string {
   if (typeof value !== 'string') return value;
   return savedValue(value, () => key === 'identityFile');

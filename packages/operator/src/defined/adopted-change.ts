@@ -76,7 +76,7 @@ export function adoptedChange(cluster: DefinedCluster, adopted: Adopted, managed
       verify(basisOf(await currentRun(runRecordsOf(account, record))));
       return upgradeCluster(managed, override === undefined ? [] : [overrideCaution(override)]);
     },
-    // A killed command may have left Auto Scaling suspended.
+    // Runs `upgrade` even if the plan is empty, to resume Auto Scaling in case a killed command left it suspended.
     finish: () => upgradeCluster(managed),
   };
 }
@@ -91,7 +91,7 @@ export async function rehearseAdopted(
     'an adopted cluster cannot be rehearsed locally, so its image is checked on an isolated instance',
   );
   const adopted = identityOf({ account, record });
-  // Safety rule: an earlier pass does not outlive a check that fails, in whatever way.
+  // Safety rule: the record of an earlier pass is removed first, so that it cannot outlive a check that fails or is killed.
   await removeRehearsalRecord(home, { from: null, to: definition, adopted }, copy);
   const code = await checkImage(account, record, await imageFor(account, record, definition.image.id ?? ''));
   if (code !== 0) return code;

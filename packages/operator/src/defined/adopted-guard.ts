@@ -6,7 +6,7 @@ import type { ManagedCluster } from '../rollout/managed-cluster.js';
 import { isOngoing } from '../rollout/situation.js';
 import { type CommandLine, definedHints } from './hints.js';
 
-/** A `moult cluster upgrade`. */
+/** The arguments of a `moult cluster upgrade` command, and the cluster's current state. */
 export interface AdoptedUpgrade {
   readonly name: string;
   readonly account: string;
@@ -34,7 +34,7 @@ export async function refuseUnrehearsedUpgrade(
   throw CommandFailed.of('not-rehearsed', 4, because, definedHints(line, where).other('apply'));
 }
 
-/** The account with the checks of a definition. Pure. */
+/** Returns the account with the hooks, alarms and other checks of a cluster definition added. Pure. */
 export function withChecksOf(account: Account, target: ClusterTarget): Account {
   return { ...account, checks: target.access.checks, definedAs: definedAs(target) };
 }

@@ -38,8 +38,8 @@ export function versionStep(
 }
 
 /**
- * The edits that an existing cluster cannot follow and that Terraform would not notice, a sentence each. `kept` is the service of a cluster
- * that has data but no instances. Pure.
+ * Lists the definition edits that cannot be applied to an existing cluster and that Terraform would not notice, a sentence each. `kept` is
+ * the service if the cluster has data volumes but no instances. Pure.
  */
 export function refusedEdits(
   from: ResolvedCluster,
@@ -48,7 +48,7 @@ export function refusedEdits(
 ): readonly string[] {
   const { version } = from.service;
   return [
-    // Only running members can tell whether the last upgrade was finalized.
+    // The version cannot change without running members, because only they can tell whether the last upgrade was finalized.
     ...(kept?.finalization !== undefined && to.service.version !== version
       ? [`service.version cannot change while no member runs: apply ${version} to the kept data first.`]
       : []),

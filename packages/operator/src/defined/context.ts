@@ -26,11 +26,11 @@ export interface DefinedInvocation extends CommandLine {
   readonly folder: string;
 }
 
-/** One cluster of the working tree in one environment, validated. Nothing of the cloud is read yet. */
+/** One cluster of `moult.config.ts` in one environment, validated. It holds no data from AWS. */
 export interface DefinedCluster extends ClusterTarget {
   readonly invocation: DefinedInvocation;
   readonly service: ServiceDefinition;
-  /** Null for an adopted cluster. */
+  /** The service's image recipe; null for an adopted cluster. */
   readonly images: ServiceImages | null;
   readonly hints: CommandHints;
   /** The root of Moult's local files. */
@@ -52,7 +52,10 @@ export async function definedCluster(
   return withContext(invocation, target, target.adopted === null ? await checkedImages(entry, target) : null);
 }
 
-/** A cluster for the commands that work on its recorded definition. Only its name, its service and its access options are real. */
+/**
+ * Loads only a cluster's name, service and access options, for commands that use the definition recorded in the state bucket. The other
+ * fields are placeholders.
+ */
 export function locatedCluster(
   invocation: DefinedInvocation,
   written: ClusterDefinition,
@@ -87,7 +90,7 @@ function serviceEntry(services: readonly ServiceEntry[], { name, service }: Reso
   const known = services.map((one) => one.name);
   if (entry === undefined)
     throw invalidDefinition(name, [{ key: 'service.name', message: `must be one of ${known.join(', ')}` }]);
-  // Only a service that Moult can create has a default cluster with its name.
+  // The name of another service that Moult can create is reserved, because that service's cluster has this name by default.
   const isReserved = services.some((one) => one.name === name && one.images !== undefined);
   if (name === service.name || !isReserved) return entry;
   throw invalidDefinition(name, [

@@ -25,11 +25,11 @@ import { wantedDeployment } from './sessions.js';
 export interface CopySource {
   /** The environment's newest backup. */
   readonly backup: BackupManifest;
-  /** The definition that the environment runs. Null if it has none, and the copy starts with the working tree's. */
+  /** The definition that the environment runs. Null if it has none; the copy is then created from the working tree's definition. */
   readonly running: ClusterSource | null;
   /** The image that the environment runs, and the one that `apply` would roll out. */
   readonly images: { readonly from: ImageFacts; readonly to: ImageFacts };
-  /** The size of the largest data volume or of the backup's, which may exceed the definition's. 0 if there is none. */
+  /** The size of the environment's largest data volume or of the backup, which may exceed the definition's. 0 if there is neither. */
   readonly volumeGiB: number;
   readonly cloud: CloudAccess;
   readonly region: string;

@@ -4,7 +4,7 @@ import { imageIdentity, type ResolvedCluster } from '../definition/resolved.js';
 import { moultBuild } from '../program/moult-build.js';
 import type { ClusterRelease } from '../provisioned/release/cluster-release.js';
 
-/** A definition as a release with the given name. It finds its image by {@link imageIdentity}. */
+/** Converts a cluster definition to a release with the given name. The release finds its image by {@link imageIdentity}. */
 export function definedRelease(
   definition: ResolvedCluster,
   service: ServiceDefinition,

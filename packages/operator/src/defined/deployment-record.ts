@@ -22,13 +22,13 @@ export interface DeploymentRecord {
   readonly version: 1;
   /** The definition that was last applied. Its rollout may be unfinished. */
   readonly current: Deployed;
-  /** The last definition before it that reached every node. */
+  /** The last definition before `current` that was rolled out to every node. */
   readonly previous: Deployed | null;
   /** `back`: a rollback to `previous` has begun. */
   readonly direction: 'forward' | 'back';
   /** The reason why `current` was applied without a rehearsal. */
   readonly override?: string;
-  /** A digest of the basis of the plan that was approved for `current`. */
+  /** A digest of the inputs of the plan that was approved for `current`. */
   readonly approved?: string;
 }
 
@@ -42,13 +42,19 @@ const schema: z.ZodType<DeploymentRecord> = z.object({
   approved: z.string().exactOptional(),
 });
 
-/** The release name of a deployment. It is in the launch template, so it depends only on parts that need new instances. Pure. */
+/**
+ * Derives the release name of a deployment. The name is part of the launch template, so changing it replaces every instance; it therefore
+ * depends only on settings that need new instances. Pure.
+ */
 export function releaseName({ definition, imageId }: Deployed): string {
   const { name, service, instanceType } = definition;
   return `${name}-${service.version}-${digestOf({ imageId, instanceType }).slice(0, 8)}`;
 }
 
-/** The last deployment that reached every node. `releases` are those of the running instances; they decide wherever they can. Pure. */
+/**
+ * Returns the last deployment that was rolled out to every node. `releases` are the release names of the running instances, which take
+ * precedence over the record where they are conclusive. Pure.
+ */
 export function settledDeployment(record: DeploymentRecord, releases: readonly string[]): Deployed {
   const { current, previous } = record;
   if (previous === null || releases.length === 0 || releaseName(previous) === releaseName(current))

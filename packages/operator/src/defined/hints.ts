@@ -7,13 +7,13 @@ import { shellWord } from '../render/shell-word.js';
 
 /** How a command for a defined cluster was started. */
 export interface CommandLine {
-  /** Everything after `moult`, verbatim. */
+  /** The command-line arguments after `moult`, verbatim. */
   readonly args: readonly string[];
   readonly options: Readonly<Record<string, unknown>>;
   readonly environment: NodeJS.ProcessEnv;
 }
 
-/** The commands of a defined cluster that replace those of a release. */
+/** Maps the commands of a ready-made release to their equivalents for a defined cluster. */
 const verbs: Readonly<Record<string, string>> = { create: 'apply', upgrade: 'apply' };
 const locating: readonly (keyof Config)[] = ['cloud', 'region', 'stateBucket', 'keyPair'];
 const access: readonly (keyof Config)[] = ['identityFile', 'via'];
@@ -36,7 +36,8 @@ export function definedHints(
       return typeof value === 'string' ? [format(key, shellWord(value))] : [];
     });
   const other = (command: string, more = ''): string => {
-    // The commands of a defined cluster take the image from the definition, and have no `--image`.
+    // A hint with `--image` suggests a `moult cluster` command, because the commands of a defined cluster take the image from the
+    // definition.
     if (adopted !== undefined && more.startsWith('--image ')) return adopted.other(command, more);
     const call = [moult, verbs[command] ?? command, place.environment, '--cluster', place.cluster];
     // The flags of `rehearse` configure the rehearsal itself, so the environment's settings are passed as variables.
@@ -48,7 +49,8 @@ export function definedHints(
   return {
     again: [moult, ...line.args.map(shellWord)].join(' '),
     other,
-    // A release repairs its cluster with `create`. Here that is `repair`, because `apply` would also roll out pending edits.
+    // A hint to run a release's `create`, which repairs its cluster, becomes `repair`. It is not `apply`, which would also roll out pending
+    // edits.
     by: (_, command, more) => other(command === 'create' ? 'repair' : command, more),
     build: () => other('build'),
     within: (environment) => definedHints(line, { ...place, environment }),

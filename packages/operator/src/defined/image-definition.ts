@@ -13,13 +13,14 @@ import {
   type ResolvedImage,
 } from '../definition/resolved.js';
 
-/** Moult's scripts and the files that they generate. */
+/** The folder on the image for Moult's scripts and their generated files. The user's files may not be placed there. */
 const reservedFolder = '/usr/lib/moult/';
 
 /**
- * The builder's input for a cluster: the service's recipe, followed by the team's files, scripts and tests from `source.contents`.
- * `folder` holds `sources.lock.json`. With `substitute`, another version of the service may be installed if the named one is unreachable.
- * @throws {CommandFailed} (1) if the recipe refuses the definition, or a file would replace one of the recipe.
+ * Builds the image builder's input for a cluster: the service's recipe, followed by the user's files, scripts and tests from
+ * `source.contents`. `folder` holds `sources.lock.json`. With `substitute`, another version of the service may be installed if the named
+ * one cannot be downloaded.
+ * @throws {CommandFailed} (1) if the recipe refuses the definition, or a user's file would replace one of the recipe.
  */
 export async function imageDefinition(
   source: ClusterSource,
@@ -28,7 +29,7 @@ export async function imageDefinition(
 ): Promise<LoadedDefinition> {
   const { name, service, image } = source.definition;
   const request = { ...service, architecture: image.architecture, base: image.base };
-  // A stored definition was validated by the build of Moult that stored it, which may have had other rules.
+  // The definition is validated again, because a stored one may have been accepted by a Moult version with other rules.
   const problems = images.problems(request);
   if (problems.length > 0) throw invalidDefinition(name, problems);
   const recipe = images.image(request);

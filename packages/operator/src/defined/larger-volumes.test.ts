@@ -30,7 +30,7 @@ test('apply with a larger volume.sizeGiB grows the file systems, although they a
   const release = releaseName(current);
   const nodes = fakeNodes({ isFull: true, release });
   const terraform = fakeTerraform({ ...nodes.session, account });
-  // A defined cluster has the real configuration, so the fake Terraform runs in its folder.
+  // Creates the stack's folder for the fake Terraform, because a defined cluster generates the real Terraform configuration there.
   const folder = join(terraform.folder, 'stacks/prod-consul');
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, 'changes'), '');

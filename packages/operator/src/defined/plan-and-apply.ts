@@ -10,7 +10,7 @@ import { type PlanBasis, readSavedPlan, refuseStalePlan, savePlan } from './save
 export interface Change {
   readonly cluster: Pick<DefinedCluster, 'environment' | 'hints' | 'home' | 'requireRehearsal'>;
   readonly say: (line: string) => void;
-  /** The facts as they were when the change was read. */
+  /** The inputs of the plan when the change was read, for detecting a stale plan. */
   readonly basis: PlanBasis;
   /** Whether an unfinished run already leads to this definition. */
   readonly isResume: boolean;
@@ -20,14 +20,17 @@ export interface Change {
   readonly upgrade: RehearsedChange | typeof unknownStart | null;
   /** Prints the plan, and changes nothing. Returns 2 if there are changes. */
   plan(answer: (plan: unknown) => void): Promise<ExitCode>;
-  /** Makes the change. It must call `verify` with the current facts before it changes anything. */
+  /** Makes the change. Before it changes anything, it must call `verify` with the plan's current inputs, which refuses a stale plan. */
   apply(approval: {
     readonly verify: (now: PlanBasis) => void;
-    /** The digest of the approved plan's basis. */
+    /** A digest of the approved plan's inputs. */
     readonly approved: string;
     readonly override?: string | undefined;
   }): Promise<ExitCode>;
-  /** Completes the steps after a run, if the plan is empty. */
+  /**
+   * Called instead of `apply` if the plan is empty. It completes any final steps that a killed command left undone, such as enabling
+   * authentication.
+   */
   finish(): Promise<ExitCode>;
 }
 
@@ -74,7 +77,7 @@ export async function applyChange(change: Change, options: ApplyOptions): Promis
     );
   const planned = options.saved === undefined ? basis : await readSavedPlan(options.saved);
   const approved = digestOf(planned);
-  // An interrupted apply of this very plan has changed the state and the instances.
+  // When an interrupted apply of this same plan resumes, its own changes to the state and the instances do not make the plan stale.
   const own =
     isResume || change.unfinishedPlan === approved
       ? { state: planned.state, instances: planned.instances }
@@ -95,7 +98,7 @@ export async function applyChange(change: Change, options: ApplyOptions): Promis
   return change.apply({ verify: (now) => refuseStalePlan(basis, now, next), approved, override });
 }
 
-/** The caution that records an override in the journal. Pure. */
+/** Returns the warning that records `--skip-rehearsal` and its reason in the journal. Pure. */
 export function overrideCaution(reason: string): string {
   return `This upgrade was not rehearsed. Reason: ${reason}`;
 }

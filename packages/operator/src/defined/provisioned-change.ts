@@ -46,7 +46,7 @@ export function decideChange(
   if (!exists) return { from: null, record: next, upgrade: null };
   if (record === null) return { from: null, record: next, upgrade: unknownStart };
   const from = settledDeployment(record, releases);
-  // The current deployment was admitted when it was recorded, so its resume and its repairs are not blocked.
+  // The current deployment already passed the rehearsal requirement when it was recorded, so resuming or repairing it is not an upgrade.
   const isNew = !isCurrent(record, wanted) && releaseName(from) !== releaseName(wanted);
   const upgrade = isNew || keyPair === 'changed' ? { from: from.definition, to: wanted.definition } : null;
   if (isCurrent(record, wanted)) return { from, record, upgrade };
@@ -80,7 +80,8 @@ export async function provisionedChange(cluster: DefinedCluster, opened: Cluster
       if (from !== null) sayEdits(session, from, wanted, running);
       if (upgrade === unknownStart) session.say(cautionLine(takeOver));
       const code = await planCluster(managed, answer);
-      // A change may affect only the record, or Terraform's outputs.
+      // Reports pending changes if the definition differs from the applied one, even with an empty plan: an edit may affect only the record
+      // or Terraform's outputs.
       const isApplied =
         running.record !== null && digestOf(appliedDeployment(running.record)) === digestOf(wanted);
       return isApplied ? code : 2;
@@ -103,7 +104,7 @@ export async function provisionedChange(cluster: DefinedCluster, opened: Cluster
       return upgradeCluster(await readProvisioned(applying), cautions);
     },
     finish: (): Promise<ExitCode> => {
-      // A command that was killed right after creating the nodes has not enabled authentication yet.
+      // Runs `create` again, because a command that was killed right after creating the nodes has not enabled authentication yet.
       if (continuesCreation(managed)) return create(session);
       session.say('nothing to do');
       return Promise.resolve(0);
@@ -124,7 +125,7 @@ async function basisOf(
   const instances = await clusterInstances(clients.ec2Reads, id);
   return {
     cluster: [account, config.region, id.environment, id.cluster].join('/'),
-    // The key pair may come from a variable, and it is part of every instance.
+    // The key pair is included in the digest, because it may come from an environment variable and changing it replaces every instance.
     definition: digestOf([wanted.definition, cluster.access, config.keyPair]),
     image: wanted.imageId,
     state: state?.revision ?? null,

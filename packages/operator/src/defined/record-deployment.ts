@@ -13,7 +13,10 @@ import {
   writeDeployment,
 } from './deployment-record.js';
 
-/** Updates the tags of existing resources, then stores the record. In this order, a command that is killed still knows the tags to remove. */
+/**
+ * Updates the tags of existing resources, then stores the deployment record. The order matters: after a kill, the old record still lists
+ * the tags to remove.
+ */
 export async function recordDeployment(
   leased: ClusterSession,
   record: DeploymentRecord,

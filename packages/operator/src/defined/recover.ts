@@ -15,7 +15,7 @@ import { type DeploymentRecord, readDeployment, releaseName } from './deployment
 import { recordDeployment } from './record-deployment.js';
 import { deployedSession, recordedSession, withRunningKeyPair } from './sessions.js';
 
-/** Returns an environment to the definition and the image that it ran before the last `apply`. The working tree plays no part. */
+/** Returns an environment to the definition and the image that it ran before the last `apply`. Edits in `moult.config.ts` are ignored. */
 export async function rollBackDefined(
   cluster: DefinedCluster,
   opened: ClusterSession,
@@ -33,7 +33,8 @@ export async function rollBackDefined(
   });
   await openSsh(cluster, opened);
   const beforeApply = async (leased: ClusterSession): Promise<void> => {
-    // The current release is applied only to open SSH for a stopped run.
+    // Records the rollback only when the previous release is applied. The current one may be applied first, but only to open SSH for a
+    // stopped run.
     if (leased.release === session.release) return;
     await recordDeployment(leased, { ...record, direction: 'back' });
   };
@@ -46,12 +47,12 @@ export async function rollBackDefined(
   return code;
 }
 
-/** Replaces failed nodes with the definition that the environment runs. The working tree plays no part. */
+/** Replaces failed nodes, using the definition that the environment runs. Edits in `moult.config.ts` are ignored. */
 export async function repairDefined(cluster: DefinedCluster, opened: ClusterSession): Promise<ExitCode> {
   const record = await requireRecord(opened);
   const session = await recordedSession(cluster, opened);
   const { stack, situation } = await readProvisioned(session);
-  // The record outlives `destroy` while the data does, and a repair must not bring the cluster back.
+  // Refuses to repair a destroyed cluster, whose deployment record still exists as long as its data volumes do.
   if (stack === null) throw noCluster(session);
   if (situation.kind === 'created' && situation.releases.length > 1) {
     const because = `The nodes run ${situation.releases.join(' and ')}. Finish the upgrade with apply, or undo it with rollback: both replace failed nodes first.`;
@@ -59,7 +60,8 @@ export async function repairDefined(cluster: DefinedCluster, opened: ClusterSess
   }
   const beforeApply = async (leased: ClusterSession): Promise<void> => {
     const { current, previous } = record;
-    // An upgrade or a rollback may have stopped before it replaced a node.
+    // Corrects the recorded direction to match the release being repaired, because an upgrade or a rollback may have stopped before it
+    // replaced a node.
     if (previous === null || releaseName(previous) === releaseName(current)) return;
     const direction = leased.release.name === releaseName(current) ? 'forward' : 'back';
     if (direction !== record.direction) await recordDeployment(leased, { ...record, direction });
@@ -67,7 +69,7 @@ export async function repairDefined(cluster: DefinedCluster, opened: ClusterSess
   return create({ ...session, beforeApply });
 }
 
-/** Gives named nodes a new instance with the definition that they ran. The working tree plays no part. */
+/** Replaces the instances of the named nodes, using the definition that they ran. Edits in `moult.config.ts` are ignored. */
 export async function replaceDefined(
   cluster: DefinedCluster,
   opened: ClusterSession,
@@ -75,7 +77,8 @@ export async function replaceDefined(
 ): Promise<ExitCode> {
   const { current, previous } = await requireRecord(opened);
   const recorded = await recordedSession(cluster, opened);
-  // A node may have run either definition, and only the session of the current one holds both.
+  // A node may have run the current or the previous definition. If they differ, this uses the current definition's session, which holds
+  // both.
   const hasTwo = previous !== null && releaseName(previous) !== releaseName(current);
   const running = await withRunningKeyPair(cluster, opened);
   return replace(
@@ -85,7 +88,7 @@ export async function replaceDefined(
   );
 }
 
-/** Finalizes the last upgrade of an environment. The working tree plays no part. */
+/** Finalizes the last upgrade of an environment. Edits in `moult.config.ts` are ignored. */
 export async function finalizeDefined(
   cluster: DefinedCluster,
   opened: ClusterSession,
@@ -99,7 +102,7 @@ export async function finalizeDefined(
 async function openSsh(cluster: DefinedCluster, opened: ClusterSession): Promise<void> {
   const session = await recordedSession(cluster, opened);
   const { stack, situation } = await readProvisioned(session);
-  // A rollback resumes an unfinished run first, which opens SSH too.
+  // Terraform is not applied during an unfinished run, because a rollback first resumes that run, which opens SSH itself.
   if (stack !== null && !isOngoing(situation) && (await isLockedOut(session, stack)))
     await applyStack(session);
 }

@@ -12,7 +12,7 @@ export type RehearsalStatus =
   | { readonly kind: 'rehearsed'; readonly lines: readonly string[] }
   | { readonly kind: 'not-rehearsed'; readonly because: readonly string[] };
 
-/** A change of a cluster that no definition was applied to. It cannot be rehearsed, because its start is unknown. */
+/** Marks a change to a cluster that was not created from a definition. It cannot be rehearsed, because its starting definition is unknown. */
 export const unknownStart = 'unknown-start';
 
 /**

@@ -14,7 +14,7 @@ export async function restoreDefined(
 ): Promise<ExitCode> {
   const creator: RestoreRequest['creator'] = async () => ({
     session: deployedSession(cluster, opened, { to: await wantedDeployment(cluster, opened), from: null }),
-    // The restore has been confirmed, including the creation.
+    // Skips the confirmation prompt of `apply`, because the user's confirmation of the restore covered creating the cluster.
     create: async () =>
       applyChange(await provisionedChange(cluster, opened), { confirm: () => Promise.resolve(true) }),
   });

@@ -15,7 +15,7 @@ export interface Running {
   readonly record: DeploymentRecord | null;
   /** The release of each instance. */
   readonly releases: readonly string[];
-  /** Whether it has instances, or data volumes that were kept. */
+  /** Whether the cluster has instances, or data volumes that `destroy` kept. */
   readonly exists: boolean;
 }
 

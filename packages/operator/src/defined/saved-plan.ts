@@ -2,16 +2,19 @@ import { CommandFailed } from '@moult/service';
 import { z } from 'zod';
 import { readJsonFile, writeJsonFile } from '../definition/stored-json.js';
 
-/** The facts that a plan rests on. The leader and the runner are not among them, because they may change without affecting its outcome. */
+/**
+ * The inputs of a plan, which must be unchanged when it is applied. The current leader and the operator are not included, because they do
+ * not affect its outcome.
+ */
 export interface PlanBasis {
-  /** `ACCOUNT/REGION/ENVIRONMENT/CLUSTER`. */
+  /** The cluster's identity, as `ACCOUNT/REGION/ENVIRONMENT/CLUSTER`. */
   readonly cluster: string;
   /** A digest of the resolved definition. */
   readonly definition: string;
   readonly image: string;
   /** A digest of Terraform's state, or of the last run of an adopted cluster. */
   readonly state: string | null;
-  /** Sorted ids. */
+  /** The ids of the cluster's instances, sorted. */
   readonly instances: readonly string[];
 }
 
@@ -50,8 +53,8 @@ export async function readSavedPlan(path: string): Promise<PlanBasis> {
 }
 
 /**
- * Safety rule: only the change that was reviewed is applied. `next` plans again.
- * @throws {CommandFailed} (4) naming each fact that has changed.
+ * Refuses a plan whose inputs have changed. Safety rule: only the reviewed change is applied. `next` is the command that plans again.
+ * @throws {CommandFailed} (4) naming each input that has changed.
  */
 export function refuseStalePlan(planned: PlanBasis, now: PlanBasis, next: string): void {
   const keys = Object.keys(subjects) as (keyof PlanBasis)[];

@@ -10,7 +10,10 @@ import { type Deployed, releaseName, settledDeployment } from './deployment-reco
 import { localImageId } from './pinned-image.js';
 import { readRunning } from './running.js';
 
-/** The session for the deployment that an unfinished run leads to, or else that the nodes run. Without a record, it is the opened session. */
+/**
+ * Returns a session for the recorded deployment: the target of an unfinished run, or else the one that the nodes run. Without a deployment
+ * record, it returns `opened` unchanged.
+ */
 export async function recordedSession(
   cluster: DefinedCluster,
   opened: ClusterSession,
@@ -31,7 +34,10 @@ export async function recordedSession(
   return isBack && back?.config !== undefined ? { ...session, release: back, config: back.config } : session;
 }
 
-/** The cluster with the key pair of its launch template. Another one would replace every instance, which only `apply` may do. */
+/**
+ * Overrides the cluster's key pair with the one in its launch template, because a different key pair would replace every instance, which
+ * only `apply` may do.
+ */
 export async function withRunningKeyPair(
   cluster: DefinedCluster,
   opened: ClusterSession,
@@ -42,7 +48,7 @@ export async function withRunningKeyPair(
   return { ...cluster, invocation: { ...invocation, options: { ...invocation.options, keyPair } } };
 }
 
-/** The session that moves a cluster to a deployment, and that a rollback moves back to `from`. */
+/** Returns a session that moves the cluster to the deployment `to`, with `from` as the target of a rollback. */
 export function deployedSession(
   cluster: DefinedCluster,
   opened: ClusterSession,

@@ -10,7 +10,7 @@ import { readSavedPlan } from './saved-plan.js';
 
 const folder = resolve(import.meta.dirname, '../../testdata/defined');
 
-// Other digests would lose every pin, and replace every instance.
+// The digests must stay stable: if they changed, every lock file entry would be lost and every instance would be replaced.
 test('a stored definition keeps its pin, its image and its release name', async () => {
   const store = new MemoryObjects();
   store.objects.set('definition.json', await readFile(join(folder, 'definition.json'), 'utf8'));

@@ -6,7 +6,8 @@ import { definitionSchema } from './schema.js';
 import { accessOptionKeys, isPlainObject, withoutUndefined } from './settings.js';
 
 /**
- * Reads and validates the cluster definitions of a folder. Empty if it has no configuration file, or a flat one. `access` ignores the keys that are recorded, so that an unfinished edit of them does not block a rollback.
+ * Reads and validates the cluster definitions of a folder; empty if it has no configuration file or the file defines no cluster. The scope
+ * `access` reads only the keys needed to reach a cluster, so that an unfinished edit of the others does not block a rollback.
  * @throws {CommandFailed} (1) with every mistake of the first invalid definition.
  */
 export async function loadClusters(
@@ -45,7 +46,7 @@ function accessOnly(written: ClusterDefinition): ClusterDefinition {
   return { ...pick(written), name: written.name, service, environments: Object.fromEntries(environments) };
 }
 
-/** The choice of a command line. */
+/** The cluster and environment that a command line selects. */
 export interface Selection {
   /** The value of `--cluster`. */
   readonly cluster?: string | undefined;
@@ -77,7 +78,8 @@ export function selectClusters(
 }
 
 /**
- * The one cluster of a changing command. In a file with several, it must be named even if only one has the environment. Pure.
+ * Selects the single cluster for a command that makes changes. If the file defines several, `--cluster` is required even if only one has
+ * the environment. Pure.
  * @throws {CommandFailed} (1)
  */
 export function selectCluster(all: readonly ClusterDefinition[], selection: Selection): ClusterDefinition {

@@ -15,7 +15,7 @@ export interface PinnedImage {
   readonly base: string;
   /** The image's `moult:sources` tag. Copies need it, and another account cannot read the original's tags. */
   readonly sources?: string;
-  /** The image's `moult:vpc-blocks` tag, for the same reason. */
+  /** The image's `moult:vpc-blocks` tag. Copies need it, and another account cannot read the original's tags. */
   readonly vpcBlocks?: string;
   /** The time of the last `build --refresh` (ISO 8601). */
   readonly refreshed?: string;

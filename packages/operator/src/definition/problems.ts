@@ -9,7 +9,7 @@ import { type AccessOptions, accessSettings, definitionKeys, settingsOf } from '
 
 /** A mistake in a definition. */
 export interface Problem {
-  /** `volume.sizeGiB`; empty for the definition as a whole. */
+  /** The path of the invalid key, such as `volume.sizeGiB`; empty for the definition as a whole. */
   readonly key: string;
   readonly message: string;
 }
@@ -100,7 +100,7 @@ const rules: readonly Rule[] = [
   ],
 ];
 
-/** Rewrites a refusal that names the flag of a setting, if a defined cluster takes that setting only from a key. Pure. */
+/** Rewrites an error message to name keys of `moult.config.ts` instead of command-line flags that a defined cluster does not accept. Pure. */
 export function withDefinitionKeys(error: unknown): unknown {
   if (!(error instanceof CommandFailed)) return error;
   const keys = (Object.keys(sources) as (keyof Config)[]).filter(

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { digestOf, imageIdentity, type ResolvedCluster, resolvedSchema } from './resolved.js';
 import { readJsonFile, writeJsonFile } from './stored-json.js';
 
-/** One side of a rehearsed change. */
+/** The cluster before or after a rehearsed change. */
 interface RehearsedSide {
   readonly definition: ResolvedCluster;
   /** The version that the members reported. */
@@ -14,19 +14,19 @@ interface RehearsedSide {
 /** The evidence that a change passed its rehearsal. This is a stored format. */
 export interface RehearsalRecord {
   readonly version: 1;
-  /** Null if the image of an adopted cluster passed `check-image`. */
+  /** The cluster before the change. Null for an adopted cluster, whose image was tested with `check-image` instead of a rehearsal. */
   readonly from: RehearsedSide | null;
   readonly to: RehearsedSide;
   /** The adopted cluster on whose data the image was checked: `ACCOUNT/REGION/NAME`. */
   readonly adopted?: string | undefined;
-  /** The build of Moult that ran it. */
+  /** The build of Moult that ran the rehearsal. */
   readonly moult: string;
   /** The name of the scenario, or `check-image`. */
   readonly scenario: string;
   readonly cloud: 'aws' | 'local';
-  /** The parts of the definitions that the cloud replaced, a sentence each. */
+  /** The parts of the definitions that the rehearsal replaced to run on its cloud, a sentence each. */
   readonly substitutions: readonly string[];
-  /** ISO 8601. */
+  /** When the rehearsal passed, in ISO 8601 format. */
   readonly passed: string;
 }
 

@@ -15,20 +15,23 @@ import {
 } from './resolved.js';
 import { accessOptionKeys, type AccessOptions, isPlainObject } from './settings.js';
 
-/** Each file is held in memory and stored with the state. A script should download anything larger. */
+/**
+ * Size limit of a file that is added to an image (MiB), because each is held in memory and stored in the state bucket. A script should
+ * download anything larger.
+ */
 const maxFileMiB = 64;
 
 /** A cluster of the working tree in one environment. */
 export interface ClusterTarget extends ClusterSource {
-  /** Null for the definition without overrides. */
+  /** The environment's name; null for the base definition without any environment's overrides. */
   readonly environment: string | null;
   readonly access: AccessOptions;
   readonly requireRehearsal: boolean;
-  /** The name of its record, if the cluster is adopted. */
+  /** The name under which `moult adopt` recorded the cluster; null if it is not adopted. */
   readonly adopted: string | null;
   /** The absolute path of the folder with the image's files and the lock file. */
   readonly imageFolder: string;
-  /** Null if the lock file has no image for this recipe. */
+  /** The image that the lock file pins for this definition; null if there is none. */
   readonly pinned: PinnedImage | null;
 }
 
@@ -152,7 +155,7 @@ async function readImage(
     const saved = await readLimited(resolve(folder, from)).catch((error: unknown) => {
       throw invalidDefinition(where, [{ key, message: `${from} cannot be read: ${errorMessage(error)}` }]);
     });
-    // As the builder reads it, so that the line ends of a script do not change the recipe.
+    // Normalizes line ends as the image builder does, so that CRLF in a script does not change the image's digest.
     const bytes = readableBy(to === undefined ? 'interpreter' : readerAt(to, saved), saved);
     const sha256 = createHash('sha256').update(bytes).digest('hex');
     contents.set(sha256, bytes);

@@ -57,7 +57,7 @@ export interface ClusterSource {
 }
 
 const strings = z.array(z.string());
-// The checksum becomes part of an S3 key.
+// The schema of a stored file. Its checksum is validated strictly, because it becomes part of an S3 key.
 const file = { from: z.string(), sha256: z.string().regex(/^[0-9a-f]{64}$/) };
 
 /** Validates a value of a service's configuration. */
@@ -142,7 +142,7 @@ export function imageIdentity(definition: Pick<ResolvedCluster, 'image' | 'servi
 } {
   const { service, image } = definition;
   const digest = digestOf([recipeDigest(definition), image.refreshed ?? null]).slice(0, 10);
-  // The builder accepts 32 characters.
+  // The service version is shortened, because the image builder limits an image's version to 32 characters.
   const version = service.version.toLowerCase().replaceAll('+', '-').slice(0, 16);
   return { name: service.name, version: `${version}-${digest}` };
 }

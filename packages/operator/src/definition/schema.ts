@@ -4,7 +4,7 @@ import { clusterNameSchema } from '../config/cluster-name.js';
 import type { CheckOptions, ClusterDefinition } from '../config/define-cluster.js';
 import { networkSchema, settingSchema } from './resolved.js';
 
-/** EC2 allows 50 tags per resource, and Moult needs some itself. */
+/** The maximum number of user tags. EC2 allows 50 per resource, and Moult needs some itself. */
 const maxTags = 30;
 
 const text = z.string('must be a string').trim().min(1, 'must not be empty');
@@ -23,7 +23,10 @@ function keys<Shape extends z.ZodRawShape>(shape: Shape): z.ZodObject<Shape, z.c
   });
 }
 
-/** Instance metadata exposes the tags, and EC2 then refuses keys with spaces or slashes. IAM restricts the values. */
+/**
+ * The schema of user tags. EC2 refuses keys with spaces or slashes because the tags are exposed in instance metadata, and IAM restricts the
+ * values.
+ */
 const tags = z
   .record(z.string(), z.string('must be a string'), 'must be an object of strings')
   .superRefine((all, context) => {
@@ -103,7 +106,7 @@ const options = {
   via: text.exactOptional(),
   operatorCidr: text.exactOptional(),
   rollout: z.record(z.string(), z.unknown(), 'must be an object').exactOptional(),
-  // Validated after the environment's overrides are merged, and only by the commands that use them.
+  // `checks` is validated later: after the environment's overrides are merged, and only by the commands that use it.
   checks: z.custom<CheckOptions>().exactOptional(),
 };
 

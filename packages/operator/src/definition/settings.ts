@@ -18,7 +18,7 @@ export const accessOptionKeys = [
 /** The values of {@link accessOptionKeys}. */
 export type AccessOptions = Pick<ClusterOptions, (typeof accessOptionKeys)[number]>;
 
-/** The key of the definition for each setting that has another name there. */
+/** Maps each command-line setting to its key in a cluster definition, where the names differ. */
 export const definitionKeys: Readonly<Partial<Record<keyof Config, string>>> = {
   environment: 'environments',
   cluster: 'name',
@@ -58,7 +58,7 @@ export function settingsOf(
   });
 }
 
-/** The settings among the access options, unvalidated. Pure. */
+/** Converts a definition's access options (region, key pair and so on) to command settings, not yet validated. Pure. */
 export function accessSettings(access: AccessOptions): Readonly<Record<string, unknown>> {
   const { region, keyPair, stateBucket, via, operatorCidr, rollout: settings } = access;
   return withoutUndefined({ region, keyPair, stateBucket, via, operatorCidr, settings });

@@ -7,7 +7,7 @@ const names = (program: ChildProgram, environment: Readonly<Record<string, strin
 const given = (...list: readonly string[]): Readonly<Record<string, string>> =>
   Object.fromEntries(list.map((name) => [name, 'x']));
 
-// Safety rule: each of these would change Terraform's state location, behaviour or output format.
+// Safety rule: each of these variables would change Terraform's state location, behaviour or output format.
 test.each([
   'TF_WORKSPACE',
   'TF_CLI_ARGS',

@@ -16,13 +16,13 @@ const network =
 const aws =
   /^AWS_(ACCESS_KEY_ID|SECRET_ACCESS_KEY|SESSION_TOKEN|CREDENTIAL_EXPIRATION|PROFILE|DEFAULT_PROFILE|REGION|DEFAULT_REGION|CONFIG_FILE|SHARED_CREDENTIALS_FILE|SDK_LOAD_CONFIG|LOGIN_CACHE_DIRECTORY|ROLE_ARN|ROLE_SESSION_NAME|WEB_IDENTITY_TOKEN_FILE|CONTAINER_\w+|EC2_METADATA_\w+|ENDPOINT_URL\w*|IGNORE_CONFIGURED_ENDPOINT_URLS|CA_BUNDLE|USE_FIPS_ENDPOINT|USE_DUALSTACK_ENDPOINT|STS_REGIONAL_ENDPOINTS|MAX_ATTEMPTS|RETRY_MODE|VAULT\w*)$/;
 
-/** A profile's `credential_process` may need an agent or a keyring. */
+/** The variables of SSH agents and keyrings, which an AWS profile's `credential_process` may need. */
 const keyring = /^(SSH_AUTH_SOCK|GPG_TTY|GNUPGHOME|PASSWORD_STORE_DIR|SAML2AWS_\w+|OP_\w+|GRANTED_\w+)$/;
 
-/** `terraform` on the PATH may be a version manager's shim, which reads the version from these. */
+/** The variables of version managers, because `terraform` on the PATH may be a shim that reads them. */
 const versionManagers = /^(ASDF|MISE|TFENV|TENV)_\w+$/;
 
-/** Provider sources and registry access. None changes what Terraform does. */
+/** Terraform's variables for provider downloads and registry access. None of them changes a plan. */
 const providers =
   /^TF_(CLI_CONFIG_FILE|PLUGIN_CACHE_DIR|PLUGIN_CACHE_MAY_BREAK_DEPENDENCY_LOCK_FILE|TOKEN_\w+|REGISTRY_\w+)$/;
 
@@ -38,7 +38,7 @@ const needs: Readonly<Record<ChildProgram, readonly RegExp[]>> = {
   npm: [everybody, network, npm, versionManagers],
   release: [everybody, network, aws, keyring, versionManagers, providers, moult],
   desktop: [everybody, desktop],
-  // A `ProxyCommand` may be any program, such as `aws ssm start-session` or `nc`.
+  // ssh also gets the AWS variables, because a `ProxyCommand` may be any program, such as `aws ssm start-session`.
   ssh: [everybody, network, aws, keyring],
 };
 
@@ -58,7 +58,7 @@ export function childEnvironment(
     needs[program].some((pattern) => pattern.test(name)) || (named.includes(name) && !name.startsWith('TF_'));
   return Object.fromEntries(
     Object.entries(environment).flatMap(([name, value]) =>
-      // An env file with Windows line endings leaves a carriage return after every value.
+      // Strips the carriage return that an env file with Windows line endings leaves after every value.
       value !== undefined && isNeeded(name) ? [[name, value.replace(/[\r\n]+$/, '')]] : [],
     ),
   );

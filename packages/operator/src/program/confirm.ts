@@ -7,7 +7,7 @@ export interface Terminal {
   readonly output: NodeJS.WritableStream;
   /** Whether input is interactive. */
   readonly answers: boolean;
-  /** In raw mode Ctrl-C arrives as input and raises no signal. */
+  /** Called on Ctrl-C at a prompt, where the terminal is in raw mode and raises no signal. */
   readonly onCtrlC: () => void;
   /** Cancels the prompt. */
   readonly signal: AbortSignal;

@@ -8,7 +8,7 @@ export interface Interrupts extends Disposable {
   readonly first: AbortSignal;
   /** Aborts on the second request. */
   readonly second: AbortSignal;
-  /** Runs work, during which messages describe the next safe point as `safePoint`: `when no node is out`. */
+  /** Runs `work`. If the user interrupts meanwhile, the message names `safePoint` as the moment of stopping, such as `when no node is out`. */
   until<Value>(safePoint: string, work: () => Promise<Value>): Promise<Value>;
 }
 

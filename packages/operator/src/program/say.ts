@@ -9,7 +9,7 @@ export interface OutputRecorder {
   readonly onEvent: (event: RunEvent) => void;
 }
 
-/** A process runs one command and has one standard output, so it has at most one recorder. */
+/** The active output recorder. There is at most one, because a process runs one command and has one standard output. */
 let recorder: OutputRecorder | undefined;
 
 /** Reserves standard output for the caller, and passes the command's output to it until disposed. */

@@ -82,7 +82,7 @@ export function judgeMachine(
   return of([...unit, ...data, ...ofCompanions, ...judgeOtherServers(server, servers, services), ...harms]);
 }
 
-/** The version in Amazon Linux 2 and RHEL 7, and the oldest whose options the scripts are tested with. */
+/** The oldest supported systemd version: that of Amazon Linux 2 and RHEL 7, and the oldest that the scripts are tested with. */
 const oldestSystemd = 219;
 
 function judgeSystemd({ systemd = oldestSystemd }: MachineFacts): readonly Finding[] {

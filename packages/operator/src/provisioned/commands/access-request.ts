@@ -7,7 +7,7 @@ export type AccessRequest =
   | {
       readonly does: 'issue';
       readonly wanted: AccessWanted;
-      /** New folder for the files. Undefined names it after the application. */
+      /** The folder to create for the credential files. If undefined, it is named after the application. */
       readonly folder: string | undefined;
     };
 
@@ -18,7 +18,7 @@ export interface AccessOptions {
   readonly out?: string;
 }
 
-/** Not every service can revoke certificates, so they are short-lived. */
+/** The default lifetime of application credentials. It is short, because not every service can revoke certificates. */
 const defaultDays = 90;
 const mostDays = 365;
 

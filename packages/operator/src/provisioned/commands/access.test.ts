@@ -81,7 +81,7 @@ test('an existing folder is refused, and a refused request leaves no folder', as
   expect(await readdir(session.folder)).toEqual(['there']);
 });
 
-// Safety rule: the operator would assume that the prefix is enforced.
+// Safety rule: without a confirmation prompt, the operator would assume that the application is restricted to its key prefix.
 test('without authentication, issuing credentials needs confirmation that the application gets full access', async () => {
   const { access: service, names } = given(false);
   const { session, said } = sessionWith(service);

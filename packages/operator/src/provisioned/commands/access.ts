@@ -23,7 +23,7 @@ import { isPortOpen } from '../rollout/outputs.js';
 /** The confirmation prompt and the output of `access`. */
 export interface AccessDialog {
   readonly confirm: (question: string) => Promise<boolean>;
-  /** Undefined writes issued credentials to files. */
+  /** Receives the result for `--json`. If undefined, issued credentials are written to files instead. */
   readonly answer: ((data: unknown) => void) | undefined;
 }
 
@@ -103,7 +103,10 @@ function sayClosed({ release, say, typed }: ClusterSession, description: Cluster
   say(`No application can connect yet, because port ${String(port)} is closed. Open it: ${open}`);
 }
 
-/** Creates the folder first: issued credentials exist nowhere else, and would be lost without it. */
+/**
+ * Issues credentials into a new folder. The folder is created first, because the credentials exist nowhere else and would be lost if that
+ * failed.
+ */
 async function intoNewFolder(
   folder: string,
   give: () => Promise<AccessIssued>,

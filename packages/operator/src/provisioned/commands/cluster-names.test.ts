@@ -102,7 +102,7 @@ test.each([
 test('applying a stack records the service, also over a record that has no resources left', async () => {
   const { session, store } = named('orders', volumesOf({ cluster: 'billing' }));
   store.objects.set(record, 'etcd\n');
-  // The fake Terraform writes no state, so the command fails after the claim.
+  // The command fails because the fake Terraform writes no state, but only after it has recorded the cluster's service.
   await applyStack(session).catch(() => undefined);
   expect(store.objects.get(record)).toBe('consul\n');
 });

@@ -20,7 +20,7 @@ export interface ClusterResources {
   readonly things: readonly Resource[];
   /** Names of roles and instance profiles of this region. */
   readonly roles: readonly string[];
-  /** Roles whose region is unknown. They are not removed. */
+  /** IAM roles whose region is unknown, which are therefore not removed. */
   readonly unplacedRoles?: readonly string[];
   /** Names of secrets, by their cluster: `consul/gossip-key`. */
   readonly secrets: readonly string[];
@@ -34,7 +34,7 @@ export async function listClusterResources(
   { environment, cluster }: ResourceScope,
 ): Promise<ClusterResources> {
   const { clients, stateBucket: bucket } = at;
-  // Safety rule: a backup outlives its cluster, and goes only with a whole throwaway environment.
+  // Safety rule: a backup outlives its cluster, and is deleted only with a whole throwaway environment.
   const isOurs = (one: Resource): boolean =>
     cluster === null || (one.cluster === cluster && one.backup === undefined);
   const below = (folder: string): Promise<readonly string[]> =>
@@ -70,7 +70,7 @@ async function secretsOf(
     const names = await new ClusterSecrets(ssm, { environment, cluster: one })
       .list()
       .catch((error: unknown) => {
-        // Older IAM policies cover only the nodes' folder.
+        // A denied read of the other SSM folders counts as empty, because older IAM policies cover only the nodes' folder.
         const isDenied = error instanceof Error && error.name === 'AccessDeniedException';
         if (isDenied && one !== nodes) return [];
         throw error;
@@ -98,7 +98,8 @@ export function holdsData({ kind, node }: Pick<Resource, 'kind' | 'node'>): bool
 
 /** The key pairs that an environment no longer needs once the cluster `gone` is destroyed. Pure. */
 export function orphanedKeys(things: readonly Resource[], gone: string): readonly Resource[] {
-  // EC2 lists deleted resources for a while, so only those of other clusters count.
+  // A key pair is in use only if another cluster has resources. The destroyed cluster's are ignored, because EC2 keeps listing them for a
+  // while.
   const isUsed = things.some(({ cluster }) => cluster !== undefined && cluster !== gone);
   return isUsed ? [] : things.filter(({ kind }) => kind === 'key-pair');
 }
@@ -118,7 +119,7 @@ export function splitForDestroy(
       ...secrets.filter(isOutput).map((name) => `parameter ${name}`),
       ...(deleteData ? keys : []),
     ],
-    // Secrets are useless without the data.
+    // Secrets are kept or deleted together with the data volumes, because they are useless without the data.
     staying: deleteData ? [] : [...kept, ...keys],
   };
 }

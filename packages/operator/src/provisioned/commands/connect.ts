@@ -8,7 +8,7 @@ import { accessContext } from '../stack/cluster-secrets.js';
 import { withTunnel, type ConnectRequest } from '../../tunnel/with-tunnel.js';
 import { dialMember, leaderPosition } from '../../tunnel/dial-member.js';
 
-/** Each attempt waits a few seconds for the SSH login, which continues meanwhile. Through a bastion, the first login outlasts one attempt. */
+/** How many times `connect` waits for the SSH login, a few seconds each. Through a bastion, the first login takes longer than one attempt. */
 const tries = 5;
 
 /**
@@ -43,7 +43,10 @@ export async function connect(
   return await withTunnel(reached, { ...request, say, stop: interrupts.first });
 }
 
-/** Includes passwords only if authentication is on: otherwise the service would reject them. */
+/**
+ * Reads the secrets for the user's client. Passwords are included only if authentication is on, because the service would otherwise reject
+ * them.
+ */
 async function secretsFor(
   session: ClusterSession,
   description: ClusterDescription,
@@ -58,7 +61,7 @@ async function secretsFor(
   ]);
 }
 
-/** One reachable instance is enough: the others may be about to be replaced. */
+/** Waits until SSH reaches any one instance. That is enough, because the others may be about to be replaced. */
 async function enter(
   reach: ClusterConnection,
   at: { readonly port: number; readonly description: ClusterDescription; readonly next: string },

@@ -16,7 +16,7 @@ import type { ClusterSummary } from '../rollout/summary.js';
 /** The result of `create --json`. */
 export interface Created {
   readonly cluster: ClusterSummary;
-  /** Null if there was nothing to do, or an earlier run was resumed. */
+  /** The duration of each phase; null if there was nothing to do, or an earlier run was resumed. */
   readonly took: CreationTime | null;
 }
 
@@ -27,7 +27,7 @@ export async function create(
   cautions: readonly string[] = [],
 ): Promise<ExitCode> {
   const began = performance.now();
-  // An unusable SSH key is found before anything is created.
+  // Checks the SSH key first, so that an unusable one is reported before anything is created.
   await session.login();
   const untimed = (summary: ClusterSummary): void => answer({ cluster: summary, took: null });
   const cluster = await readProvisioned(session, { onCreated: untimed });
@@ -37,7 +37,7 @@ export async function create(
   if (action.intent === 'heal') await checkRollout(cluster, request);
   else {
     await checkAccount(accountCheckOf(session), cluster.stack, session.say);
-    // Data and secrets may be left from a destroyed cluster.
+    // Even a new cluster is checked for an image without authentication, because it may reuse data and secrets left from a destroyed one.
     await refuseWeakerAccess(secretsOf(session), session.release, session.typed);
     await chooseSpec(session, cluster.stack);
   }
@@ -53,7 +53,7 @@ export async function create(
   const planned = await planRollout(target, request);
   if (planned.kind === 'nothing-to-do') {
     session.say(`nothing to do: ${planned.because.join('; ')}`);
-    // A command that was killed right after its run has not done these steps.
+    // Runs the final steps anyway, because a command that was killed right after creating the nodes has not done them.
     untimed(await finishCreation(session, applied.description));
     return 0;
   }

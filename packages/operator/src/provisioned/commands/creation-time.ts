@@ -7,11 +7,11 @@ export interface CreationTime {
   readonly terraformCalls: number;
   /** From an instance's launch until it is observed to have passed its image's test. */
   readonly bootMs: number;
-  /** Waiting for a volume, an address or the service after all instances were up. */
+  /** Time spent waiting for a volume, an address or the service after all instances were up. */
   readonly serviceMs: number;
-  /** Checking that healthy nodes stay healthy. */
+  /** The bake time, spent checking that healthy nodes stay healthy. */
   readonly watchedMs: number;
-  /** The remainder: observing, planning and recording. */
+  /** The remaining time, spent observing, planning and recording. */
   readonly restMs: number;
 }
 
@@ -44,7 +44,7 @@ function shareOf(step: StepName): Share {
   return step === 'launch' || step === 'test-replacement' ? 'boot' : 'service';
 }
 
-/** Booting takes precedence, because the service also waits for instances. */
+/** The phases by precedence, for time in which several overlap. Booting comes first, because the service also waits for instances. */
 const inOrder: readonly Share[] = ['boot', 'service', 'watched'];
 
 /** Accumulates a run's time by phase from its events. */
@@ -55,7 +55,7 @@ export class TimeSplit {
 
   hear(event: RunEvent): void {
     const told = event.kind === 'recorded' ? event.entry.at : event.at;
-    // An observation is older than the facts that were recorded after it.
+    // Keeps time from going backwards, because an observation's timestamp may be older than journal entries that were already seen.
     const at = Math.max(told, this.#since ?? told);
     const shares = new Set(this.#underWay.values());
     const share = inOrder.find((one) => shares.has(one));

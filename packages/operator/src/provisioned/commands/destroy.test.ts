@@ -51,7 +51,7 @@ function holding(NetworkInterfaces: readonly object[], more: AwsAnswers = {}): A
 const own = { NetworkInterfaceId: 'eni-1', Attachment: { InstanceId: 'i-1', DeleteOnTermination: true } };
 const refused = { deleteData: false, confirm: () => Promise.resolve(false) };
 
-// Safety rule: otherwise the instances would already be gone when Terraform fails on a subnet that is in use.
+// Safety rule: without this check, the instances would already be terminated when Terraform fails to delete a subnet that is in use.
 test('nothing is terminated while the VPC contains foreign resources, and each is named', async () => {
   const others = [
     { NetworkInterfaceId: 'eni-2', Description: 'VPC Endpoint Interface vpce-1' },
@@ -109,7 +109,7 @@ test.each([
   },
 );
 
-// Safety rule: IAM deletes no role that has a policy, so Terraform would fail when the machines are gone.
+// Safety rule: IAM refuses to delete a role that has a policy attached, so Terraform would fail after the instances are terminated.
 test('foreign policies are detached from the role before Terraform removes it', async () => {
   const done: string[] = [];
   const { session } = onAws({

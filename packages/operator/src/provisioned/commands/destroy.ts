@@ -127,7 +127,10 @@ async function takeDown(leased: LeasedSession, deleteData: boolean): Promise<voi
   await endRunPointer(session, deleteData);
 }
 
-/** Runs Terraform's part. Terraform must work before any instance is terminated, and resources to keep are removed from its state. */
+/**
+ * Destroys the instances and the Terraform stack. Terraform must plan successfully before any instance is terminated, and resources to keep
+ * are removed from its state.
+ */
 async function destroyStack(
   leased: LeasedSession,
   what: {
@@ -142,7 +145,8 @@ async function destroyStack(
     ...currentSpec(session, description, deleteData),
     ...(state.role === null ? {} : { roleName: state.role }),
   };
-  // After this, only the volumes' tags record the CIDR block. An earlier version may have left a wrong one.
+  // Tags the kept volumes with the VPC's CIDR block, which nothing else records after the destroy. An earlier Moult version may have left a
+  // wrong tag.
   if (!deleteData && state.description !== null)
     await tagVolumesWithBlock(session.clients, target, [...volumesIn(state).values()]);
   const workspace = workspaceOf(leased);
@@ -159,12 +163,12 @@ export async function destroyStackResources(
     deleteData,
   }: { readonly state: Pick<StackState, 'addresses' | 'role'>; readonly deleteData: boolean },
 ): Promise<void> {
-  // Planning takes the state lock, even a stale one, so that a conflict shows before the instances are gone. Terraform cannot plan a destroy while
-  // volumes to keep are in its state.
+  // Plans first, so that a conflict on the state lock shows before the instances are terminated. If data is kept, it is a normal plan,
+  // because Terraform cannot plan a destroy while protected volumes are in its state.
   const first = await stack.plan({ destroy: deleteData });
   await terminateInstances(session, signals.leave);
   if (!deleteData) await stack.forget([...volumesIn(state).keys()]);
-  // Other tools attach policies to roles, and IAM refuses to delete a role that has one.
+  // Detaches all policies from the instance role, because other tools may have attached some and IAM refuses to delete a role that has one.
   if (state.role !== null) await detachPolicies(session.clients.iam, state.role);
   const plan = deleteData ? first : await stack.plan({ destroy: true });
   session.say(`terraform: ${countChanges(plan.changes)}`);
@@ -223,7 +227,7 @@ async function removeRest(session: ClusterSession, deleteData: boolean, signal: 
     return;
   }
   const { things, roles, secrets, unplacedRoles = [] } = await listOwnResources(session);
-  // Only if outputs exist: older IAM policies do not allow the call.
+  // Deletes the SSM outputs only if any exist, because older IAM policies do not allow that call.
   if (secrets.some(isOutput)) await secretsOf(session).outputs.deleteAll();
   for (const thing of things.filter((one) => !holdsData(one))) {
     say(`removing ${thing.kind} ${thing.id}`);
@@ -247,7 +251,7 @@ async function removeKeys(session: ClusterSession, signal: AbortSignal): Promise
   }
 }
 
-/** A destroy that was interrupted at the very end may have left the pointer to the last run. */
+/** Clears the pointer to the last run, which a `destroy` that was interrupted at the very end may have left. */
 async function clearRunPointer(session: ClusterSession, deleteData: boolean): Promise<void> {
   const { record } = await new S3CurrentRun(session.clients.s3, recordsLocation(session)).read();
   if (record !== null) await withClusterLease(session, (leased) => endRunPointer(leased.session, deleteData));

@@ -44,7 +44,7 @@ function httpAccount(): { readonly options: SessionOptions; readonly writes: rea
   const handle = ({ method, headers, query, body }: Request) => {
     if (method === 'HEAD' || 'list-type' in query) return reply(200, '<ListBucketResult></ListBucketResult>');
     if (method === 'GET') return reply(404, '<Error><Code>NoSuchKey</Code></Error>');
-    // SSM uses JSON.
+    // Answers SSM requests, which use JSON instead of XML.
     if ('x-amz-target' in headers) return reply(200, '{}');
     const action = new URLSearchParams(body).get('Action') ?? method;
     if (!/^(Describe|Get|List)/.test(action)) writes.push(action);

@@ -25,7 +25,7 @@ const blockTag = {
 test('a new cluster reuses kept volumes in their address block', async () => {
   const { session, store, writes } = accountWithData('192.168.0.0/16');
   store.objects.delete(stateKey);
-  // The lock ends the command after the configuration is written: the fake Terraform cannot create a state.
+  // A fake state lock stops the command once the configuration is written, because the fake Terraform cannot create a state.
   const terraform = fakeTerraform(session, { lockId: 'lock-1' });
   await expect(applyStack(terraform.session)).rejects.toMatchObject({ exitCode: 3 });
   expect(terraform.specs).toMatchObject([{ cidr: '192.168.0.0/16', adopt: { 'consul-1': 'vol-0a' } }]);

@@ -20,7 +20,7 @@ export async function plan(session: ClusterSession, answer: (plan: unknown) => v
 
 /** Upgrades the cluster to the session's release, or resumes an upgrade. */
 export async function upgrade(session: ClusterSession): Promise<ExitCode> {
-  // An unusable SSH key is found before anything is changed.
+  // Checks the SSH key first, so that an unusable one is reported before anything is changed.
   await session.login();
   return upgradeCluster(await readProvisioned(session));
 }

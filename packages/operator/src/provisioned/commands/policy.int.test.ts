@@ -18,7 +18,7 @@ afterAll(async () => {
 
 let created = 0;
 
-/** The local cloud passes this call to moto, whose validator is independent of Moult. */
+/** Calls IAM CreatePolicy. The local cloud passes it to moto (an AWS emulator), whose policy validator is independent of Moult. */
 function createPolicy(policy: object): Promise<unknown> {
   created += 1;
   const input = { PolicyName: `policy-${String(created)}`, PolicyDocument: JSON.stringify(policy) };
@@ -79,7 +79,7 @@ describe.each([
     const parts = policyParts(policy);
     expect(parts.flatMap(({ Statement }) => Statement)).toEqual(policy.Statement);
     for (const part of parts) {
-      // moto does not enforce the size limit.
+      // The size limit is asserted here, because the IAM emulator does not enforce it.
       expect(JSON.stringify(part).length).toBeLessThanOrEqual(6_144);
       await createPolicy(part);
     }

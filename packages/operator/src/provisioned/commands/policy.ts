@@ -17,7 +17,7 @@ import { policyToPrint } from '../../program/policy-parts.js';
 
 /** The options of `policy`. */
 export interface PolicyRequest {
-  /** Twelve digits. Default: the account of the credentials, or any account without credentials. */
+  /** The twelve-digit AWS account id. Default: that of the current credentials, or a wildcard if there are none. */
   readonly account?: string;
   /** Number of the part to print, from 1. Omit for the whole policy. */
   readonly part?: string | undefined;

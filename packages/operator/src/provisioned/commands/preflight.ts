@@ -110,7 +110,7 @@ export async function findingsOf(
   return [...account, ...own];
 }
 
-/** The capacity that the cluster still needs. Unreadable resources count as missing, and the quota check warns about them. */
+/** Determines how many VPCs and instances the cluster still needs. Resources that cannot be read count as missing. */
 async function needOf(
   at: Pick<ClusterSession, 'config' | 'release' | 'clients' | 'stateBucket'>,
 ): Promise<Need> {

@@ -37,7 +37,7 @@ export async function installRelease(
   return folder === undefined ? fromRegistry(release, say) : fromFolder(release, folder, say);
 }
 
-/** The folder holds built releases in the repository's layout. */
+/** Provides a release from a folder that holds built releases in the repository's layout. */
 async function fromFolder(
   { name, package: published }: ClusterRelease,
   folder: string,
@@ -71,7 +71,7 @@ async function fromRegistry(
   const folder = await mkdtemp(join(tmpdir(), 'moult-previous-'));
   const what = `${packageName}@${version}`;
   await writeFile(join(folder, 'package.json'), '{ "private": true }\n');
-  // npm reads a project's registries and credentials only from the `.npmrc` in its own folder.
+  // Copies the project's `.npmrc` into the install folder, because npm reads a project's registries and credentials only from there.
   await copyFile('.npmrc', join(folder, '.npmrc')).catch(() => undefined);
   const args = ['install', '--no-audit', '--no-fund', '--ignore-scripts', '--loglevel=error', what];
   const { execa } = await import('execa');
@@ -122,7 +122,7 @@ function runnerOf({
       stderr: 'pipe',
       reject: false,
       buffer: false,
-      // Ctrl-C reaches only this process, which forwards each interrupt once.
+      // The child gets its own process group, so that Ctrl-C reaches only this process, which forwards each interrupt once.
       detached: true,
     });
     const pass = (): void => void child.kill('SIGINT');

@@ -16,7 +16,7 @@ import { type ClusterResources, listClusterResources } from './cluster-resources
 /** The cluster or environment to remove completely. */
 export interface RemovalTarget {
   readonly environment: string;
-  /** Null removes the whole environment, which is allowed only for a throwaway one. */
+  /** The cluster to remove. Null removes the whole environment, which is allowed only for a throwaway one. */
   readonly cluster: string | null;
   readonly clients: Clients;
   readonly stateBucket: string;
@@ -27,11 +27,11 @@ export interface RemovalTarget {
 /** Removes all tagged resources, including data, and all records. Does not depend on Terraform's state, so it works after any failure. Idempotent. */
 export async function removeEnvironment(target: RemovalTarget): Promise<void> {
   const remains = await listClusterResources(target, target);
-  // Tagged resources go last, so that a sweep still finds the environment if this is killed.
+  // Tagged EC2 resources are removed last, so that `sweep` still finds the environment if this command is killed.
   await removeSecrets(target, remains);
   await removeRecords(target);
   await removeInstances(target, remains.things);
-  // Listed again, because attached volumes are only free now.
+  // The resources are listed again, because volumes can be deleted only now that their instances are gone.
   await removeResources(target, (await listClusterResources(target, target)).things);
   for (const name of remains.roles) await removeInstanceRole(target.clients.iam, name);
   for (const line of unplacedLines(remains.unplacedRoles ?? [])) target.say(line);
@@ -45,7 +45,7 @@ async function removeSecrets(
   for (const cluster of clusters) await new ClusterSecrets(clients.ssm, { environment, cluster }).deleteAll();
 }
 
-/** In parallel, because each waits for its instance to shut down. */
+/** Terminates the instances in parallel, because each call waits for its instance to shut down. */
 async function removeInstances(
   { clients, signal }: RemovalTarget,
   things: readonly Resource[],
@@ -78,12 +78,13 @@ async function removeRecords({
   const below = cluster === null ? [`moult/${environment}/`] : recordsOf(environment, cluster);
   for (const prefix of below) await removeObjects(clients.s3, { bucket, prefix });
   const states = `terraform/${environment}/`;
-  // Exact names, because `consul` is also a prefix of `consul-2`.
+  // One cluster's state is removed by exact key, because a prefix such as `consul` would also match `consul-2`.
   const names = cluster === null ? [states] : [`${states}${cluster}.tflock`];
   for (const prefix of names) await removeObjects(clients.s3, { bucket, prefix });
   if (cluster !== null) await removeObject(clients.s3, { bucket, key: `${states}${cluster}` });
   for (const { key } of await strayStates(clients.s3, { bucket, environment, cluster })) {
-    // The IAM policy may cover only the cluster's own state. The stray one is then reported and kept.
+    // A state file under an unexpected key is reported and kept if it cannot be deleted, because the IAM policy may cover only the
+    // cluster's own state.
     await removeObject(clients.s3, { bucket, key }).catch((error: unknown) => {
       say(`s3://${bucket}/${key} stays: ${errorMessage(error)}`);
     });

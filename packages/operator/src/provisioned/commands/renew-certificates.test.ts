@@ -81,7 +81,8 @@ test('an interrupted stage is finished first, even if the rotation is being undo
   expect(await go(renewalOf(steps), 'back')).toEqual({ edition: 3, stage: 'a', writing: null });
 });
 
-// Safety rule: the second of two commands has not verified that every node has the stage that the first one wrote.
+// Safety rule: if two commands rotate at once, the slower one must stop, because it has not verified that every node has the stage that the
+// other one wrote.
 test('a command that was overtaken writes nothing', async () => {
   const { session } = groundHere();
   const steps: string[] = [];
@@ -103,7 +104,8 @@ test('a refused stage is not recorded, so that the rotation can still be undone'
   expect(await readSecretsNote(recordsOf(session))).toEqual(note);
 });
 
-// Safety rule: a confirmation from before the new files exist would lock out every application that waits for them.
+// Safety rule: `--applications-ready` given before the new certificate files exist must not count, or applications without these files
+// would be locked out.
 test('--applications-ready applies only to the stage at which it was given', async () => {
   const { session } = groundHere();
   const told: string[] = [];

@@ -101,7 +101,7 @@ function lacks(what: Renewing): string {
 export async function inStages(
   first: SecretsNote,
   by: {
-    /** Returns 0 if every node has the stored secrets and the cluster is healthy. */
+    /** Rolls the stored secrets out. Returns 0 if every node has them and the cluster is healthy. */
     readonly bring: () => Promise<ExitCode>;
     readonly write: (note: SecretsNote) => Promise<SecretsNote>;
   },
@@ -121,7 +121,8 @@ async function rollOutSecrets(session: ClusterSession): Promise<ExitCode> {
     const cluster = await readProvisioned(session);
     const action = decideAction('renew-certificates', cluster);
     if (action.kind === 'roll') return rollOut(cluster, upgradeRequest(cluster));
-    // The unfinished run may be older than the secrets, so only a fresh plan proves that every node has them.
+    // Resumes the unfinished run and then plans again, because that run may be older than the secrets and only a fresh plan proves that
+    // every node has them.
     const code = await resumeRun(cluster, action.record);
     if (code !== 0) return code;
   }

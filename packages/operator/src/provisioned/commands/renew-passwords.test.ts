@@ -19,7 +19,7 @@ function sessionWith(renewPasswords?: Renew): {
   return { session: { ...session, release, interrupts: neverInterrupted() }, said };
 }
 
-// Safety rule: a run in progress has authenticated with the old passwords, and holds the lease.
+// Safety rule: passwords are rotated under the lease, because a run in progress still authenticates with the old ones.
 test("passwords are rotated under the cluster's lease, and their location is printed", async () => {
   const held: string[] = [];
   const { session, said } = sessionWith(async (place) => {

@@ -63,7 +63,7 @@ export async function replace(
   return startRun(cluster, { target, planned, last: cluster.last });
 }
 
-/** The cluster's own spelling of the names, without duplicates. */
+/** Validates the requested node names, and returns them in the cluster's own letter case, without duplicates. */
 function knownNodes(asked: readonly string[], { nodes }: ClusterDescription): readonly string[] {
   const names = nodes.map(({ name }) => name);
   const unknown = asked.filter((one) => !names.some((name) => name.toLowerCase() === one.toLowerCase()));
@@ -73,7 +73,10 @@ function knownNodes(asked: readonly string[], { nodes }: ClusterDescription): re
   throw CommandFailed.of('invalid-input', 1, because);
 }
 
-/** The volumes that Terraform will create for the named nodes, under the ids of the missing ones. */
+/**
+ * Simulates the blank volumes that Terraform will create for the named nodes, so that the repair can be planned first. They use the ids of
+ * the missing volumes.
+ */
 function blankVolumes(
   { nodes }: ClusterDescription,
   { cloud }: Observation,

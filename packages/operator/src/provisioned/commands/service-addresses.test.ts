@@ -52,7 +52,7 @@ async function createWithKeptVolume(tags: Readonly<Record<string, string>>) {
     DescribeVolumesCommand: { Volumes: [volume] },
   });
   store.objects.delete(stateKey);
-  // The lock ends the command after the configuration is written: the fake Terraform cannot create a state.
+  // A fake state lock stops the command once the configuration is written, because the fake Terraform cannot create a state.
   const { session, specs } = fakeTerraform(account.session, { lockId: 'lock-1' });
   const config = { ...session.config, subnets, publicAddresses: 'yes' } as const;
   const error: unknown = await applyStack({ ...session, config }).catch((reason: unknown) => reason);

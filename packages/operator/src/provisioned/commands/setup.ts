@@ -27,7 +27,7 @@ import { recordResult } from '../../program/say.js';
 export interface SetupParts {
   readonly cloud: CloudAccess;
   readonly region: string;
-  /** Omit for the account's default bucket name. */
+  /** The name of the state bucket. Omit for the account's default name. */
   readonly stateBucket?: string;
   /** ARN of the policy that bounds the role of the default instance profile. */
   readonly permissionsBoundary?: string;
@@ -78,7 +78,10 @@ async function existing({ iam }: Clients): Promise<readonly ('role' | 'profile')
   return [...(found.role ? (['role'] as const) : []), ...(found.profile ? (['profile'] as const) : [])];
 }
 
-/** The bucket's existing configurations. Others may have set them, and S3 keeps one shared list per kind. */
+/**
+ * Lists which of the encryption and lifecycle configurations the bucket already has, so that Terraform imports them. S3 keeps one of each,
+ * and the user may have set them.
+ */
 async function bucketRules(
   { s3 }: Clients,
   Bucket: string,
@@ -132,7 +135,8 @@ async function apply(
   } catch (error) {
     const holder = lockHolderIn(error);
     if (holder === undefined) throw error;
-    // A setup records no owner, so the lock cannot be proved stale. The operator must decide.
+    // `setup` does not record which process holds Terraform's state lock, so it cannot prove that the lock is stale. The operator must
+    // decide.
     throw CommandFailed.of(
       'state-locked',
       3,

@@ -18,7 +18,7 @@ import { prunableSnapshots } from '../../rollout/prunable-snapshots.js';
 /** An environment that a sweep found. */
 export interface SweptEnvironment {
   readonly environment: string;
-  /** ISO 8601. */
+  /** When the environment expired, in ISO 8601 format. */
   readonly expires: string;
   readonly things: number;
 }
@@ -46,7 +46,7 @@ export async function sweep(
   parts: Omit<RemovalTarget, 'environment' | 'cluster'> & { readonly now: Date; readonly dryRun: boolean },
 ): Promise<readonly SweptEnvironment[]> {
   const { clients, say, now, dryRun } = parts;
-  // Roles of other regions belong to environments whose resources are not visible here.
+  // Only this region's IAM roles are considered, because the other resources of environments in other regions are not visible here.
   const { own, unplaced } = await findClusterRoles(clients, { environment: null, cluster: null });
   const things = [...(await listResources(clients.ec2Reads, null)), ...own];
   for (const line of unplacedLines(unplaced)) say(line);
@@ -119,7 +119,7 @@ export async function pruneLocalSnapshots(
     for (const cluster of await namesIn(join(home, environment))) {
       const all = await listLocalSnapshots(join(home, environment, cluster));
       const old = all.filter((one) => hasExpired(one, session.now().getTime()));
-      // Safety rule: an unfinished run keeps its snapshots, which have no date yet.
+      // Safety rule: snapshots get their expiry date only when their run ends, so undated ones are kept while a run may be unfinished.
       const isHeld =
         old.some(({ kind }) => kind === 'undated') && (await mayBeRunning(session, environment, cluster));
       const going = swept.includes(environment)
@@ -133,7 +133,10 @@ export async function pruneLocalSnapshots(
     }
 }
 
-/** The records of an adopted cluster may be in another bucket, and the IAM policy may cover only one cluster. */
+/**
+ * Whether a cluster may have an unfinished run. It assumes so if the records cannot be read: an adopted cluster's may be in another bucket,
+ * and the IAM policy may cover only one cluster.
+ */
 function mayBeRunning(session: ClusterSession, environment: string, cluster: string): Promise<boolean> {
   if (environment === adoptedEnvironment) return Promise.resolve(true);
   return planUnderWay({ ...session, config: { ...session.config, cluster } }, environment).then(

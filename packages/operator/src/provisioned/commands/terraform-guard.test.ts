@@ -37,7 +37,7 @@ test('a plan that only replaces a route is applied', async () => {
 test('the plan command refuses changes that an upgrade would refuse', async () => {
   const account = recordedSession({ DescribeInstancesCommand: { Reservations: [{ Instances: instances }] } });
   const { session, commands } = fakeTerraform(account.session, { changes });
-  // With SSH closed to this address, the command does not query the members.
+  // Uses an operator address to which SSH is closed, so that the command does not query the members.
   const config = { ...session.config, operatorCidr: '10.7.0.9/32' };
   await expect(plan({ ...session, config }, () => undefined)).rejects.toMatchObject({ exitCode: 4 });
   expect(commands()).toEqual(['init', 'plan']);

@@ -85,7 +85,10 @@ async function refuseUnsupportedVersions(parts: SessionOptions, previous: Cluste
   }
 }
 
-/** @throws {CommandFailed} (4) if the service cannot upgrade between the versions in one step. */
+/**
+ * Checks that the service can upgrade between two versions in one step.
+ * @throws {CommandFailed} (4) if it cannot.
+ */
 function refuseStep({
   release,
   previous,
@@ -127,7 +130,7 @@ async function createBy(
     await writeFile(identity, login.privateKey, { mode: 0o600 });
     const { lifetime, cloud, config } = session;
     const expires = lifetime.kind === 'throwaway' ? { MOULT_EXPIRES: lifetime.expires } : {};
-    // An explicit image id belongs to the new release, not the previous one.
+    // Clears `MOULT_IMAGE_ID`, because an explicit image id is meant for the new release and not the previous one.
     const variables = { ...asVariables(config), MOULT_IMAGE_ID: '' };
     const env = { ...cloud.env, ...variables, ...expires, MOULT_IDENTITY_FILE: identity };
     return await run('create', { ...env, MOULT_HOME: join(folder, 'home') });

@@ -24,7 +24,8 @@ const expected = {
   expires,
 };
 
-// Safety rule: otherwise a test would claim production's DNS record, and a killed test would leave records and reservations behind.
+// Safety rule: with DNS settings, a throwaway cluster would take over production's record, and a killed test would leave records and
+// reservations behind.
 test('a throwaway cluster has no DNS records and no address reservations', () => {
   expect(throwawayConfig(production, 'test-1', expires)).toEqual(expected);
 });

@@ -23,7 +23,7 @@ export interface Throwaway {
 /** How to log in to a kept environment, and how to remove it. */
 export interface KeptEnvironment {
   readonly environment: string;
-  /** The SSH user of its instances. */
+  /** The SSH user of the environment's instances. */
   readonly loginUser: string;
   /** File of the private key, which exists nowhere else. */
   readonly identity: string;
@@ -39,7 +39,10 @@ export interface OpenThrowaway extends Throwaway {
   readonly remove: (how?: Removal) => Promise<void>;
 }
 
-/** `destroy`, the default, runs the command of that name first. `by-tags` does not start Terraform, which saves about 20 s. */
+/**
+ * How an environment is removed. `destroy`, the default, runs that command first. `by-tags` deletes tagged resources without Terraform,
+ * which saves about 20 s.
+ */
 type Removal = 'destroy' | 'by-tags';
 
 /** Generates a unique environment name. */
@@ -48,8 +51,8 @@ export function throwawayName(): string {
 }
 
 /**
- * Derives a throwaway environment's configuration, without DNS records and address reservations. A record would be production's, and neither has tags
- * that a sweep could find. Pure.
+ * Derives a throwaway environment's configuration. It has no DNS records, which would overwrite production's, and no address reservations;
+ * neither has tags that `sweep` could find. Pure.
  */
 export function throwawayConfig(from: Config, environment: string, expires: string): Config {
   const config: { -readonly [Key in keyof Config]: Config[Key] } = {
@@ -58,7 +61,7 @@ export function throwawayConfig(from: Config, environment: string, expires: stri
     keyPair: environment,
     expires,
   };
-  // The previous release, which creates the cluster in `test-upgrade`, may predate cluster names.
+  // The cluster name is dropped, because the previous release, which creates the cluster in `test-upgrade`, may not support cluster names.
   delete config.cluster;
   delete config.hostedZone;
   delete config.domain;
@@ -76,12 +79,13 @@ export async function openThrowaway(
   const login = newLoginKey(environment);
   const config = throwawayConfig(parts.config, environment, expires);
   const auth = { kind: 'key', privateKey: login.privateKey } as const;
-  // Printed commands must override a name from the flags, the variables or the configuration file.
+  // If the user configured a cluster name, suggested commands pass `--cluster` to override it, because a throwaway cluster is named after
+  // its service.
   const named = parts.config.cluster === undefined ? {} : { '--cluster': parts.release.service.name };
   const session = await openSession({
     ...parts,
     config,
-    // The checks are meant for the real cluster.
+    // Hooks, alarms and approvals are disabled, because they are meant for the real cluster.
     checks: undefined,
     auth,
     typed: parts.typed.within(environment, { '--key-pair': environment, ...named }),
@@ -118,7 +122,7 @@ export function sayFailed({ say }: Pick<ClusterSession, 'say'>, error: unknown):
   say(`failed: ${errorMessage(error)}`);
 }
 
-/** Saves the private key, which exists nowhere else. */
+/** Keeps a throwaway environment: saves its SSH private key, which exists nowhere else, and returns the commands for using it. */
 async function keep({ session, login }: Throwaway): Promise<KeptEnvironment> {
   const { environment } = session.config;
   const folder = dirname(session.folder);

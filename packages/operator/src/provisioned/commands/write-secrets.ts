@@ -12,7 +12,7 @@ import { allowedOperatorSecrets } from '../stack/cluster-secrets.js';
 import { isSettled, readSecretsNote, type SecretsNote, writeSecretsNote } from '../stack/secrets-note.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 
-/** Forward to new secrets, or back to those from before the rotation. */
+/** The direction of a rotation: forward to new secrets, or back to those from before it. */
 export type RenewalDirection = Parameters<Rotation['next']>[1];
 
 /** A rotation and its progress as last read by the command. */
@@ -20,7 +20,7 @@ interface Renewal {
   readonly renewal: Rotation;
   readonly note: SecretsNote;
   readonly direction: RenewalDirection;
-  /** The stage at which the operator confirmed that applications have the files for the next one. Omit if unconfirmed. */
+  /** The rotation stage at which the operator confirmed that applications have the new files (`--applications-ready`). Omit if unconfirmed. */
   readonly readyAt?: string | null;
 }
 
@@ -52,21 +52,24 @@ async function describe(session: ClusterSession): Promise<ClusterDescription> {
   throw new Error(`s3://${at.bucket}/${at.key} does not describe the cluster any more`);
 }
 
-/** Records the stage before its first secret is written and after its last. A stage that fails its check is not recorded. */
+/**
+ * Writes the secrets of the next rotation stage, and records its progress before the first secret and after the last. A stage that fails
+ * its check is not recorded.
+ */
 async function writeStage(
   session: ClusterSession,
   what: Renewal & { readonly description: ClusterDescription },
 ): Promise<{ readonly note: SecretsNote; readonly inUse: 'changed' | 'unchanged' }> {
   const { renewal, direction, description } = what;
   const { edition, stage: from, writing } = what.note;
-  // A started stage is finished regardless of the direction, because instances may have read part of it.
+  // A stage that was interrupted is finished first, even for `--undo`, because instances may have read some of its secrets.
   const to = writing === null ? renewal.next(from, direction) : writing.to;
   await using opened = await openObservedCluster(session, description);
   const place = {
     description,
     reach: opened.reach,
     operators: () => allowedOperatorSecrets(secretsOf(session)),
-    // Safety rule: a confirmation from before the new files existed does not apply to them.
+    // Safety rule: `--applications-ready` counts only for the stage at which it was given, and not for files that did not exist yet.
     applications: from !== null && what.readyAt === from ? ('ready' as const) : ('unknown' as const),
     typed: session.typed,
     now: session.now().getTime(),
@@ -81,7 +84,7 @@ async function writeStage(
   return { note, inUse };
 }
 
-/** If another command has advanced the rotation, it has written a stage that not every node has loaded. */
+/** Refuses to continue if another command has advanced the rotation, because not every node may have loaded the stage that it wrote. */
 function refuseOvertaken({ typed }: ClusterSession, seen: SecretsNote, now: SecretsNote): void {
   if (JSON.stringify(seen) === JSON.stringify(now)) return;
   throw CommandFailed.of(

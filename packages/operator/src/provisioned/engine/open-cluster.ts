@@ -48,7 +48,7 @@ export interface RunTarget extends ClusterTarget {
   readonly run: string;
   /** Folder for the service's own snapshots. */
   readonly snapshots: string;
-  /** Without it, the run neither rebuilds members nor tags volumes with their image. */
+  /** The run's plan. If omitted, the run neither rebuilds members nor tags volumes with their image. */
   readonly plan?: Plan;
 }
 
@@ -64,13 +64,13 @@ export interface OpenCluster extends AsyncDisposable {
   readonly reach: ClusterConnection;
 }
 
-/** Snapshots are the only way to roll back once the new version has written, so they are kept for two weeks. */
+/** How long volume snapshots are kept (ms): two weeks. Once the new version has written data, they are the only way to roll back. */
 const keepSnapshotsMs = 14 * 86_400_000;
 
-/** SSH to a running instance takes a second. After this timeout the member counts as unreachable. */
+/** SSH timeout (ms). A running instance responds within a second; after the timeout, the member counts as unreachable. */
 const sshSessionMs = 3_000;
 
-/** Observations within this interval are shared, because all members are queried in parallel. */
+/** How long (ms) one EC2 lookup of the nodes' instances is reused, so that parallel queries of all members share it. */
 const sameMomentMs = 300;
 
 /** SSH sessions to the machines of a cluster: each is opened when it is first needed, and kept until this is disposed. */
@@ -106,7 +106,7 @@ export function clusterLease(
   return new S3Lease(clients.s3, { ...at, name: 'lease.json' }, () => clock.now());
 }
 
-/** Connects the engine to EC2, S3, SSH and a service. Only this function knows all of them. */
+/** Creates the engine's ports for a run, by wiring it to EC2, S3, SSH and the service's driver. */
 export function openCluster(access: RunTarget): OpenCluster {
   const { clients, description, stateBucket: bucket, service } = access;
   const prefix = clusterPrefix(description);

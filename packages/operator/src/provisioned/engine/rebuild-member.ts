@@ -21,7 +21,8 @@ export function memberRebuilder(
   { rebuild, layout, connection: all, guests, instanceOf }: RebuildParts,
   { excused = [], moves }: Pick<Plan, 'excused' | 'moves'>,
 ): NonNullable<Ports['rebuildMember']> {
-  // A healthy node that the plan replaces is in service while another one is rebuilt.
+  // Only nodes that are down are excluded as sources of data. A healthy node that the plan also replaces is still in service during the
+  // rebuild.
   const out = moves.filter(isOut);
   const nodes = all.nodes.filter((name) => !excused.includes(name) && !out.some(({ node }) => node === name));
   const connection = { ...all, nodes };

@@ -12,10 +12,10 @@ export interface ReleaseParts {
   readonly image: Image;
   /** The version every member itself must report afterwards. */
   readonly serviceVersion: string;
-  /** The version that the image runs on data of the previous version. */
+  /** For an image that converts data: the service version that it runs on the old data until the conversion. */
   readonly convertsFrom?: string | undefined;
   readonly strategy: StrategyName;
-  /** Set if the instance type was given explicitly. */
+  /** The EC2 instance type, set only if the operator gave one explicitly. */
   readonly instanceType?: string | undefined;
   /** Overrides of the engine's defaults. */
   readonly settings?: Readonly<Record<string, unknown>>;
@@ -31,7 +31,7 @@ export function releaseOf(description: ClusterDescription, parts: ReleaseParts):
     release: description.release,
     template: description.launchTemplate,
     nodes: nodesOf(description),
-    // Field by field, because the caller's image may have fields that a release does not accept.
+    // The fields are copied one by one, because `parts` may have extra fields that the release schema rejects.
     image: parts.image,
     serviceVersion: parts.serviceVersion,
     ...(parts.convertsFrom === undefined ? {} : { convertsFrom: parts.convertsFrom }),

@@ -3,7 +3,7 @@ import { tagKeys as stacks } from '@moult/cluster-stack';
 import { tagKeys as builders } from '@moult/image-builder';
 import { expect, test } from 'vitest';
 
-/** These packages do not import each other, but must agree on the tags in an account. */
+/** The Terraform stack, the image builder and the AWS adapters do not import each other, but must use the same tag keys. */
 test.each([
   ['the stack', stacks],
   ['the image builder', builders],

@@ -115,14 +115,17 @@ async function permissions(parts: Parts, { description }: Need): Promise<Finding
   return judgePermissions(denied, `required permissions: ${hints.other('policy')}`);
 }
 
-/** A customer managed KMS key is used with the permissions of the caller that launches an instance. */
+/**
+ * Checks the caller's access to the account's default EBS key, because EC2 uses a customer managed KMS key with the permissions of whoever
+ * launches the instance.
+ */
 async function diskEncryption({ clients, identity }: Parts): Promise<Finding> {
   const key = await diskKey(clients.ec2Reads);
   if (key === null) return judgeDiskKey(key, []);
   const policy = diskKeyPolicy(key?.arn ?? '*');
   const all = policy.Statement.flatMap(({ Action }) => Action);
   if (key === undefined) return judgeDiskKey(key, all);
-  // If the simulation is denied, all actions are listed.
+  // If the caller may not run the IAM simulation, all required actions are reported as possibly denied.
   const denied = await deniedActions(clients.iam, { arn: identity.arn, policy }).catch(() => all);
   return judgeDiskKey(key, denied);
 }
@@ -148,7 +151,7 @@ async function dryRunFinding(parts: Parts, need: Need): Promise<Finding> {
   const denied = await deniedCalls(clients.ec2Reads, {
     ...parts.id,
     stack: description === null ? { vpcs: need.vpcs, zone } : null,
-    // Without an image there is nothing to launch yet, which is a finding of its own.
+    // The launch is not tested if there is no image yet. A separate check reports the missing image.
     machine:
       image.kind === 'none' ? null : { imageId: image.image.id, instanceType, from, ...namedSubnet(config) },
   });

@@ -61,7 +61,7 @@ test('only the instances that a cluster still lacks count against the quota', as
     { ...first, InstanceId: 'i-9', CpuOptions: { CoreCount: 3 } },
   ];
   const DescribeInstancesCommand = ({ Filters }: { readonly Filters: readonly unknown[] }): object => ({
-    // A search by tags finds only the first instance.
+    // In this fake account, only the first instance belongs to the cluster, so a search by tags finds only that one.
     Reservations: [{ Instances: Filters.length > 1 ? Instances.slice(0, 1) : Instances }],
   });
   await expect(check(onAws(full({ DescribeInstancesCommand })), description)).rejects.toThrow(
@@ -108,7 +108,7 @@ test('preflight checks the base image of the release, and reports which credenti
 
 const rule = named('UnauthorizedOperation', 'an explicit deny in a service control policy.');
 
-// Safety rule: otherwise Terraform fails midway, and leaves a VPC behind.
+// Safety rule: without this check, Terraform would fail midway and leave a VPC behind.
 test("a create that the organisation's policy denies is refused before anything is created", async () => {
   const DescribeVpcsCommand = { Vpcs: [] };
   const dry = named('DryRunOperation', 'yes');

@@ -4,7 +4,7 @@ import type { Finding } from './finding.js';
 /** The usual upper bound of one command's duration (ms): five nodes on EC2 with the `replace` strategy. */
 const commandMs = 3_600_000;
 
-/** AWS rejects requests with more than five minutes of clock skew. Half of that is a warning. */
+/** The limits on clock skew (ms). AWS rejects requests with more than five minutes of skew; half of that causes a warning. */
 const clockMs = { warning: 150_000, refused: 300_000 };
 
 /** The credentials in use, as the SDK reports them. */
@@ -51,7 +51,10 @@ export function judgeClock(aheadMs: number): Finding {
     : { subject, state, says, next: 'synchronize the clock' };
 }
 
-/** Only warns, because IAM's simulation ignores session policies and organisation policies. Pure. */
+/**
+ * Reports the actions that IAM's policy simulation denies. It only warns, because the simulation ignores session policies and organisation
+ * policies. Pure.
+ */
 export function judgePermissions(denied: readonly string[], next: string): Finding {
   const subject = 'permissions';
   if (denied.length === 0) return { subject, state: 'fine', says: 'all required actions are allowed' };
@@ -72,7 +75,10 @@ export function judgeQuota({ name, limit, used }: Quota, wanted: number): Findin
   };
 }
 
-/** A denied dry run is a refusal, because the command would fail half-way. The denial of a stand-in request is only a warning. Pure. */
+/**
+ * Reports the EC2 dry runs that were denied. A denial is a refusal, because the command would fail midway, but only a warning if the
+ * request had placeholders for the cluster's network and role. Pure.
+ */
 export function judgeCalls(denied: readonly DeniedCall[]): Finding {
   const subject = 'EC2 dry run';
   if (denied.length === 0) return { subject, state: 'fine', says: 'EC2 would accept the requests' };

@@ -20,7 +20,7 @@ interface Has {
   readonly vpcs: number;
   /** Running instances, which count against the account's quota. */
   readonly instances: number;
-  /** Null if the stack is incomplete. */
+  /** The existing cluster; null if its Terraform stack is incomplete. */
   readonly description: ClusterDescription | null;
 }
 
@@ -49,7 +49,7 @@ export function needBeside(
   const nodes = description?.nodes.length ?? asked.nodes ?? defaults.nodes;
   return {
     vpcs: vpcs === 0 && asked.subnets === undefined && description?.network === undefined ? 1 : 0,
-    // A complete cluster needs one more: a node's new instance boots while the old one still serves.
+    // A complete cluster still needs one extra instance, because a node's new instance boots while the old one serves.
     instances: Math.max(1, nodes - instances),
     instanceType: asked.instanceType ?? description?.choices?.instanceType ?? defaults.instanceType,
     description,

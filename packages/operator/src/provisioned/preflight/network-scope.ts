@@ -19,7 +19,7 @@ export function networkScope(
   };
 }
 
-/** A cluster with reservations needs the same permissions to release them. */
+/** Whether the policy must allow address reservations: if they are requested, or if the cluster has some that it may need to release. */
 function mayReserve(asked: Config['reserveAddresses'], has: Has | null): 'yes' | 'no' {
   return asked === 'yes' || has?.network?.reservedAddresses === 'yes' ? 'yes' : 'no';
 }

@@ -4,7 +4,7 @@ import type { Config } from '../../config/config.js';
 
 /** A frozen release of a cluster's infrastructure: its image and its Terraform configuration. */
 export interface ClusterRelease {
-  /** `infra-v1`: name of the command and of the project. */
+  /** The name of the release's command and project, such as `infra-v1`. */
   readonly name: string;
   /** The npm package that a throwaway environment installs to start with this release. */
   readonly package: { readonly name: string; readonly version: string };
@@ -21,11 +21,11 @@ export interface ClusterRelease {
   readonly synthesise: (spec: ClusterSpec, outdir: string) => string;
   /** `tokens`: new clusters require authentication. A cluster upgraded from the previous release is unchanged until an operator enables it. */
   readonly access?: 'tokens';
-  /** Further input of the stack, which no flag sets. */
+  /** Additional Terraform settings, such as tags and the volume type, which only a cluster definition can set. */
   readonly stack?: StackExtras;
   /** Settings that belong to this release. They replace the command's own when a rollback returns to it. */
   readonly config?: Config;
-  /** The source of an upgrade and the target of a rollback. */
+  /** The previous release: an upgrade starts from it, and a rollback returns to it. */
   readonly previous?: ClusterRelease;
 }
 

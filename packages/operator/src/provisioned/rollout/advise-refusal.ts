@@ -22,7 +22,7 @@ const curedByRepair: ReadonlySet<Refusal['kind']> = new Set<Refusal['kind']>([
   'other-node-out',
 ]);
 
-/** `replace` keeps the version that a node ran. */
+/** The version refusals that `replace` avoids, because it keeps the version that a node ran. */
 const avoidedByReplace: ReadonlySet<Refusal['kind']> = new Set<Refusal['kind']>([
   'version-path',
   'no-way-back',

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { account, testSession } from '../../testing/test-session.js';
 import { planStack } from './apply-stack.js';
 
-// Safety rule: otherwise Terraform would plan to shrink a volume, or instances would have no root volume to boot from.
+// Safety rule: with wrong values, Terraform would plan to shrink a volume, or instances would have no root volume to boot from.
 test("Terraform gets the actual volume sizes and the image's root device name", async () => {
   const DescribeVolumesCommand = {
     Volumes: [

@@ -40,7 +40,7 @@ import type { Runner } from '../../rollout/managed-cluster.js';
 /** The applied stack, with the image and strategy for its nodes. */
 export interface AppliedStack extends Pick<ChosenSpec, 'image' | 'strategy'> {
   readonly description: ClusterDescription;
-  /** Null if the stack is new. */
+  /** The cluster before the apply; null if the stack is new. */
   readonly before: ClusterDescription | null;
   readonly changes: readonly PlannedChange[];
   readonly terraformCalls: number;
@@ -60,7 +60,8 @@ export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
     const state = await currentStackState(session);
     await sayStrays(session, state);
     const existing = state?.description ?? null;
-    // Only an incomplete apply can have left resources outside the state.
+    // Searches for resources missing from Terraform's state only if the stack is incomplete, because only an interrupted apply leaves such
+    // resources.
     const kept = existing === null ? await clearOrphans(session, state) : null;
     const { chosen, holdsData } = await chooseWithKept(session, state, kept);
     for (const line of [...chosen.changes, ...chosen.cautions.map(cautionLine)]) session.say(line);
@@ -70,7 +71,8 @@ export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
     await using stack = await Stack.open(workspace, await writeConfiguration(workspace, chosen.spec));
     await stack.keepTainted(state?.taintedVolumes ?? []);
     const plan = await stack.explained(await stack.plan());
-    // Partial resources of an interrupted apply may be replaced as long as there is no data to lose.
+    // Destructive changes are refused only if there is a cluster or data to lose. The partial resources of an interrupted apply may be
+    // replaced.
     if (existing !== null || holdsData) refuseForbidden(plan.changes, chosen.spec);
     for (const line of changeLines(plan.changes, existing === null ? 'new' : 'stands')) session.say(line);
     await session.beforeApply?.(session, state);
@@ -153,8 +155,8 @@ export interface StackPlan extends Pick<ChosenSpec, 'image' | 'strategy' | 'isSs
   /** Changes to the existing cluster, and warnings, as lines to print. */
   readonly differs: readonly string[];
   /**
-   * Addresses of tainted volumes. While any exist, nothing is planned: Terraform would replace them, which a permanent environment forbids. `create`
-   * untaints them first.
+   * The Terraform addresses of tainted volumes. While any exist, nothing is planned, because Terraform would replace them, which a
+   * permanent environment forbids. `create` untaints them first.
    */
   readonly partlyCreated: readonly string[];
 }
@@ -212,7 +214,7 @@ async function withExisting(
   const volumeSizes = await grownVolumes(clients, { ...own, ...volumes }, wanted.dataVolumeGiB);
   return {
     ...wanted,
-    // A role cannot be renamed: running instances would lose it.
+    // Keeps the existing IAM role's name, because renaming would replace the role and running instances would lose it.
     roleName: state?.role ?? regionalRole(wanted),
     ...(Object.keys(volumes).length === 0 ? {} : { adopt: volumes }),
     ...(Object.keys(volumeSizes).length === 0 ? {} : { volumeSizes }),
@@ -236,7 +238,7 @@ function foundLines(
   return [...left, ...reclaimedLines(kept), block];
 }
 
-/** Refuses to leave out a member that has data: the others still count it, and a flag cannot turn five voters into three. */
+/** Refuses a node count that would leave out a node whose data volume exists, because the other members still count that node as a voter. */
 function refuseStrays(spec: ChosenSpec['spec'], volumes: Readonly<Record<string, string>>): void {
   const names = new Set(planAddresses(spec).nodes.map(({ name }) => name));
   const strays = Object.keys(volumes).filter((node) => !names.has(node));

@@ -26,9 +26,10 @@ export async function finishCreation(
   await using opened = await openObservedCluster(session, description);
   const refusal = await enableAuthentication(session, description, opened);
   if (refusal !== null) throw CommandFailed.of('access-refused', 3, refusal, session.typed.other('status'));
-  // The secret was generated before the first instance. Members on retained volumes may use another one.
+  // Checks the stored shared secret against the members: it was generated before the first instance, and members on kept volumes may use
+  // another one.
   await restoreSharedSecret(session, description);
-  // Before the test write, because an observation opens all SSH sessions in parallel.
+  // The members are observed before the test write, because an observation opens all SSH sessions in parallel.
   const summary = await describeCluster(session, description, opened);
   const { service } = session.release;
   if (service.keyValue !== undefined) {
@@ -39,7 +40,7 @@ export async function finishCreation(
   return summary;
 }
 
-/** After a repair that may leave the cluster unable to take a test write on every member: prints the members, and the next repair. */
+/** Finishes a repair after which some members may still be down: it skips the test write, and prints the members and the next repair. */
 export async function finishPartialRepair(
   session: ClusterSession,
   description: ClusterDescription,
@@ -66,7 +67,7 @@ async function endFounding(session: ClusterSession, { nodes }: ClusterDescriptio
 /** After an upgrade: turns authentication on if the cluster was created to require it, and prints the members. */
 export async function finishUpgrade(session: ClusterSession, description: ClusterDescription): Promise<void> {
   await using opened = await openObservedCluster(session, description);
-  // A refusal does not undo the upgrade. The summary comes afterwards, because it says how to log in.
+  // Failing to enable authentication does not fail the upgrade. The summary is printed afterwards, because it says how to log in.
   const refusal = await enableAuthentication(session, description, opened);
   if (refusal !== null) session.say(refusal);
   const summary = await describeCluster(session, description, opened);

@@ -16,18 +16,18 @@ export interface Growth {
   readonly node: string;
   readonly instance: string;
   readonly toGiB: number;
-  /** Whether so little is free that the planner may refuse, or the member may have crashed. */
+  /** Whether the file system is so full that the planner may refuse the upgrade, or the member may have crashed. */
   readonly isNearlyFull: boolean;
 }
 
-/** SSH to a running instance takes a second. An unreachable one is left to the planner. */
+/** SSH timeout (ms). A running instance responds within a second; an unreachable one is skipped here and reported by the planner. */
 const sshMs = 5_000;
 
-/** EBS applies a new size within seconds as a rule. These attempts span five minutes. */
+/** How often to retry until the instance sees its volume's new size. That usually takes seconds; these attempts span five minutes. */
 const sizeAttempts = 150;
 const sizePauseMs = 2_000;
 
-/** A restarted member has about half a minute to become healthy before the planner judges it. */
+/** How often a restarted member is observed, which gives it about half a minute to become healthy before planning starts. */
 const recoveryObservations = 30;
 
 /** The growth that a file system needs, or null. Volumes have whole GiB, and ext4 may leave its last block group unused. Pure. */
@@ -124,7 +124,7 @@ export async function growEach(growths: readonly Growth[], ports: GrowthPorts): 
   await ports.healthy('wait');
 }
 
-/** Returns the reason for a failure, or null. */
+/** Grows one node's file system. Returns the reason for a failure, or null on success. */
 async function growOne(
   growth: Growth,
   { grow, clock, mayStop, healthy }: GrowthPorts,

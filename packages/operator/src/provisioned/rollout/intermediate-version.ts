@@ -9,8 +9,8 @@ export interface IntermediateVersion {
 }
 
 /**
- * The image to build if the service version is the only blocker. A cluster first changes release at its current version, which can be rolled back, and
- * then changes version. Null if another version does not help.
+ * Advises which intermediate service version to build, if an unsupported version step is the only blocker. A cluster first changes release
+ * at its current version, which can be rolled back, and then changes version. Null if no other version helps.
  */
 export function intermediateVersion(
   { release, typed }: { readonly release: ClusterRelease; readonly typed: CommandHints },
@@ -18,14 +18,14 @@ export function intermediateVersion(
   has: string,
 ): IntermediateVersion | null {
   const isDefined = release.stack !== undefined;
-  // The release name of a defined cluster changes with every version.
+  // A defined cluster cannot change release and version separately, because its release name changes with every version.
   const changesRelease = !isDefined && has !== release.name;
   const versions = refusals.flatMap((refusal) =>
     refusal.kind === 'version-path' && refusal.next !== undefined
       ? [changesRelease ? refusal.from : refusal.next]
       : [],
   );
-  // If the nodes' versions differ, only the newest one downgrades no node.
+  // Advises the newest of the versions, because if the nodes differ, any other would downgrade a node.
   const version = versions.sort((one, other) => one.localeCompare(other, 'en', { numeric: true })).at(-1);
   if (version === undefined || versions.length < refusals.length) return null;
   if (isDefined)

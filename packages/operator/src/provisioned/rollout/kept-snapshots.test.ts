@@ -30,7 +30,7 @@ test('only snapshots with an expiry time in the past are removed', () => {
   expect(ids(prunableSnapshots(all, 2 * day, new Set()))).toEqual(['old']);
 });
 
-// Safety rule: otherwise a halted run would lose its rollback snapshots just by waiting.
+// Safety rule: a halted run must not lose its rollback snapshots just because they expire while it waits.
 test('snapshots of an unfinished run are kept, however old', () => {
   const all = [snapshot('needed', day, 'halted'), snapshot('old', day)];
   expect(ids(prunableSnapshots(all, 20 * day, new Set(['halted'])))).toEqual(['old']);

@@ -65,7 +65,7 @@ async function follow(faults: readonly Breakage[], seed: number): Promise<void> 
       expect(upgrade.kind).toBe('planned');
       return;
     }
-    // A refusal names the same command as status.
+    // A refused upgrade must suggest the same next command as `status`.
     expect(await nextOfRefusal(scenario, upgrade, 'upgrade')).toBeOneOf([null, next]);
     const repair = await scenario.plan('heal', scenario.release('1'));
     expect(await nextOfRefusal(scenario, repair, 'heal')).toBeOneOf([null, next]);
@@ -78,7 +78,7 @@ async function follow(faults: readonly Breakage[], seed: number): Promise<void> 
   throw new Error('the printed commands go round in circles');
 }
 
-/** Every combination, whatever the order of the nodes. */
+/** Every combination of failures on three nodes, ignoring the order of the nodes. */
 const ofThree = breakages.flatMap((one, first) =>
   breakages
     .slice(first)

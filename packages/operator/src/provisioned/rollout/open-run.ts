@@ -13,7 +13,10 @@ import { tagKeys } from '@moult/aws';
 import { sshRoute } from '../../account/ssh-route.js';
 import { provisioningOf } from '../release/cluster-release.js';
 
-/** Opens the cluster for one run. The tags are equal for every run of one plan, because tokens cover them. */
+/**
+ * Opens the cluster for one run. Its resource tags must be the same whenever a plan is resumed, because EC2 idempotency tokens cover the
+ * tags.
+ */
 export async function openRun(
   session: ClusterSession,
   what: {

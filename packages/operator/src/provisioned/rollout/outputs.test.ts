@@ -14,7 +14,7 @@ const etcd: ClusterDescription = { ...consul, cluster: 'etcd', clients };
 
 const certificate = '-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----';
 
-// Safety rule: these parameters are unencrypted, and many principals can read them.
+// Safety rule: the outputs are stored as unencrypted SSM parameters, which many principals can read.
 test('no private key is published, wherever it appears', () => {
   const key = '-----BEGIN PRIVATE KEY-----\nMIGH\n-----END PRIVATE KEY-----';
   expect(outputsOf(etcd, etcdDefinition, `${key}\n${certificate}`).authority).toBe(certificate);

@@ -78,7 +78,7 @@ export function parametersOf({
     name: names?.cluster ?? '',
     'node-names': Object.values(names?.nodes ?? {}).join(','),
   };
-  // SSM takes no empty value.
+  // Empty values are omitted, because SSM rejects them.
   return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== ''));
 }
 
@@ -90,7 +90,7 @@ export async function readOutputs(
 ): Promise<Outputs> {
   const name = service.client?.served?.authority;
 
-  // A cluster of the previous release may not have it yet.
+  // The CA certificate is optional, because a cluster of the previous release may not have one yet.
   const isThere = name !== undefined && (await secrets.list()).includes(name);
   const authority = isThere ? ((await secrets.read([name])).get(name) ?? null) : null;
   return outputsOf(description, service, authority);

@@ -22,7 +22,7 @@ export async function previewStack(
   // The nodes are observed while Terraform plans.
   const observing = observeIfReachable(session, running);
   const settled = observing.catch(() => undefined);
-  // Even if the plan is refused, no SSH session may open after the command has closed them.
+  // Waits for the observation even if the plan is refused, so that no SSH session opens after the command has closed its pool.
   const planned = await planStack(session, 'counts').finally(() => settled);
   const { image, strategy, spec, changes, partlyCreated } = planned;
   const result = { terraform: partlyCreated.length > 0 ? null : changes, image: image.image };
@@ -50,7 +50,7 @@ export async function previewStack(
   if (growths.some(({ isNearlyFull }) => isNearlyFull))
     return withoutNodes('the order of nodes is known once the full file systems have grown');
   const hasChanges = changes.length + growths.length > 0;
-  // A launch template that Terraform changes gets the next version.
+  // Predicts the launch template's version after the apply: one higher if Terraform changes the template.
   const step = changes.some(({ type }) => type === 'aws_launch_template') ? 1 : 0;
   const launchTemplate = { ...running.launchTemplate, version: running.launchTemplate.version + step };
   const description = { ...running, release: release.name, imageId: id, launchTemplate };
@@ -73,7 +73,10 @@ async function previewGrowths(
   return growths;
 }
 
-/** Terraform may have starved an observation that ran beside it. Null makes the planner observe again. */
+/**
+ * Discards an observation with unhealthy members, so that the planner observes again: Terraform, running at the same time, may have used up
+ * the CPU.
+ */
 function healthyOrNull(seen: Observation | null): Observation | null {
   return seen === null || isWaitedFor(seen) ? null : seen;
 }

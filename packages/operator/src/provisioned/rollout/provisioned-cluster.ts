@@ -51,7 +51,7 @@ export interface ProvisionedOptions {
   readonly rollbackTo?: 'previous-image' | 'previous-release';
   /** Called when a run has created or repaired the cluster. */
   readonly onCreated?: ((cluster: ClusterSummary) => void) | undefined;
-  /** Recorded with a new run. Default: derived from the running instances. */
+  /** The image that a new run starts from, recorded for a later rollback. Default: derived from the running instances. */
   readonly origin?: RunOrigin | undefined;
 }
 
@@ -78,7 +78,7 @@ export async function readProvisioned(
   const situation = situationOf({ ...last, state, instances, runnerGone: await isRunnerGone(records, last) });
   const { bucket, key } = stateLocation(session);
   const previousImage = stack === null ? undefined : rollbackImage(last, release.name, stack);
-  // A rollback resumes the stopped run before its checks, which may open SSH and so change the stack.
+  // The stack is kept in a mutable holder, because a rollback first resumes the stopped run, which may apply Terraform to open SSH.
   const known = { stack };
   const cluster: ProvisionedCluster = {
     runner: runnerOf(session),
@@ -101,7 +101,8 @@ export async function readProvisioned(
       const { back, origin } = await rollbackSession(session, required(stack), image);
       return { ...cluster, ...rolloutSteps(back, known, { ...options, origin }) };
     },
-    // A rotation keeps the release, so a rollback would undo the upgrade before it.
+    // Automatic rollback is off during a secret rotation: the release does not change, so a rollback would undo the previous upgrade
+    // instead.
     rollBack:
       session.renewal === 'here'
         ? undefined
@@ -148,7 +149,8 @@ async function check(
   const { spec, image, strategy, isSshBlocked } = await chooseSpec(session, before);
   // The remaining checks run after Terraform has opened SSH.
   if (isSshBlocked) return null;
-  // A full disk would refuse the change that enlarges it. A rollback is not refused for that, and needs its checks before it aborts a run.
+  // With a nearly full disk, the checks are deferred until the volume has grown, or the planner would refuse the very change that enlarges
+  // it. A rollback is not refused for a full disk, and must be checked before it aborts a run.
   const growths = intent === 'rollback' ? [] : await findGrowths(session, before, spec.dataVolumeGiB);
   if (growths.some(({ isNearlyFull }) => isNearlyFull)) return null;
   await restoreSharedSecret(session, before);
@@ -173,7 +175,7 @@ function hasInstances({ kind }: Situation): boolean {
   return kind !== 'no-machines';
 }
 
-/** The command table refuses before any step that needs a stack. */
+/** Asserts that the stack exists. A command without a stack is refused earlier, so this throws only if it has disappeared since. */
 function required(stack: ClusterDescription | null): ClusterDescription {
   if (stack === null) throw new Error('the stack is no longer in the Terraform state');
   return stack;

@@ -12,7 +12,7 @@ export async function refuseUnreachable(
   { moves }: Pick<Plan, 'moves'>,
   network?: ClusterDescription['network'],
 ): Promise<void> {
-  // The launch itself requests a public address, regardless of the subnet.
+  // No check is needed if instances request their own public address at launch, because the subnet's setting is then irrelevant.
   if (network?.publicAddresses === 'yes') return;
   const lost = await findLostAddresses(
     ec2Reads,

@@ -14,7 +14,7 @@ function sessionWith(mode: string | null): ClusterSession {
   return session;
 }
 
-// Safety rule: with such an image, a node would allow anonymous reads and writes.
+// Safety rule: a node with an image that lacks ACL support would allow anonymous reads and writes.
 test.each(['allow', 'deny'])('an image without ACL support is refused (%s)', async (mode) => {
   const judged = checkUpgrade(sessionWith(mode));
   await expect(judged).rejects.toMatchObject({
@@ -25,7 +25,7 @@ test.each(['allow', 'deny'])('an image without ACL support is refused (%s)', asy
   });
 });
 
-// Safety rule: the other servers would reject the first node with such an image, and the rollout would halt.
+// Safety rule: the other servers would reject the first node whose image lacks TLS for RPC, and the rollout would halt.
 test.each(['use', 'require'])('an image without TLS for RPC is refused (%s)', async (told) => {
   const session = sessionWith(null);
   const Parameters = [{ Name: '/moult/prod/consul/rpc-tls', Value: told }];

@@ -31,7 +31,10 @@ export function repairAdvice(advised: Advised, stack: Stack, seen: Observation):
   return { out, problems, next: command, comesFirst };
 }
 
-/** Safety rule: the next command only lists backups, because the others discard the remaining data and there may be no backup. */
+/**
+ * Returns the advice for restoring a backup. Safety rule: the suggested next command only lists backups, because `destroy` and `restore`
+ * discard the remaining data and there may be no backup.
+ */
 function restoreAdvice(
   { release, typed }: Advised,
   stack: Stack,
@@ -40,7 +43,7 @@ function restoreAdvice(
   const { backup } = release.service;
   if (backup === undefined)
     return { problems: [`${copyFirst} Then destroy the cluster with its data, and restore the backup.`] };
-  // An online loader needs healthy members.
+  // A restore on the existing instances needs a service that loads backups while stopped, because loading online needs healthy members.
   const isInPlace = backup.loader.kind === 'offline' && canLoadOffline(stack, seen);
   const before = isInPlace ? [] : [typed.other('destroy')];
   const commands = [...before, typed.other('restore')].map((command) => `  ${command}`);

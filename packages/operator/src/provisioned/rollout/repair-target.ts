@@ -35,7 +35,7 @@ export async function repairTarget(
   const { release, imageId } = repairImage({ uses, keeping, running, applied: stack });
   const session = sessionOf(typed, release, only);
   const image = await usableImage(session, imageId);
-  // Terraform may be ahead of the nodes, and then its template is not theirs.
+  // Uses a running peer's launch template version if Terraform has already applied a newer release than the nodes run.
   const isApplied = stack.release === release && stack.imageId === imageId;
   const peer = running.find(
     (one) => one.imageId === imageId && one.release === release && one.templateVersion > 0,
@@ -74,7 +74,7 @@ async function runningImages(
   });
 }
 
-/** A command holds its own release and the previous one. */
+/** Returns the session for the release that a repair needs. It must be the command's own release or the previous one. */
 function sessionOf(session: ClusterSession, release: string, { nodes, rebuild }: Selection): ClusterSession {
   const { name, previous } = session.release;
   if (name === release) return session;
@@ -83,7 +83,10 @@ function sessionOf(session: ClusterSession, release: string, { nodes, rebuild }:
   throw CommandFailed.of('other-release', 4, `This repair needs ${release}.`, next);
 }
 
-/** If the image was removed or revoked, the release's newest one serves. The planner refuses it if it is older than the data. */
+/**
+ * Returns the image with this id or, if it was removed or revoked, the release's newest one. The planner refuses an image that is older
+ * than the data.
+ */
 async function usableImage(
   { clients, release, typed, say }: ClusterSession,
   id: string,

@@ -78,7 +78,7 @@ test('a stored gossip key that servers do not use is replaced by theirs', async 
 
 test('a key that was generated for a cluster without instances is compared when the creation finishes', async () => {
   const { session, stored } = standing('bmV3', instances, told);
-  // Ends the creation here, because the remaining steps need instances.
+  // Throwing from the first message stops the creation, because its remaining steps need instances.
   const say = (line: string) => {
     throw new Error(line);
   };
@@ -99,7 +99,8 @@ test('nothing is stored if servers use the key or do not report it, or if no ins
   }
 });
 
-// Safety rule: the new key is stored half a minute before servers use it.
+// Safety rule: during a rotation, the stored key may differ from the servers' on purpose, because it is stored half a minute before they
+// use it.
 test('during a rotation, no stored key is replaced', async () => {
   const { session, stored } = standing('bmV3', instances, told);
   await writeSecretsNote(recordsOf(session), { edition: 0, stage: 'both-keys', writing: { to: 'new-key' } });

@@ -16,7 +16,7 @@ export const secretNames = {
   ca: 'ca',
   server: (node: string): string => `server-${node}`,
   ring: (node: string): string => `ring-${node}`,
-  /** A line `ADDRESS NODE` for each node. */
+  /** The secret that maps addresses to node names, with one line `ADDRESS NODE` per node. */
   addresses: 'addresses',
   password: (role: Role): string => `password-${role}`,
 } as const;

@@ -23,7 +23,10 @@ export interface MemberFacts extends Identity {
   readonly statuses: ReadonlyMap<string, string>;
   /** The nodes for which this member holds hints. */
   readonly hintsFor: readonly string[];
-  /** Needed because `pending_hints` omits a hint file while it is being sent. */
+  /**
+   * Whether the member is sending hints right now. This is tracked separately, because the table `pending_hints` omits a hint file while it
+   * is being sent.
+   */
   readonly isSendingHints: boolean;
   readonly isStreaming: boolean;
   readonly isRepairing: boolean;
@@ -106,7 +109,10 @@ export function allowsAnonymous({ settings }: Pick<MemberFacts, 'settings'>): bo
   return authenticator.endsWith('AllowAllAuthenticator');
 }
 
-/** The version that Moult plans with. Without a setting, 5.0 runs in the mode `CASSANDRA_4`. */
+/**
+ * The version that Moult plans with: Cassandra's version plus its storage compatibility mode. If that mode is not set, 5.0 runs in
+ * `CASSANDRA_4`.
+ */
 export function versionOf(release: string, settings: ReadonlyMap<string, string>): string {
   const mode = settings.get('storage_compatibility_mode') ?? 'CASSANDRA_4';
   return release.startsWith('4.') || mode === 'NONE'
@@ -133,7 +139,8 @@ export async function readFacts(
     view('pending_hints', { address: asText.nullable() }),
     view('thread_pools', { active_tasks: z.number() }, "WHERE name = 'HintsDispatcher'"),
     view('streaming', { status: optionalText }),
-    // The coordinator's table: after a failed repair, the rows of its participants stay incomplete for days.
+    // Read running repairs from the coordinator's table. The participants' tables are unreliable, because their rows stay incomplete for
+    // days after a failed repair.
     view('repairs', { completed: z.boolean().nullable() }),
   ]);
   return {

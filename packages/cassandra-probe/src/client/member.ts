@@ -19,7 +19,7 @@ export interface Login {
 /** How to connect to one member. */
 export interface MemberOptions {
   readonly node: string;
-  /** Called for every new connection, because the node's instance may have been replaced. */
+  /** Returns the route to the member. It is called for every new connection, because the node's instance may have been replaced. */
   readonly route: () => Promise<ConnectionOptions>;
   /** Resolves to undefined for an anonymous client. */
   readonly login: () => Promise<Login | undefined>;
@@ -34,7 +34,7 @@ export interface Statement<Row> {
   readonly name: string;
   readonly cql: string;
   readonly values?: readonly string[];
-  /** Default: ONE. */
+  /** The statement's consistency level. Default: ONE. */
   readonly level?: (typeof levels)[keyof typeof levels];
   readonly row: z.ZodType<Row>;
 }
@@ -94,7 +94,10 @@ export class CqlMember {
   }
 }
 
-/** The library has no option for a Unix socket, but passes its port on to Node.js, which opens a path as one. */
+/**
+ * Creates a cassandra-driver client that connects to a Unix socket. The library has no option for that, so the socket's path is given as
+ * the port, which Node.js then opens as a Unix socket.
+ */
 async function createClient(path: string, credentials: Login | undefined): Promise<Client> {
   // Imported here, so that commands that query no member do not load the library.
   const { default: library } = await import('cassandra-driver');

@@ -50,7 +50,8 @@ export function refusalOf(asked: Asked, error: unknown): CqlRefused | null {
   if (innerErrors !== undefined) return refusalOf(asked, Object.values(innerErrors)[0]);
   if (name === 'ResponseError' && typeof code === 'number') return new CqlRefused(asked, code, message);
   if (name !== 'AuthenticationError') return null;
-  // A correct password is also rejected while too few replicas of system_auth are up.
+  // Detect an authentication error that is only temporary: Cassandra rejects even a correct password while too few replicas of system_auth
+  // are up.
   const isUnavailable = /consistency level|timed out/i.test(message);
   return new CqlRefused(asked, isUnavailable ? codes.unavailable : codes.badCredentials, message);
 }

@@ -35,7 +35,10 @@ export async function runAll(
 /** The error message for a schema change in a cluster of mixed major versions. */
 export const mixedVersions = 'the schema cannot be changed while the members run different major versions';
 
-/** Safety rule: members of different major versions exchange no schema, so a change would reach only some of them. */
+/**
+ * Whether the schema may be changed now. Safety rule: members of different major versions do not exchange schema changes, so a change would
+ * reach only some of them.
+ */
 export async function mayChangeSchema(member: CqlMember): Promise<boolean> {
   const row = z.object({ release_version: z.string().nullable() });
   const rows = await Promise.all(

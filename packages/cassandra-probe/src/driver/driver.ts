@@ -89,7 +89,7 @@ export async function observe(
     members: await Promise.all(members),
     guard: { kind: 'not-needed' },
     ...clusterFindings(all),
-    // If no member answers, the cluster is new or unreachable.
+    // Warn about unreachable members only if some member responded. If none did, the cluster is new or unreachable as a whole.
     ...(all.length === 0 || silent.length === 0 ? {} : { cautions: silent.map(absenceCaution) }),
     ...(ring === null ? {} : { groups: replicaGroups(ring, { needsLogin: !all.every(allowsAnonymous) }) }),
   };

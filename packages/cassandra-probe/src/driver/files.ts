@@ -41,8 +41,8 @@ export async function runOnDirectories(
 }
 
 /**
- * A script that prints why Moult could not preserve the directories in its arguments. Moult preserves the parent of the first one, which
- * `adopt` records as the data directory, and makes the service's user its owner.
+ * A script that prints why an upgrade could not preserve the Cassandra directories in its arguments. An upgrade preserves only the parent
+ * of the first one, which `adopt` records as the data directory, and makes the service's user its owner.
  */
 export const layoutScript: string = String.raw`set -eu
 home=$(dirname "$(readlink -f "$1")")
@@ -63,7 +63,10 @@ function durableDirectories(settings: Settings): readonly string[] {
   return [...dataDirectories(settings), ...others];
 }
 
-/** Safety rule: a commit log or hints on the root volume would be lost when the instance is replaced. */
+/**
+ * Reports Cassandra directories that an upgrade would not preserve. Safety rule: a commit log or hints on the root volume would be lost
+ * when the instance is replaced.
+ */
 async function layoutProblems(
   connection: ClusterConnection,
   node: string,

@@ -6,7 +6,7 @@ import type { Identity, MemberFacts } from '../client/facts.js';
 /** Gossip states of nodes that are no longer members. */
 const departed: ReadonlySet<string> = new Set(['LEFT', 'removed']);
 
-/** Gossip states in which a member's ranges stay where they are. */
+/** The gossip states in which a member is not gaining or giving up token ranges. */
 const stationary: ReadonlySet<string> = new Set(['NORMAL', 'shutdown', 'starting', ...departed]);
 
 /** The host id, and a digest of everything else that decides which data a node holds. */
@@ -26,7 +26,7 @@ export function answerOf(
   const sees = members.filter((name) => up.has(name));
   return {
     kind: 'answered',
-    // A member that sees no peer is itself unhealthy; the peers that it sees as down are not.
+    // A member that sees no peer counts as unhealthy. Its view does not make the peers unhealthy.
     healthy: statuses.get(node) === 'NORMAL' && sees.length > 1,
     version,
     voters: members,
@@ -75,7 +75,7 @@ function unsafeOf({ node, settings }: MemberFacts): readonly UnsafeSetting[] {
   );
 }
 
-/** The warning about an unreachable member. It is conditional, because no table shows how long a member has been down. */
+/** The warning about an unreachable member. It is phrased as a possibility, because no system table shows how long a member has been down. */
 export function absenceCaution(node: string): string {
   return `${node} does not answer. If it has been down for longer than max_hint_window, run a repair once it is back. After gc_grace_seconds (10 days by default), starting it can bring deleted data back.`;
 }
@@ -90,7 +90,10 @@ function activityOf({ node, isStreaming, isRepairing, statuses }: MemberFacts): 
   ];
 }
 
-/** Members exchange no schema across major versions, so it only has to agree within each. */
+/**
+ * Reports members whose schema versions differ. Only members of the same major version are compared, because different major versions do
+ * not exchange schemas.
+ */
 function schemaDisagreements(all: readonly MemberFacts[]): readonly string[] {
   const majorOf = ({ release }: MemberFacts): string => release.split('.')[0] ?? '';
   return all.flatMap((one) => {

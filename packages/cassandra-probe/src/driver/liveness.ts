@@ -21,8 +21,9 @@ export function probesOf({ entries, keyspaces }: Ring): readonly Probe[] {
 }
 
 /**
- * The nodes among `candidates` that a member's failure detector considers up. No table shows that, but a coordinator answers `Unavailable`
- * unless it considers enough replicas up. So each probe reads one token at the level that needs all of its candidates.
+ * The nodes among `candidates` that a member's failure detector considers up. No system table shows that, but a coordinator answers
+ * `Unavailable` unless it considers enough replicas up. So each probe reads one token at a consistency level that needs all of its
+ * candidate replicas.
  */
 export async function seenUpBy(
   member: Pick<CqlMember, 'node' | 'run'>,
@@ -30,7 +31,8 @@ export async function seenUpBy(
   limits: CallOptions,
 ): Promise<ReadonlySet<string>> {
   const up = new Set([member.node]);
-  // A replica that is no candidate may still be up and answer in another's place, so such probes are only used for nodes that have no other.
+  // Prefer probes whose replicas are all candidates. Any other replica could be up and answer in a candidate's place, so probes with one
+  // are used only for nodes that have no better probe.
   const exact = all.filter(({ replicas }) => replicas.every((node) => candidates.includes(node)));
   const covered = new Set(exact.flatMap(({ replicas }) => replicas));
   const uncovered = candidates.filter((node) => !covered.has(node));
@@ -51,7 +53,8 @@ export async function seenUpBy(
       if (hasCode(error, codes.unauthorized)) throw error;
     }
   };
-  // A probe fails if any of its replicas is down, so the others are tried in a second round with the remaining probes.
+  // A probe fails if any one of its replicas is down. Its other replicas are therefore tested again in a second round, with the remaining
+  // probes.
   const first = covering(
     probes,
     candidates.filter((node) => node !== member.node),

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Replication } from '../client/ring.js';
 import { ownerOf, replicaGroups, replicasByRange } from './placement.js';
 
-/** One token for each node. The letter of a name is its rack; upper case is the second data centre. */
+/** Builds a ring with one token per node. The letter in a node's name is its rack, and upper case puts it in the second data centre. */
 function ringOf(names: string) {
   return names.split(' ').map((node, at) => ({
     token: BigInt(at * 10),

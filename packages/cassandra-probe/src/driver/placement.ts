@@ -73,7 +73,7 @@ export function replicaGroups(
       .map((nodes) => nodes.toSorted());
     const distinct = new Map(sets.map((members) => [members.join(), members]));
     return [...distinct.values()].map((members) => {
-      // The factor may exceed the number of nodes, and QUORUM counts by the factor.
+      // The quorum is derived from the configured replication factor, as Cassandra does, even if that factor exceeds the number of nodes.
       const datacenter = datacenters.get(members[0] ?? '') ?? '';
       const factor = parseInt(replication['replication_factor'] ?? replication[datacenter] ?? '');
       return { name: `keyspace ${keyspace}`, members, needs: quorumOf(factor) };

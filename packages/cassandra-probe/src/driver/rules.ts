@@ -2,8 +2,8 @@ import { compareVersions, readVersion } from '@moult/member-probe';
 import type { Ruling, ServiceRules } from '@moult/rolling-upgrade';
 
 /**
- * The minimum bake time (ms). A peer buffers hints for 10 s and lists them up to 10 s later, so a restarted node is watched for longer than
- * that.
+ * The minimum bake time (ms). A peer buffers hints for 10 s and takes up to 10 s more to report them, so a restarted node must be watched
+ * for more than 20 s.
  */
 export const minBakeMs = 25_000;
 
@@ -12,7 +12,10 @@ const stages = [/^4\.1\.\d+$/, /^5\.0\.\d+\+cassandra-4$/, /^5\.0\.\d+\+upgradin
 
 const suffixes = ['', '+cassandra-4', '+upgrading', ''];
 
-/** Older patch versions send no hints between different schema versions, which a mixed cluster has (CASSANDRA-20118). */
+/**
+ * The oldest version that may run in a cluster with 5.0. Older patch versions send no hints to members with a different schema version, as
+ * those of 5.0 have (CASSANDRA-20118).
+ */
 const oldestMixed = { major: 4, minor: 1, patch: 8 };
 
 const closesRollback: Readonly<Record<number, string>> = {
@@ -73,7 +76,10 @@ function upgrade(from: Staged, to: Staged): Ruling {
   return { kind: 'allowed', ...(caution === undefined ? {} : { caution }) };
 }
 
-/** A downgrade is allowed within a stage, and from `NONE` to `UPGRADING`, which write the same format. */
+/**
+ * Decides whether a downgrade is allowed. It is within one version and storage compatibility mode, and from the mode `NONE` to `UPGRADING`,
+ * which write the same format.
+ */
 function downgrade(from: Staged, to: Staged): Ruling {
   if (to.stage === from.stage || to.stage >= 2) return { kind: 'allowed' };
   return {

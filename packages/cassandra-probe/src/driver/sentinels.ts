@@ -9,7 +9,10 @@ const table = `${sentinelKeyspace}.sentinels`;
 
 const batch = 100;
 
-/** The number of keys to try. It finds a key in a thousandth of the ring, except once in 20,000 clusters. */
+/**
+ * How many keys are tried to find one that a given node stores. For a node that owns a thousandth of the ring, this fails in only one of
+ * 20,000 clusters.
+ */
 const mostKeys = 10_000;
 
 /** Reads and writes sentinels: one marker row per node, under a key that only this node stores. */
@@ -25,7 +28,7 @@ export class Sentinels {
     );
   }
 
-  /** The plan that wrote the member's sentinel, or null if it has none. */
+  /** Reads the member's sentinel (marker row), and returns the plan that wrote it; null if there is none. */
   async read(member: CqlMember, ring: Ring, limits: CallOptions): Promise<string | null> {
     if (!ring.keyspaces.has(sentinelKeyspace)) return null;
     const values = [await this.#keyOf(member, ring, limits)];
@@ -50,7 +53,10 @@ export class Sentinels {
   }
 }
 
-/** Has the server compute the tokens of a batch of keys. `system.local` has a partition key of the same type. */
+/**
+ * Asks the server to compute the tokens of a batch of keys. The query uses `system.local`, whose partition key has the same type as the
+ * sentinel table's.
+ */
 async function tokensOf(member: CqlMember, from: number, limits: CallOptions): Promise<readonly bigint[]> {
   const calls = Array.from({ length: batch }, (_, at) => `token((text) '${String(from + at)}')`);
   const cql = `SELECT [${calls.join(', ')}] AS tokens FROM system.local WHERE key = 'local'`;

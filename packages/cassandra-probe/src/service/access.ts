@@ -18,7 +18,7 @@ import { newPassword } from './secrets.js';
 /** An operator-only secret `keyspace-NAME` holds the name of that application's keyspace. */
 const grantPrefix = 'keyspace-';
 
-/** Names that need no escaping, except those of Cassandra's and Moult's own keyspaces. */
+/** Matches the keyspace names that an application may use: those that need no quoting, except Cassandra's and Moult's own. */
 const usableKeyspace = /^(?!(system|moult)(_|$))[a-z][a-z\d_]{0,47}$/;
 
 /** Gives each application its own keyspace. `--prefix` names it; the default is the application's name, with underscores for dashes. */
@@ -41,7 +41,7 @@ export const access: ApplicationAccess = {
     const admin = await anyAdmin(reach);
     if (!(await ensureKeyspace(admin, keyspace)))
       return refused(`The keyspace ${keyspace} is new, and ${mixedVersions}.`);
-    // Recorded first, so that no role exists that `access list` does not show.
+    // Record the grant before creating the role, so that an interruption cannot leave a role that `access list` does not show.
     await operators.replace(grantPrefix + name, keyspace);
     const login = { username: `${name}.${randomBytes(4).toString('hex')}`, password: newPassword() };
     const role = literal(login.username);
@@ -74,7 +74,7 @@ export const access: ApplicationAccess = {
   },
 };
 
-/** The superuser's client of the first member that responds. */
+/** A superuser client of the first member that responds. */
 async function anyAdmin(connection: ClusterConnection): Promise<CqlMember> {
   const errors: unknown[] = [];
   for (const node of connection.nodes) {
@@ -88,7 +88,7 @@ async function anyAdmin(connection: ClusterConnection): Promise<CqlMember> {
   throw errors[0];
 }
 
-/** Resolves to false if the keyspace is missing and the schema must not be changed now. */
+/** Creates a keyspace unless it exists. Resolves to false if it is missing but the schema must not be changed now. */
 async function ensureKeyspace(admin: CqlMember, keyspace: string): Promise<boolean> {
   const all = await admin.run(select('system_schema.keyspaces', z.object({ keyspace_name: z.string() })));
   if (all.some((one) => one.keyspace_name === keyspace)) return true;

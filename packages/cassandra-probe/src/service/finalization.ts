@@ -25,7 +25,7 @@ echo running`;
 
 /** Rewrites the SSTables of older versions, one node at a time. The members keep serving meanwhile. */
 export const finalization: Finalization = {
-  // Compaction is limited to 64 MiB/s by default, which is 5 TiB a day.
+  // Allow a day for rewriting SSTables. Compaction is limited to 64 MiB/s by default, which is 5 TiB a day.
   deadlineMs: 24 * 3_600_000,
   pending: ({ facts }) => {
     const nodes = facts?.[oldFilesFact];

@@ -7,7 +7,7 @@ import { codes, hasCode } from '../client/refusal.js';
 import { readRing } from '../client/ring.js';
 import { ownSchema, probeKeyspace, replication, runAll, sentinelKeyspace } from '../client/schema.js';
 
-/** The role `moult` cannot read the applications' data. */
+/** The privileges of the role `moult`. They do not include reading the applications' data. */
 const privileges = [
   'SELECT ON KEYSPACE system_views',
   'SELECT ON KEYSPACE system_traces',
@@ -34,12 +34,13 @@ export async function initialize(connection: ClusterConnection): Promise<void> {
   }
   await runAll(admin, [
     'ALTER ROLE cassandra WITH SUPERUSER = false AND LOGIN = false',
-    // Cassandra's own default. With three replicas on three nodes, one peer that is down would fail every liveness probe.
+    // Keep Cassandra's default replication for `system_traces`, which Moult reads to test whether peers are up. With three replicas on
+    // three nodes, one failed peer would fail every such read.
     "ALTER KEYSPACE system_traces WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 2}",
     ...ownSchema,
     'CREATE ROLE IF NOT EXISTS moult',
     ...privileges.map((privilege) => `GRANT ${privilege} TO moult`),
-    // Last, because the members count as healthy as soon as this role can log in.
+    // Enable the login of the role `moult` last, because the members count as healthy as soon as it can log in.
     `ALTER ROLE moult WITH LOGIN = true AND PASSWORD = ${await password('moult')}`,
   ]);
 }
@@ -54,7 +55,10 @@ async function canLogIn(member: CqlMember): Promise<boolean> {
   }
 }
 
-/** Nodes join without streaming, so a role that is written before all have joined could end up on the wrong ones. */
+/**
+ * Rejects unless all nodes have joined the ring. New nodes join without streaming, so a role that is written earlier could be stored on
+ * nodes that are no longer its replicas.
+ */
 async function requireWholeRing(connection: ClusterConnection, member: CqlMember): Promise<void> {
   const nameOf = await namerOf(connection);
   const { entries } = await readRing(member, await readIdentity(member, nameOf), nameOf);

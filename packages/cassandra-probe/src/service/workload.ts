@@ -95,7 +95,8 @@ export const workload: Workload = {
   },
   target,
   quorumProbe: (node, connection) => {
-    // The mode changes only with a restart, so it is read again after a failure.
+    // The member's version, including its storage compatibility mode. It changes only with a restart, so it is cached and read again after
+    // a failed request.
     let version: string | undefined;
     const sample = async (signal: AbortSignal): Promise<string> => {
       const member = memberOf(connection, node);

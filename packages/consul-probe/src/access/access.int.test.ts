@@ -98,7 +98,7 @@ it('new tokens work alongside the old ones, and after a rollback only the old on
   const old = await stored();
   expect(await storeTokens(place, 'new')).toBe('changed');
   const made = await stored();
-  // Repeats the step as after a kill: the same tokens are stored again.
+  // Repeat the step, as a resumed command would after a kill. It must store the same tokens again.
   expect(await storeTokens(place, 'new')).toBe('changed');
   expect(await stored()).toEqual(made);
   for (const { management, moult } of [old, made]) {

@@ -43,7 +43,7 @@ describe('the servers’ client-facing secrets', () => {
     const made = await stores.servers.read(names);
     expect((await stores.servers.list()).toSorted()).toEqual([...names].sort());
     expect(made.get('https-ca')).toBe('-----BEGIN CERTIFICATE----- authority');
-    // Moult sends a token if one is stored, so none may be stored while ACLs are off.
+    // No management token may be stored while ACLs are off, because Moult sends any stored token with its requests.
     expect((await stores.operators.list()).includes(operatorSecretNames.management)).toBe(mode === 'deny');
     // An existing cluster keeps its mode, whatever a new one would get.
     await ensureAccessSecrets(
@@ -66,13 +66,14 @@ describe('the servers’ client-facing secrets', () => {
     },
   );
 
-  // Safety rule: the operators' secrets prove that the servers had secrets, even if all of those are lost.
+  // Safety rule: if the operators' CA secret exists, the servers once had secrets too. Missing ones then count as lost, and not as a new
+  // cluster.
   it.each(['https-authority', 'https-authority-replacement'])(
     'are not regenerated when all are lost: operators have %s',
     async (authority) => {
       const stores = await storesOfTokens();
       await stores.servers.delete(await stores.servers.list());
-      // `create` restores the gossip key first.
+      // Store a gossip key, as `create` does before it checks the other secrets.
       await stores.servers.ensure('gossip-key', () => 'key');
       await stores.operators.delete(['https-authority']);
       await stores.operators.ensure(authority, () => 'KEY');
@@ -108,7 +109,7 @@ describe('the servers’ client-facing secrets', () => {
     );
   });
 
-  // Safety rule: otherwise an image without ACLs could replace one that enforces them.
+  // Safety rule: if lost ACL secrets counted as "ACLs off", an image without ACLs could replace one that enforces them.
   it('do not count as off when they are lost', async () => {
     const { servers, operators } = await storesOfTokens();
     expect(await readAccessMode(servers)).toBe('deny');
@@ -170,7 +171,7 @@ describe('enabling ACLs on running servers', () => {
     const off = place('off', 'off');
     expect(await demandToken(off, 'now')).toEqual({ kind: 'not-read', servers });
     expect([await modeOf(off), off.made]).toEqual(['allow', []]);
-    // The next stage waits until the servers have loaded this one.
+    // The next stage of enabling ACLs must wait until the servers have restarted with the current one.
     expect(await demandToken(off, 'now')).toEqual({ kind: 'not-read', servers });
     expect(await modeOf(off)).toBe('allow');
 
@@ -180,7 +181,8 @@ describe('enabling ACLs on running servers', () => {
     expect(await allow.operators.list()).toContain(operatorSecretNames.management);
   });
 
-  // Safety rule: the first restarted server would refuse all requests, and the rolling restart would stop there.
+  // Safety rule: before Consul 1.15, the first server that restarts with ACLs refuses all requests, so the rolling restart would stop
+  // there.
   it.each(['1.8.7', '1.14.11', 'unknown'])('is refused on Consul %s', async (old) => {
     const off = place('off', 'off');
     const version = (server: string) => Promise.resolve(server === 'consul-2' ? old : '2.1.0');

@@ -11,7 +11,10 @@ export interface AgentTold {
   readonly servers: readonly string[];
   readonly gossipKey: string;
   readonly token: string | null;
-  /** Whether servers accept RPC over TLS. `named`: their certificates also have a server's name, which the agent verifies. */
+  /**
+   * Whether the servers accept RPC over TLS. `named` means that they do, and that their certificates also contain a server name for the
+   * agent to verify.
+   */
   readonly tls: 'off' | 'on' | 'named';
   /** `servers`: the servers issue the agent 72-hour certificates while its token is valid (`auto_encrypt`). Omit to use a certificate file. */
   readonly certifiedBy?: 'servers';

@@ -9,11 +9,11 @@ export interface ConsulApplication {
   readonly name: string;
   /** The key prefix that the application may read and write if ACLs are enabled. */
   readonly prefix: string;
-  /** The expiry of its latest certificate (ISO 8601), or null if it has only a token, which does not expire. */
+  /** The expiry of the application's latest certificate (ISO 8601), or null if it has only a token, which does not expire. */
   readonly ends: string | null;
-  /** Set if its agent has a certificate and is configured to use TLS for RPC. */
+  /** Set if the application's Consul agent has a certificate and is configured to use TLS for RPC. */
   readonly agent?: 'certified' | undefined;
-  /** The `IssuingAuthority.name` of the CA that signed its certificate. Older records omit it. */
+  /** The `IssuingAuthority.name` of the CA that signed the application's certificate. Older records omit it. */
   readonly authority?: string | undefined;
 }
 

@@ -10,7 +10,10 @@ const api = { scheme: 'http', host: '127.0.0.1', port: apiPort } as const;
 
 const { moult, management, operator } = consulAccess.secretNames.operators;
 
-/** Secret names of the tokens for Moult's requests: its own, and the initial management token until that exists. */
+/**
+ * The names of the secrets that may hold the token for Moult's requests: Moult's own token, and the initial management token as a fallback
+ * until that exists.
+ */
 const ownTokens: readonly string[] = [moult, management];
 
 /** Secret names of Moult's tokens and of the token for human operators. */

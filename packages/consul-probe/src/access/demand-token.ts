@@ -17,13 +17,13 @@ export interface ConsulAccessPlace {
   readonly operators: AccessStore;
 }
 
-/** These servers must restart before the next stage, because they read the ACL mode only at startup. */
+/** The result that lists servers which must restart before the next stage of enabling ACLs, because they read the ACL mode only at startup. */
 export interface NotReadYet {
   readonly kind: 'not-read';
   readonly servers: readonly string[];
 }
 
-/** ACLs cannot be enabled on the running cluster, because a server has this version. */
+/** The result when a server's Consul version is too old to enable ACLs on a running cluster. */
 export interface TooOld {
   readonly kind: 'too-old';
   readonly version: string;

@@ -61,7 +61,7 @@ async function retryUntilDone<Result>(does: () => Promise<Result>): Promise<Resu
   });
 }
 
-// Safety rule: both token sets must stay valid until every server has loaded the same one.
+// Safety rule: during a rotation, the old and the new tokens must both stay valid until every server has loaded the same set.
 test('after a kill at any write, both token sets are valid until one is settled, and only that one afterwards', async () => {
   for (const wanted of ['new', 'old'] as const) {
     for (let killedAt = 1; killedAt <= 24; killedAt += 1) {

@@ -45,8 +45,8 @@ export async function storeTokens(
 }
 
 /**
- * Finishes a token rotation by revoking the set that is not stored. Every server must have loaded the stored set, because a leader
- * recreates the initial management token that it was started with.
+ * Finishes a token rotation by revoking the old tokens, or the new ones after a rollback. Every server must first have loaded the tokens
+ * that remain, because a leader recreates the initial management token that it was started with.
  */
 export async function settleTokens(place: ConsulAccessPlace): Promise<void> {
   const copies = await readCopies(place);

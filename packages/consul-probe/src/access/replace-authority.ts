@@ -26,8 +26,8 @@ interface State {
 }
 
 /**
- * The stages in order. Servers in adjacent stages accept each other, and every server loads a stage before the next is written. Files
- * issued to an application while the new CA signs work in every stage.
+ * The stages of a CA rotation, in order. Servers in adjacent stages accept each other, and every server loads a stage before the next is
+ * written. Credentials that the new CA issues to an application work in every stage.
  */
 const stages = {
   'authority-undone': { trusts: 'old', signs: 'old', certified: 'old' },
@@ -68,7 +68,7 @@ export function authorityStageSays(stage: string): string {
   return says[stageNamed(stage)];
 }
 
-/** Null, the state before a rotation, is the same as the state after a rollback. */
+/** Looks up a CA rotation stage by name. Null means that no rotation has begun, which equals the state after a rollback. */
 function stageNamed(name: string | null): Stage {
   const found = name === null ? order[0] : order.find((one) => one === name);
   if (found !== undefined) return found;
@@ -181,8 +181,8 @@ function nameOf(signing: string): string {
 }
 
 /**
- * Safety rule: lists the applications that this step would lock out, because their files come from the CA that no longer signs. They would
- * refuse the servers' next certificates, or the servers would refuse theirs.
+ * Lists the applications that the next CA rotation stage would lock out, because their certificates come from the CA that no longer signs.
+ * Safety rule: they would reject the servers' next certificates, or the servers would reject theirs.
  */
 export async function outdatedApplications(
   operators: Pick<AccessStore, 'list' | 'read'>,

@@ -32,7 +32,7 @@ test.each([
   },
 );
 
-// Safety rule: if such a server were assumed to have no TLS, agents would send tokens in plain text.
+// Safety rule: a server whose report lacks a TLS setting must not be assumed to have no TLS, or agents would send tokens in plain text.
 test.each([
   ['nothing', {}, undefined],
   ['no certificate', { ...calls, CertFile: undefined }, true],
@@ -59,7 +59,7 @@ const member = (name: string, more: Partial<GossipMember> = {}): GossipMember =>
   ...more,
 });
 
-// Safety rule: servers that require TLS would refuse these agents, and so their applications.
+// Safety rule: once servers require TLS, they refuse agents without a valid certificate, which cuts off those agents' applications.
 test('agents without a valid certificate are listed', () => {
   const members = [
     member('consul-1', { role: 'server' }),

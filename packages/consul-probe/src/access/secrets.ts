@@ -85,16 +85,18 @@ export async function ensureAccessSecrets(
   const lasting = machines === 'none' ? [modeName, rpcTls] : [modeName, rpcTls, agent, first];
   const before = await stores.servers.list();
   refuseLost(lasting, { servers: before, operators: known });
-  // Written first, so that a killed creation still counts as a new cluster.
+  // Write the ACL mode before the other secrets, so that a creation that is killed and resumed still counts as a new cluster.
   await stores.servers.ensure(modeName, () => mode);
-  // Running servers change one at a time, from the first stage. Those of a new cluster start together, at the last stage.
+  // A new cluster with ACLs requires RPC TLS at once, because its servers start together. Any other cluster begins by only accepting TLS,
+  // because running servers change one at a time.
   await stores.servers.ensure(rpcTls, () => (mode === 'deny' ? 'require' : 'accept'));
   await stores.servers.ensure(agent, randomUUID);
   if (!before.includes(first)) {
     const copy = known.includes(management)
       ? (await stores.operators.read([management])).get(management)
       : undefined;
-    // Consul's data still has the token that operators have a copy of. If a new one took its place here, no rotation would revoke it.
+    // If the servers' initial management token was lost, restore it from the operators' copy. Consul still knows that token, and if a new
+    // one replaced it here, no rotation would ever revoke it.
     await stores.servers.ensure(first, () => copy ?? randomUUID());
   }
   const values = await stores.servers.read([modeName, first]);
@@ -112,19 +114,19 @@ export async function ensureAccessSecrets(
     const made = await certificates.issue(signing, server);
     await stores.servers.ensure(pair(server.name), () => made);
   }
-  // Written last, so that its presence implies the others.
+  // Write the CA certificate last, so that its presence proves that the other secrets were written.
   await stores.servers.ensure(authority, () => certificateOf(signing));
 }
 
-/** The values to store by hand if no running server has a copy. */
+/** The values that an error message tells the user to store manually for lost secrets, if no running server has a copy. */
 const valuesByHand: Readonly<Record<string, string>> = {
   [serverSecretNames.mode]: 'acl-mode is deny if Consul required tokens, else off',
   [serverSecretNames.rpcTls]: 'rpc-tls is require if Consul refused calls without TLS, else accept',
 };
 
 /**
- * Safety rule: regenerated secrets would allow anonymous access, or give servers an unknown token. The CA is created after all `names`, first for
- * operators and last for servers, so if either has it, a missing secret was lost.
+ * Throws if one of the secrets in `names` was lost. Safety rule: regenerating it would allow anonymous access, or give the servers an
+ * unknown token. The CA is created after these secrets, so if the operators or the servers have the CA, a missing secret was lost.
  */
 function refuseLost(
   names: readonly string[],

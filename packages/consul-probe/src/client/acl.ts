@@ -31,7 +31,7 @@ export interface ConsulAcl {
   deleteToken(accessor: string, more?: CallOptions): Promise<void>;
 }
 
-/** Longer than the 7 s for which Consul waits for a leader. */
+/** The default request deadline (ms). It exceeds the 7 s for which Consul waits for a leader. */
 const defaultDeadlineMs = 10_000;
 
 const policies = z.array(z.object({ ID: z.string(), Name: z.string() }));

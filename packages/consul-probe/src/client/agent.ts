@@ -97,7 +97,7 @@ export interface GossipMember {
   readonly status: 'alive' | 'leaving' | 'left' | 'failed' | 'unknown';
 }
 
-// https://github.com/hashicorp/serf: MemberStatus, in this order.
+// The gossip states, indexed by Serf's numeric MemberStatus: https://github.com/hashicorp/serf
 const gossipStates = ['unknown', 'alive', 'leaving', 'left', 'failed'] as const;
 
 const members: z.ZodType<readonly GossipMember[]> = z.array(

@@ -44,7 +44,7 @@ export function withAnswer<T>(
   read: (answer: TransportAnswer, asked: Asked) => Promise<T>,
 ): Promise<T> {
   const { method, path } = question;
-  // This text appears in errors. It cannot contain the token, which is sent in a header.
+  // This description of the request appears in error messages. It never contains the token, which is sent in a header.
   const asked: Asked = { member: caller.transport.label, question: `${method} ${path}` };
   const deadlineMs = question.deadlineMs ?? caller.deadlineMs;
   return withinDeadline(asked, { ...question, deadlineMs }, async (signal) => {

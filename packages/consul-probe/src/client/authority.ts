@@ -30,7 +30,7 @@ export interface ConsulAuthority {
   ): Promise<void>;
 }
 
-/** Longer than the 7 s for which Consul waits for a leader. */
+/** The default request deadline (ms). It exceeds the 7 s for which Consul waits for a leader. */
 const defaultDeadlineMs = 10_000;
 
 const roots = z.object({

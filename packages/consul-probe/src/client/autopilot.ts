@@ -52,7 +52,7 @@ const health: z.ZodType<AutopilotHealth> = z
           StableSince: z.string(),
         }),
       )
-      // Go prints an empty list as null.
+      // The list of servers may be null, because Go serializes an empty list that way.
       .nullable(),
   })
   .transform(({ Healthy, FailureTolerance, Servers }) => ({
@@ -129,8 +129,8 @@ export interface AutopilotConfiguration {
   readonly minQuorum: number | null;
   readonly modifyIndex: number;
   /**
-   * Every field as it was read. A write replaces the whole configuration, so omitted fields become zero. With 1.8.7, a body with one field
-   * set LastContactThreshold to 0s, which made every follower unhealthy.
+   * The complete configuration as it was read, for writing back. A write replaces the whole configuration, so omitted fields become zero:
+   * with Consul 1.8.7, writing a single field set LastContactThreshold to 0s, which made every follower unhealthy.
    */
   readonly raw: Readonly<Record<string, unknown>>;
 }

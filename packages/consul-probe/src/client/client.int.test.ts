@@ -34,7 +34,7 @@ describe('the client, against a real cluster', () => {
 
   it('reads autopilot’s health, and detects that this version has no state API or leadership transfer', async () => {
     const leader = await cluster.leader();
-    // A new leader's report is empty for its first seconds, with status 429.
+    // Poll, because a new leader's autopilot health report is empty for its first seconds, with status 429.
     await expect
       .poll(() => leader.client.autopilotHealth(), { timeout: 20_000 })
       .toMatchObject({ healthy: true, failureTolerance: 1, servers: { length: 3 } });

@@ -63,7 +63,10 @@ export interface ConsulClient {
   receiveSnapshot(sink: ByteSink, more?: More & { readonly maxBytes?: number }): Promise<SnapshotReceived>;
 }
 
-/** Longer than the 7 s for which Consul waits for a leader, so that callers get Consul's error instead of a timeout. */
+/**
+ * The default request deadline (ms). It exceeds the 7 s for which Consul waits for a leader, so that callers get Consul's error instead of
+ * a timeout.
+ */
 const defaultDeadlineMs = 10_000;
 
 /** A client of one agent over one transport. */

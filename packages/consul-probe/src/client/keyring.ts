@@ -29,10 +29,13 @@ export interface ConsulKeyring {
   remove(key: string, more?: CallOptions): Promise<void>;
 }
 
-/** Consul waits for all agents, which takes seconds in a pool of hundreds. */
+/** The default deadline of a keyring request (ms). Consul waits for all agents to respond, which takes seconds in a pool of hundreds. */
 const defaultDeadlineMs = 30_000;
 
-/** Not `z.record`, whose errors would include the property name, which here is a secret key. */
+/**
+ * The schema of a map from gossip keys to agent counts. It avoids `z.record`, whose errors would include the property name, which here is a
+ * secret key.
+ */
 const keysSchema = z.custom<Readonly<Record<string, unknown>>>(
   (keys) => typeof keys === 'object' && keys !== null,
 );

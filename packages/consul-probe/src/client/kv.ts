@@ -22,7 +22,7 @@ export interface KeyValue {
   readonly key: string;
   readonly value: Uint8Array;
   readonly flags: number;
-  /** Raft indexes: equal on every member that has the same history. */
+  /** The Raft indexes at which the key was created and last modified. They are equal on every member with the same history. */
   readonly createIndex: number;
   readonly modifyIndex: number;
 }

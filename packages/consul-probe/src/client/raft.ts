@@ -28,7 +28,7 @@ const servers: z.ZodType<readonly RaftServer[]> = z
   .transform(({ Servers }) =>
     Servers.map(({ ID, Node, Address, Leader, Voter }) => ({
       id: ID,
-      // What Consul prints for a peer that gossip does not know.
+      // Consul reports the name "(unknown)" for a Raft peer that it has not seen in gossip.
       node: Node === '(unknown)' || Node === '' ? null : Node,
       address: Address,
       leader: Leader,

@@ -9,7 +9,7 @@ import { type Caller, withAnswer } from './ask.js';
 /** The default size limit of a snapshot: 2 GiB, far above Consul's usual data size. */
 export const defaultMaxSnapshotBytes: number = 2 * 1024 ** 3;
 
-/** Five minutes, enough for a gigabyte over a slow tunnel. */
+/** The deadline for downloading a snapshot (ms). Five minutes is enough for a gigabyte over a slow tunnel. */
 const snapshotDeadlineMs = 300_000;
 
 /** Takes a snapshot and streams it to the sink. Consul sends no Content-Length, so only inspecting the archive detects a truncated download. */

@@ -67,7 +67,7 @@ function clusterOf(
   const changes: string[] = [];
   const said = (node: string, question: string): FakeAnswer => {
     const known = members[node]?.[question] ?? common[question];
-    // Any other request reads a key that does not exist.
+    // Treat any request without a recorded response as a read of a missing key.
     if (known === undefined) return { status: 404, headers: fresh, text: '' };
     return question === selfPath && changes.length > 0 ? asFollower(known) : known;
   };

@@ -45,7 +45,8 @@ describe('the Consul driver conforms, with a real cluster:', () => {
       stop: (node) => cluster.member(node).stop(),
       start: async (node) => {
         await cluster.member(node).startAgain();
-        // After 15 s the leader retries an absent member only every few seconds, so its recovery time varies.
+        // Wait until all members have caught up. After 15 s of absence the leader retries a member only every few seconds, so the recovery
+        // time varies.
         await cluster.settled();
       },
       freeze: (node) => cluster.member(node).pause(),

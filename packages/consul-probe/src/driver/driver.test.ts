@@ -144,7 +144,7 @@ describe('a change', () => {
     const configuration = { CleanupDeadServers: true, MinQuorum: 0, ModifyIndex: 4 };
     const { driver, changes } = cluster(
       () => {
-        // As if the process had been frozen after this answer.
+        // Advance the clock, as if the process had been suspended for a minute after this response.
         now = 60_000;
         return { json: configuration };
       },
@@ -244,7 +244,7 @@ describe('an observation', () => {
     expect(cautions).toContain(
       'a, b: raft_multiplier = 5: election timeout 5000 ms: stopping the leader stops writes for several times as long.',
     );
-    // Moult raises MinQuorum during an upgrade, so it needs no warning.
+    // A low MinQuorum setting needs no warning, because Moult raises it for the duration of an upgrade.
     expect(cautions?.filter((one) => one.includes('MinQuorum'))).toEqual([]);
   });
 

@@ -9,7 +9,7 @@ import { saveSnapshot } from '../snapshot/save.js';
 import { consulObserver } from './look.js';
 import type { ConsulDriverOptions } from './options.js';
 
-/** An observation queries the members, then the leader. */
+/** The number of consecutive query rounds in one observation: first all members, then the leader. */
 const rounds = 2;
 
 /** The Consul driver. It never calls `leave`, which would cost the node its vote. */
@@ -41,7 +41,7 @@ export function consulDriver(options: ConsulDriverOptions): ServiceDriver {
         return read.success ? guardOutcome(await restoreGuard(client, read.data, limits)) : notSettings;
       },
     },
-    // 5xx: there is no leader, or it is stepping down. 429: rate limit.
+    // Retry after a 5xx response (there is no leader, or it is stepping down) and after 429 (rate limit).
     isTransient: (refusal) =>
       refusal instanceof ConsulRefused && (refusal.status >= 500 || refusal.status === 429),
   });

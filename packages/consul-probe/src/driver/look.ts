@@ -44,13 +44,16 @@ export function consulObserver(
   };
 }
 
-/** Reads the autopilot settings of the removal guard. Null if there is no leader or it does not respond. */
+/**
+ * Reads the autopilot settings that decide whether Consul removes an absent server (the removal guard). Null if there is no leader or it
+ * does not respond.
+ */
 async function guardSeen(context: DriverContext, leader: ConsulClient | null): Promise<GuardFound | null> {
   if (leader === null) return null;
   return readGuard(leader, { deadlineMs: context.questionMs }).catch(() => null);
 }
 
-/** The sentinels from a quorum read, or null if it fails. */
+/** Reads the cluster's sentinels (the marker keys that prove a member kept its data) with a quorum read. Null if the read fails. */
 async function clusterSentinels(
   context: DriverContext,
   leader: ConsulClient | null,

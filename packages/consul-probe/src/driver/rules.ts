@@ -11,7 +11,10 @@ export interface ClusterTraits {
   readonly electionTimeoutMs: number;
 }
 
-/** Gossip forgets a failed server after `reconnect_timeout`, and the leader then removes it. https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/general#reconnect_timeout */
+/**
+ * The warning about a server that stays down for long: gossip forgets a failed server after `reconnect_timeout`, and the leader then
+ * removes it. https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/general#reconnect_timeout
+ */
 const longAbsence =
   'Consul removes a server that is down for 72 hours, even with dead-server cleanup off. It becomes a voter again after it returns.';
 

@@ -35,7 +35,8 @@ const leadership = (...versions: (string | null)[]): string =>
   consulRules(traitsOf(seen(versions), unread)).traits.leadership;
 
 describe('the rules of a cluster', () => {
-  // With the target version's rules, a leader that still runs 1.14 would be asked to transfer leadership and respond 404.
+  // The cluster's capabilities must follow its oldest member. Otherwise a leader that still runs 1.14 would be asked to transfer
+  // leadership, and respond 404.
   it('are those of the oldest member, because the leader is replaced last', () => {
     expect(leadership('1.14.11', '1.15.0', '1.15.0')).toBe('election');
     expect(leadership('1.9.17', '1.15.0', '1.15.0')).toBe('election');

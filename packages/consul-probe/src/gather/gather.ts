@@ -4,7 +4,7 @@ import type { AutopilotReport, ClusterSeen, MemberFacts, MemberReport } from './
 
 /** Options of an observation. */
 export interface LookOptions extends CallOptions {
-  /** Milliseconds since the epoch. */
+  /** Returns the current time in milliseconds since the epoch. */
   readonly now: () => number;
 }
 
@@ -46,7 +46,10 @@ export function leaderAmong<Report extends MemberReport>(members: readonly Repor
   return latest === undefined || termOf(latest) < 0 ? null : latest;
 }
 
-/** Only the leader is queried: a follower would forward the request, or hold it for seven seconds if there is no leader. */
+/**
+ * Reads autopilot's health report from the leader. A follower would only forward the request, or hold it for seven seconds if there is no
+ * leader.
+ */
 async function askLeader(
   clients: readonly ConsulClient[],
   members: readonly MemberReport[],

@@ -7,9 +7,9 @@ import type { RaftServer } from '../client/raft.js';
 export interface MemberFacts {
   readonly kind: 'answered';
   readonly self: AgentSelf;
-  /** Raft address of the leader it follows. */
+  /** The Raft address of the leader that this member follows. */
   readonly leader: string | null;
-  /** Its own peer list. */
+  /** The Raft peers according to this member's own copy of the configuration. */
   readonly peers: readonly RaftServer[];
   readonly gossip: readonly GossipMember[];
 }

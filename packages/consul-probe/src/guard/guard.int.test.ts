@@ -36,7 +36,7 @@ describe('before and after a rolling upgrade of a real cluster', () => {
     expect(await readGuard(next.client)).toEqual({
       kind: 'on',
       settings: { CleanupDeadServers: 'false', MinQuorum: '3' },
-      // Every edition reports this setting, but only Enterprise acts on it.
+      // Every edition of Consul reports autopilot's upgrade migration setting, but only Enterprise acts on it.
       upgradeMigration: 'on',
     });
     await old.startAgain();

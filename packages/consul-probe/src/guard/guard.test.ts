@@ -13,7 +13,7 @@ const defaults = {
   ModifyIndex: 4,
 };
 
-/** Autopilot's settings as Consul keeps them: a write replaces everything, and a stale index writes nothing. */
+/** A fake of autopilot's configuration API. As in Consul, a write replaces all settings, and a write with a stale index changes nothing. */
 function autopilot(start: Record<string, unknown> = defaults): {
   client: ConsulClient;
   now: () => Record<string, unknown>;
@@ -115,7 +115,8 @@ describe('the guard', () => {
     });
   });
 
-  // Safety rule: a stale read from a new leader must not make an active guard look restored.
+  // Safety rule: a new leader may return stale autopilot settings. That must not make Moult believe that it has already re-enabled the
+  // removal of dead servers.
   it('is taken back by a leader that has just been elected and still has the settings from before', async () => {
     const on = { ...defaults, CleanupDeadServers: false, MinQuorum: 3, ModifyIndex: 5 };
     let known: object = defaults;

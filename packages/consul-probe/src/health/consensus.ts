@@ -2,7 +2,7 @@ import { answersOf, type Consensus, consensusAmong } from '@moult/member-probe';
 import type { MembersSeen } from '../gather/seen.js';
 import { leaderName, type Names, voterNames } from './names.js';
 
-/** The majority view. `furthest` is the highest commit index. */
+/** Computes the leader, term and voters that most members agree on. `furthest` is the highest commit index. */
 export function consensusOf(seen: MembersSeen, names: Names): Consensus {
   return consensusAmong(
     answersOf(seen).map((one) => ({

@@ -28,7 +28,10 @@ export interface HealthBounds {
   readonly maxContactMs: number;
 }
 
-/** 250 entries is autopilot's own MaxTrailingLogs; 5 s is raft's heartbeat timeout under the default multiplier. */
+/**
+ * The default health thresholds. The lag limit of 250 entries is autopilot's own MaxTrailingLogs, and 5 s is Raft's heartbeat timeout with
+ * the default multiplier.
+ */
 export const defaultBounds: HealthBounds = { maxLag: 250, freshMs: 5_000, maxContactMs: 5_000 };
 
 /** Formats a cluster's health as text: the verdict, one line per member and one line per reason. */

@@ -58,7 +58,10 @@ function progress({ self }: MemberFacts, { consensus, bounds }: Standard): reado
   return self.raft === null ? [] : progressReasons(self.raft, consensus, bounds.maxLag);
 }
 
-/** A follower starts an election only after its heartbeat timeout, so a shorter gap in leader contact is normal. */
+/**
+ * Reports a follower whose last contact with the leader is older than its heartbeat timeout. A shorter gap is normal, and starts no
+ * election.
+ */
 function contact({ self }: MemberFacts, { bounds }: Standard): readonly MemberReason[] {
   if (self.raft?.state !== 'follower') return [];
   const own = self.settings['ConsulRaftHeartbeatTimeout'];
@@ -67,7 +70,10 @@ function contact({ self }: MemberFacts, { bounds }: Standard): readonly MemberRe
   return ms === null || ms > allowedMs ? [{ kind: 'leader-unheard', ms, allowedMs }] : [];
 }
 
-/** Another member may fail to reach this one. Members without a leader are ignored, because a partitioned member reports all others as failed. */
+/**
+ * Reports a member that other members see as failed in gossip. Views of members without a leader are ignored, because a partitioned member
+ * reports all others as failed.
+ */
 function gossip({ self }: MemberFacts, { seen }: Standard): readonly MemberReason[] {
   const sightings = seen.members.flatMap(({ answer }) => {
     if (answer.kind === 'silent' || answer.self.node === self.node || answer.leader === null) return [];

@@ -37,7 +37,7 @@ export function judge(seen: ClusterSeen, bounds: HealthBounds = defaultBounds): 
   });
 }
 
-/** A voter that was not queried is never healthy. */
+/** Reports voters that were not queried, because their health is unknown. */
 function unasked(seen: MembersSeen, names: Names, { voters }: Consensus): readonly ClusterReason[] {
   const facts = answersOf(seen);
   const answered = new Set(facts.map(({ self }) => self.nodeId));
@@ -45,15 +45,15 @@ function unasked(seen: MembersSeen, names: Names, { voters }: Consensus): readon
   const missing = [...peers.values()].filter(
     (peer) => !answered.has(peer.id) && voters.includes(nameOf(names, peer)),
   );
-  // Unreachable members have not identified themselves, so they may be the missing ones.
+  // Count the unreachable members. Their names are unknown, so they may be the voters that seem not to have been queried.
   const silent = seen.members.length - facts.length;
   if (missing.length <= silent) return [];
   return missing.map((peer) => ({ kind: 'unasked-voter', node: nameOf(names, peer), address: peer.address }));
 }
 
 /**
- * Autopilot's report lags by seconds, so it does not decide which voters are healthy, but the cluster is unhealthy while it flags one. The
- * upgrade driver skips this check, because the bake time covers it.
+ * Reports the voters that autopilot flags as unhealthy. Autopilot's report lags by seconds, so it makes only the cluster unhealthy, and
+ * does not change the health of individual members. Upgrades skip this check, because their bake time covers it.
  */
 function autopilotReasons({ autopilot }: ClusterSeen, { voters }: Consensus): readonly ClusterReason[] {
   if (autopilot.kind === 'unread') return [{ kind: 'autopilot-unread', because: autopilot.because }];

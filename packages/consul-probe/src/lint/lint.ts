@@ -57,7 +57,10 @@ export function lint({ servers, voters, autopilot, upgradeMigration }: LintInput
   return [...own, ...migrates, ...lintAutopilot(autopilot, voters)];
 }
 
-/** https://developer.hashicorp.com/consul/docs/upgrade/instructions/general ("Enterprise upgrades") */
+/**
+ * The finding about autopilot's automated upgrade migration. Source:
+ * https://developer.hashicorp.com/consul/docs/upgrade/instructions/general ("Enterprise upgrades")
+ */
 const migration: Finding = {
   severity: 'unsafe',
   node: 'cluster',
@@ -76,7 +79,8 @@ const lastCompared = { major: 1, minor: 22, patch: 999 };
 function downgradeIfRenamed(found: Omit<Finding, 'node'>, self: AgentSelf): Omit<Finding, 'node'> {
   const version = readVersion(self.version);
   const isKnown = version === null || compareVersions(version, lastCompared) <= 0;
-  // Gossip encryption is read from the agent's statistics, whose names are stable.
+  // A finding about gossip encryption is never reduced to a warning for a newer Consul, because it comes from the agent's statistics, whose
+  // names are stable.
   if (isKnown || found.severity !== 'unsafe' || found.value !== 'unread' || found.setting === 'encrypt')
     return found;
   return {
@@ -97,7 +101,8 @@ function lintAutopilot(settings: GuardSettings | null, voters: number): readonly
   }
   const { CleanupDeadServers, MinQuorum } = settings;
   if (CleanupDeadServers === 'false') return [];
-  // Measured with 1.8.7: a stopped server is failed after 6 s, removed after 8 s, and a voter again 20 s after it returns.
+  // Measured with Consul 1.8.7 and dead server cleanup on: a stopped server is marked as failed after 6 s, removed after 8 s, and a
+  // voter again 20 s after it returns.
   const because =
     'a server that is away for a few seconds loses its vote; Moult disables this during an upgrade';
   const first: Finding = {

@@ -60,7 +60,10 @@ export const bootstrap: LintRule = ({ self }) => {
   return typeof expect === 'number' ? null : unsafe('bootstrap_expect', expect, because);
 };
 
-/** With `bootstrap_expect` above one, a server first queries its peers and joins their cluster if they have one. */
+/**
+ * Checks `bootstrap_expect`. With a value above one, a server that starts empty first queries its peers, and joins their cluster if they
+ * have one.
+ */
 export const bootstrapExpect: LintRule = ({ self, voters }) => {
   const expect = settingOf(self, 'BootstrapExpect');
   if (typeof expect !== 'number' || expect < 2) return null;
@@ -84,7 +87,7 @@ export function electionTimeoutMsOf(self: AgentSelf): number | null {
   return typeof value === 'string' ? goDurationMs(value) : null;
 }
 
-/** raft_multiplier scales raft's 1 s election timeout; DebugConfig shows the product. */
+/** Checks `raft_multiplier`, which scales Raft's 1 s election timeout. The agent's DebugConfig shows only the resulting timeout. */
 export const raftMultiplier: LintRule = ({ self }) => {
   const value = settingOf(self, electionTimeout);
   const ms = electionTimeoutMsOf(self);

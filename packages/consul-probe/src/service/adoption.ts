@@ -50,7 +50,8 @@ export const consulAdoption: AdoptionSupport = {
     };
   },
   certificatePorts: async (connection, { name, address, api }) => {
-    // By default the API and RPC share one certificate, and Consul logs every RPC connection that sends no request.
+    // Skip checking the RPC port's certificate if the API uses HTTPS. By default both share one certificate, and Consul logs every RPC
+    // connection that sends no request.
     if (api.scheme === 'https') return [];
     const mode = rpcTlsOf(await (await consulMember(connection, name)).agentSelf());
     return mode === 'none' || mode === 'not-told' ? [] : [{ host: address, ...rpcWithTls }];

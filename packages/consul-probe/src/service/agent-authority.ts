@@ -9,7 +9,7 @@ import { leewayMs } from './server-certificates.js';
 /** Validity (ms). This CA is never rotated and its key never leaves Consul, so it must outlive the cluster. */
 const validMs = 100 * 365 * 86_400_000;
 
-/** Deadline (ms). Consul creates its CA a few seconds after the first leader election. */
+/** How long to wait for Consul's built-in CA (ms). Consul creates it a few seconds after the first leader election. */
 const readyMs = 60_000;
 
 /**
@@ -45,7 +45,10 @@ export async function limitAgentAuthority(
   );
 }
 
-/** Requirements: https://developer.hashicorp.com/consul/docs/secure-mesh/certificate/built-in */
+/**
+ * Creates the CA with which Consul certifies agents. Consul's requirements for it:
+ * https://developer.hashicorp.com/consul/docs/secure-mesh/certificate/built-in
+ */
 async function newAgentAuthority(
   trustDomain: string,
   excludes: string,

@@ -36,7 +36,7 @@ const placesOf = (key: string, { versions }: Store): readonly string[] =>
     texts.some((text) => text.replaceAll(/\n|\\n/g, '').includes(key)) ? [name] : [],
   );
 
-// Safety rule: servers that refuse each other have no leader.
+// Safety rule: if servers rejected each other's certificates during a CA rotation, the cluster would lose its leader.
 test('the new CA signs at the end, and no connection is refused during the rotation', async () => {
   const there = await cluster();
   await there.replace('forward');
@@ -103,7 +103,7 @@ test('the check can fail: skipping a round breaks the cluster', async () => {
   expect([...there.refused].join()).toContain('refuses');
 });
 
-// Safety rule: an application with files from the old CA would be locked out.
+// Safety rule: the rotation must not continue while an application has only credentials from the old CA, because it would be locked out.
 test('no round starts that would lock an application out, unless its access is revoked', async () => {
   const there = await cluster();
   const write = (from: string | null, to: string): Promise<string> =>
@@ -128,7 +128,7 @@ test('no round starts that would lock an application out, unless its access is r
   await there.issue();
   await consulAccess.forget(there.operators, 'orders');
   expect(await check('authority-signs', 'authority-certified')).toBeUndefined();
-  // With files from the new CA, the application needs others before the servers stop trusting that CA.
+  // During a rollback, an application with credentials from the new CA must get new ones before the servers stop trusting that CA.
   expect(await write('authority-signs', 'authority-trusted')).toBe('unchanged');
   expect(String(await check('authority-trusted', 'authority-undone'))).toContain('shop');
 });

@@ -49,8 +49,9 @@ function takeSnapshot(member: ConsulClient): Promise<Uint8Array> {
 }
 
 /**
- * Safety rule: the cluster keeps its own CA for agents. The backup's CA may still sign in its own cluster, and its name constraints protect
- * only that datacenter's servers. Rotating it after the load is not enough, because servers trust a retired root for six more days.
+ * Loads a snapshot into the cluster, but keeps the cluster's own CA for agents. Safety rule: the backup's CA may still be in use in its
+ * original cluster, and its name constraints protect only that datacenter's servers. Rotating it after the load is not enough, because
+ * servers trust a retired root for six more days.
  */
 async function load(context: RestoreContext): Promise<void> {
   const caller = await manager(context);

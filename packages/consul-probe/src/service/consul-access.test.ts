@@ -138,7 +138,7 @@ const key = [
   { says: 'Then rotate the gossip key', next: { command: 'renew-certificates' } },
 ];
 
-// Safety rule: an operator who believed the instance locked out would leave it the gossip key, with which it can join as a server.
+// Safety rule: a revoked application's instance still has the gossip key, with which it could join as a server. The operator must be told.
 test('revoking access reports what the instance still has and how to remove that', async () => {
   const { place, tokens } = await cluster('use');
   expect(await accessToConsul.end(place, 'orders')).toEqual({

@@ -28,7 +28,7 @@ const httpsPort = 8501;
 
 const dayMs = 86_400_000;
 
-/** Deadline (ms). ACLs are ready a few seconds after the first leader election. */
+/** How long to wait for the ACL system (ms). It is ready a few seconds after the first leader election. */
 const readyMs = 60_000;
 
 /** Application access to Consul: by token if servers require one, otherwise by client certificate. */
@@ -59,7 +59,7 @@ export const accessToConsul: ApplicationAccess = {
   membersEnd: async (operators) => {
     if (!(await operators.list()).includes(own.authority)) return null;
     const signing = (await operators.read([own.authority])).get(own.authority) ?? '';
-    // Server certificates are issued with the CA or later, and are rotated with it.
+    // The CA's expiry stands for that of the server certificates, which are issued with the CA or later and are rotated with it.
     return (await readAuthority(signing)).notAfter.toISOString();
   },
   end: async (place, name) => {
@@ -110,7 +110,10 @@ export const accessToConsul: ApplicationAccess = {
   },
 };
 
-/** The steps that take the gossip key from a revoked application. Its instance would receive the new key if it could still connect. */
+/**
+ * The steps that an operator must take so that a revoked application loses the gossip key. Its instance must be blocked before the key is
+ * rotated, or it would receive the new one.
+ */
 function keySteps({ description: { clients } }: AccessContext): readonly AccessStep[] {
   const group = clients === undefined ? '' : ` ${clients.securityGroupId}`;
   return [
@@ -119,7 +122,10 @@ function keySteps({ description: { clients } }: AccessContext): readonly AccessS
   ];
 }
 
-/** Safety rule: ACLs do not stop a machine with the gossip key from joining as a server. TLS for RPC does. */
+/**
+ * The steps to enable TLS for RPC, if it is not required yet. Safety rule: only TLS, and not ACLs, stops an instance with the gossip key
+ * from joining as a server.
+ */
 async function rpcSteps({ secrets }: AccessContext): Promise<readonly AccessStep[]> {
   if ((await consulAccess.readRpcTls(secrets)) === 'require') return [];
   const says =
@@ -132,7 +138,10 @@ const noCertificatesMessage =
 
 const tokenExpiryMessage = 'A Consul token does not expire: omit --days, and revoke it with access end.';
 
-/** Safety rule: an application could use its token to obtain a certificate that servers accept as a server's. */
+/**
+ * The error message for a custom CA without name constraints. Safety rule: with such a CA, an application could use its token to obtain a
+ * certificate that passes as a server's.
+ */
 const unconstrainedCaMessage = (environment: string): string =>
   `Consul's service mesh has a custom CA that could issue a server certificate to an application's agent. Configure one whose certificate excludes names below ${environment}.consul (X.509 name constraints), then run this command again.`;
 
@@ -202,7 +211,7 @@ async function isAsked({ servers: [first = ''], acl }: ConsulAccessPlace): Promi
 interface ServerSeen {
   /** How agents connect to the server. */
   readonly called: Pick<Given, 'tls' | 'version'>;
-  /** Whether it issues agent certificates in exchange for tokens. It then also rejects requests without a token. */
+  /** Whether the server issues agent certificates in exchange for tokens. If so, it also rejects requests without a token. */
   readonly certifies: boolean;
 }
 
@@ -233,7 +242,7 @@ async function newPair(
 
 /** An application's credentials, and how its agent connects to servers. */
 interface Given extends Pick<AgentTold, 'tls' | 'token' | 'version'> {
-  /** Null if servers issue the agent's certificate. */
+  /** The application's key and certificate; null if the servers issue its agent's certificate. */
   readonly pair: string | null;
   readonly issuing: IssuingAuthority;
 }

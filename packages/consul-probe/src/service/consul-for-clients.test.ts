@@ -27,7 +27,8 @@ test('a lost token is regenerated only if no server is running', async () => {
   expect(servers.get('agent-token')).not.toBe(lost);
 });
 
-// Safety rule: the gossip key is restored first, so the cluster looks like an older one that never had ACLs.
+// Safety rule: a cluster that has lost all its secrets gets its gossip key back first. It must not then be mistaken for an older cluster
+// that never had ACLs.
 test('losing all of the servers’ secrets does not disable ACLs', async () => {
   const [servers, operators] = [new Store(), new Store()];
   await ensure(servers, operators, 'none');

@@ -56,7 +56,7 @@ export const networkProvisioning: Provisioning = {
     await secrets.ensure(gossipKeyName, newGossipKey);
   },
   missingFeatures: async (secrets, operators) => {
-    // Rejects if the ACL mode is lost, before anything has been changed.
+    // Read the ACL mode first. If that secret is lost, the call rejects before anything has been changed.
     await consulAccess.readMode(secrets, operators);
     return [];
   },
@@ -71,7 +71,10 @@ export const consul: ServiceDefinition = {
   client: { ...consulCommandLine, served: { port: 8501, authority } },
 };
 
-/** Without access to the CA's key, existing secrets can be used but none can be created. */
+/**
+ * Rejects unless all of the servers' secrets exist. A caller without access to the CA's key can use existing secrets, but cannot create
+ * any.
+ */
 async function requireAllSecrets(secrets: SecretStore, { nodes }: ClusterLayout): Promise<void> {
   const present = await secrets.list();
   const missing = consulAccess

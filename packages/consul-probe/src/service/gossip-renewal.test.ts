@@ -104,7 +104,7 @@ test('after a kill at any write, the next attempt completes the gossip key rotat
   }
 });
 
-// Safety rule: an agent that read the key just before it was replaced in SSM must still be able to join.
+// Safety rule: an agent that read the old gossip key just before it was replaced in SSM must still be able to join.
 test('an agent that joins with the old key gets the new one before that becomes primary', async () => {
   const cluster = new Cluster();
   await writeGossipStage(cluster.secrets, { from: null, to: 'both-keys' }, cluster.gossip);
@@ -122,7 +122,7 @@ test('an agent that joins with the old key gets the new one before that becomes 
   for (const { keys, sends } of cluster.agents) expect([sends, keys.has(key)]).toEqual([key, true]);
 });
 
-// Safety rule: an unreachable agent would return with a key that no other agent accepts.
+// Safety rule: an agent that is unreachable during a rotation would come back with a gossip key that no other agent accepts.
 test('nothing is changed while an agent is unreachable', async () => {
   const cluster = new Cluster();
   cluster.members = [

@@ -24,8 +24,8 @@ export function gossipStageSays(stage: string): string {
 const copies = { old: `renewal-old-${gossipKeyName}`, new: `renewal-new-${gossipKeyName}` } as const;
 
 /**
- * An agent joins within this time of reading the key from SSM (ms). The old key stays primary this long after it is replaced there, because an agent
- * with only that key can join only while others encrypt with it. An agent with the new key joins afterwards.
+ * How long (ms) the old gossip key stays primary after it is replaced in SSM. An agent that has just read the old key joins within this
+ * time, which works only while the others still encrypt with it. An agent with the new key joins afterwards.
  */
 const joinsWithinMs = 30_000;
 
@@ -57,7 +57,7 @@ export async function writeGossipStage(
   await install(gossip, key);
   await secrets.replace(gossipKeyName, key);
   await sleep(gossip.joinsWithinMs ?? joinsWithinMs);
-  // Agents that joined meanwhile have only the key that they started with.
+  // Install the key again, because agents that joined in the meantime have only the key that they started with.
   await install(gossip, key);
   for (const keyring of gossip.keyrings) await keyring.use(key);
 }

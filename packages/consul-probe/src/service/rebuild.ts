@@ -6,7 +6,10 @@ import { raftPeers } from '../client/raft.js';
 /** The deadline of a membership change, which waits for the quorum (ms). */
 const deadlineMs = 8_000;
 
-/** Removes a server from gossip and from raft. The new one generates its own node id, and autopilot promotes it once it has caught up. */
+/**
+ * Rebuilds a member by removing its server from gossip and from Raft. The new server generates its own node id, and autopilot promotes it
+ * once it has caught up.
+ */
 export const consulRebuild: Rebuild = {
   needs: 'quorum',
   remove: async ({ connection, node }) => {

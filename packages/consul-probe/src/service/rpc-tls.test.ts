@@ -98,7 +98,7 @@ test('every server uses TLS before any requires it, and a rollback reverses the 
   expect(await rpcTls.plan?.(secrets)).toBeNull();
 });
 
-// Safety rule: the other servers would refuse a server that has not applied the current mode.
+// Safety rule: a server that has not applied the current RPC TLS mode would be refused by the others after the next stage.
 test('no stage begins before every server has applied the previous one', async () => {
   const { secrets, place } = await cluster();
   const check = (from: string | null, to: string): Promise<void> | undefined =>
@@ -116,7 +116,7 @@ test('no stage begins before every server has applied the previous one', async (
   );
 });
 
-// Safety rule: the agent's application would be locked out of the cluster.
+// Safety rule: requiring TLS while an agent has no certificate would lock that agent's application out of the cluster.
 test('no stage begins while an agent has no certificate, but a rollback is allowed', async () => {
   const { secrets, place } = await cluster(['shop']);
   agents = ['shop-1', 'orders-1'];

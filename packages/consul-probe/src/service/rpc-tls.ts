@@ -45,12 +45,13 @@ export const rpcTls: Rotation = {
   check: async (secrets, { from, to }, place) => {
     if (to === null) return;
     await requireAppliedMode(from === null ? 'accept' : told[stageNamed(from)], place);
-    // A rollback needs no check, because it admits agents without a certificate again.
+    // Check the agents' certificates only when TLS becomes stricter. A rollback admits agents without a certificate again.
     if (to !== 'rpc-accept' && from !== 'rpc-require') await requireAgentCertificates(secrets, place);
   },
   write: async (secrets, { from, to }, place) => {
     if (to === null) return 'unchanged';
-    // Older certificates lack the name that agents verify. Every server loads the new ones before that name is checked.
+    // Reissue the server certificates in the first stage, because older ones lack the server name that agents verify. Every server loads
+    // the new ones before that check is turned on.
     if (from === null) await renewServerCertificates(secrets, place);
     await secrets.replace(secretName, told[stageNamed(to)]);
     return 'changed';
@@ -65,7 +66,7 @@ function stageNamed(name: string): Stage {
   );
 }
 
-/** A server that has not applied the current mode could not talk to the others after the next stage. */
+/** Rejects unless every server has applied the current RPC TLS mode. One that has not could not talk to the others after the next stage. */
 async function requireAppliedMode(wanted: RpcTls, { reach }: RotationContext): Promise<void> {
   const asked = reach.nodes.map(async (node) => {
     const does = consulAccess.rpcTlsOf(await (await consulMember(reach, node)).agentSelf());

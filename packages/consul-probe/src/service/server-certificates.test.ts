@@ -8,7 +8,8 @@ const server = { name: 'consul-1', serviceAddress: '10.0.0.16' };
 const certificateIn = (text: string): X509Certificate =>
   new X509Certificate(text.slice(text.indexOf('-----BEGIN CERTIFICATE')));
 
-// Safety rule: servers load new certificates one at a time, and applications keep their old CA file.
+// Safety rule: old and new certificates must verify with the same CA file, because servers load new ones one at a time and applications
+// keep their old file.
 test('certificates from before and after a rotation verify with the old and the extended CA certificate', async () => {
   const before = (await made?.newAuthority()) ?? '';
   const after = (await renewed?.extend(before)) ?? '';

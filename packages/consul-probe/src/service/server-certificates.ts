@@ -27,7 +27,7 @@ export function certificatesFrom(now: number, environment: string): Certificates
       (await readAuthority(signing)).issue(
         {
           name,
-          // Agents verify a server by the last name.
+          // Agents verify a server by the name `server.DATACENTER.consul`.
           // https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/tls
           dns: [name, 'localhost', `server.${environment}.consul`],
           ips: [serviceAddress, '127.0.0.1'],

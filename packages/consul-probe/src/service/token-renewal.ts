@@ -27,7 +27,7 @@ export function withTokens(gossip: Rotation): Rotation {
         if (isAsked) await consulAccess.storeTokens(await tokensOf(secrets, place), 'new');
         return 'changed';
       }
-      // The new certificates have the same CA as the old ones, so they are not rolled back.
+      // A rollback does not restore the old server certificates, because the new ones are signed by the same CA and remain valid.
       if (from === stage && to !== null)
         return isAsked ? consulAccess.storeTokens(await tokensOf(secrets, place), 'old') : 'unchanged';
       const written = await gossip.write(secrets, { from: from === stage ? before : from, to }, place);

@@ -11,7 +11,7 @@ const tar = gunzipSync(recorded);
 function inspect(bytes: Uint8Array): Promise<SnapshotVerdict> {
   return inspectSnapshot(
     (async function* () {
-      // Odd chunk sizes, so that no check can depend on chunk boundaries.
+      // Deliver the archive asynchronously in chunks of odd sizes, so that no check can depend on chunk boundaries.
       await Promise.resolve();
       for (let at = 0; at < bytes.length; at += 777) yield bytes.subarray(at, at + 777);
     })(),
@@ -78,7 +78,7 @@ describe('a snapshot', () => {
       expect(gunzipSync(flipped).equals(tar), `byte ${String(at)}`).toBe(true);
       accepted.push(at);
     };
-    // In batches, because each inspection waits for zlib's threads, which is slow on a busy host.
+    // Inspect the corrupted copies in parallel batches, because each inspection waits for zlib's threads, which is slow on a busy host.
     const offsets = [...recorded.keys()];
     while (offsets.length > 0) await Promise.all(offsets.splice(0, 64).map(flip));
     // Bytes 3 to 9 of a gzip header (RFC 1952) hold flags, a time and the system, and a deflate block ends in padding bits. None of them

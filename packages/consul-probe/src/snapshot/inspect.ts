@@ -37,7 +37,7 @@ export async function inspectSnapshot(source: AsyncIterable<Uint8Array>): Promis
   const input = Readable.from(counted(), { objectMode: false });
   const gunzip = createGunzip();
   const archive = extract();
-  // `pipe` does not propagate errors, and a read error must not look like a truncated archive.
+  // Track read errors separately: `pipe` does not propagate them, and they must not be reported as a truncated archive.
   let unread: Error | undefined;
   const fail = (error: Error): void => {
     unread = error;

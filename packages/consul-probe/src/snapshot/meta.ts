@@ -3,10 +3,10 @@ import { z } from 'zod';
 /** The metadata of a snapshot, from its meta.json. */
 export interface SnapshotMeta {
   readonly id: string;
-  /** The last raft index in it: every write at or before this one is in the snapshot. */
+  /** The last Raft index in the snapshot. It contains every write up to and including this one. */
   readonly index: number;
   readonly term: number;
-  /** Raft ids of the servers at that index. */
+  /** The Raft ids of the servers at the snapshot's last index. */
   readonly servers: readonly string[];
   readonly stateBytes: number;
 }

@@ -6,7 +6,10 @@ import { selectRecords } from './records.js';
 const header = '81a16901';
 const bytes = (count: number): string => 'c1'.repeat(count);
 
-/** One value of each MessagePack format. Payloads are the invalid marker, so a wrong length cannot go unnoticed. */
+/**
+ * One value of each MessagePack format. Their payloads consist of MessagePack's invalid type byte, so a parser that miscounts a length
+ * fails.
+ */
 const values = {
   'fixint, nil and booleans in a fixarray': '957fe0c0c2c3',
   fixmap: `81a2${bytes(2)}90`,
@@ -21,7 +24,7 @@ const values = {
   map: 'de000101df000000010203',
 };
 
-/** Feeds the state byte by byte. */
+/** Selects the records of one type, feeding the snapshot's state to the parser one byte at a time. */
 async function select(state: string, type: number | 'header'): Promise<string> {
   const chunks = Readable.from([...Buffer.from(state, 'hex')].map((byte) => Buffer.of(byte)));
   return (await buffer(selectRecords(chunks, (one) => one === type))).toString('hex');

@@ -1,10 +1,10 @@
 /** The layout of a MessagePack value after its first byte. https://github.com/msgpack/msgpack/blob/master/spec.md#formats */
 interface Format {
-  /** The width of its length field in bytes. Zero if it has none. */
+  /** The width of the value's length field in bytes. Zero if it has none. */
   readonly width: number;
-  /** The bytes that follow, whatever its length. */
+  /** The number of bytes that follow regardless of the value's length field. */
   readonly fixed: number;
-  /** The nested values for each unit of its length. Zero if the length counts bytes. */
+  /** The number of nested values per unit of the length field: 1 for an array, 2 for a map. Zero if the length counts bytes. */
   readonly nested: number;
 }
 

@@ -10,7 +10,10 @@ import { readCa, replaceCa } from './replace-ca.js';
 const recorded = await readFile(join(import.meta.dirname, '../../testdata/snapshots/consul-1.8.7.snap.gz'));
 const none = Buffer.alloc(0);
 
-/** A root, a provider state and a configuration, each a binary value of several slices. */
+/**
+ * Snapshot records of a random CA: a root certificate, a provider state and a configuration. Each is large enough to span several
+ * decompressed chunks.
+ */
 const newCa = (): Buffer =>
   Buffer.concat([13, 14, 15].flatMap((type) => [Buffer.of(type, 0xc6, 0, 2, 0, 0), randomBytes(0x2_0000)]));
 

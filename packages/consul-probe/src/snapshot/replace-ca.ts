@@ -24,7 +24,7 @@ export async function replaceCa(snapshot: Uint8Array, ca: Uint8Array): Promise<U
     yield* selectRecords(fileOf(snapshot, 'state.bin'), (type) => !caTypes.has(type));
     yield ca;
   };
-  // The size precedes the state in the archive, so the state is read twice.
+  // Measure the new state in a first pass, because the tar header must give its size before its content.
   const { size, sum } = await measure(state());
   const before = z
     .looseObject({})

@@ -6,7 +6,7 @@ import { fakeAgent } from '../test-support/fake-agent.js';
 import { saveSnapshot } from './save.js';
 import { snapshotFolder } from './store.js';
 
-/** Recorded at a real cluster; it ends at index 29. */
+/** A snapshot recorded from a real cluster. Its last Raft index is 29. */
 const recorded = await readFile(join(import.meta.dirname, '../../testdata/snapshots/consul-1.8.7.snap.gz'));
 
 describe('saving a snapshot', () => {

@@ -136,7 +136,10 @@ export class CertifiedCluster {
     this.has.set(name, { trusts, shows: this.servers.get(pair(name)) });
   }
 
-  /** Starts one server now, and another with the CAs from just before the write. */
+  /**
+   * Simulates two server starts after a write to the secret store: one with the current secrets, and one with the CAs from just before the
+   * write.
+   */
   #written(): void {
     this.writes += 1;
     const [one, other] = [nodes[this.writes % 3], nodes[(this.writes + 1) % 3]];

@@ -68,7 +68,7 @@ it('each refusal suggests an allowed version, up to 2.1', () => {
   expect(way('1.11.4+ent', '1.15.9+ent')).toEqual(['1.13.9+ent', '1.15.9+ent']);
 });
 
-// https://developer.hashicorp.com/consul/docs/upgrade/lts
+// Consul Enterprise's long-term support policy: https://developer.hashicorp.com/consul/docs/upgrade/lts
 it('Consul Enterprise stops at versions with long-term support', () => {
   const rest = ['1.18.16+ent', '1.21.7+ent', '2.0.4+ent', '2.1.0+ent'];
   expect(way('1.15.14+ent', '2.1.0+ent')).toEqual(rest);

@@ -15,7 +15,10 @@ function asOperator(connection: ClusterConnection): ConnectConsul {
     );
 }
 
-/** Uses one connection per server. With one per request, a server that is briefly slow gets dozens of TLS handshakes and stays slow. */
+/**
+ * Connects to the servers with an application's credentials, over one persistent connection each. With a connection per request, a server
+ * that is briefly slow would get dozens of TLS handshakes and stay slow.
+ */
 function asApplication({ credentials, dial }: NonNullable<WorkloadConnection['application']>): ConnectConsul {
   const { token = '', 'ca.pem': ca = '' } = credentials;
   return async (node) => {

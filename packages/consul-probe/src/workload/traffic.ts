@@ -66,7 +66,7 @@ function foundIn({ entries: [entry] }: KeysRead): Found {
 const rules = {
   isRefusal: (error: unknown): boolean => error instanceof ConsulRefused,
   hadNoEffect: (error: unknown): boolean => {
-    // Consul's own 5xx may come after the entry was appended; 4xx are about the request.
+    // Only a 4xx response proves that a write had no effect. Consul may return a 5xx after it has appended the Raft entry.
     if (error instanceof ConsulRefused) return error.status < 500;
     return error instanceof MemberSilent && neverSent(error.cause);
   },

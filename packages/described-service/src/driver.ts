@@ -20,10 +20,10 @@ import { cautionsOf } from './rules.js';
 /** The deadline for all calls to one member (ms). A command needs an SSH session and sudo, which take longer than a request. */
 export const queryMs = 4_000;
 
-/** After a handover request, the leader is queried this often, 500 ms apart, before the request may be repeated. */
+/** How many times the leader is queried after a leadership transfer request, 500 ms apart, before the request may be repeated. */
 const handOverPolls = 10;
 
-/** The driver of a described service. */
+/** The driver of a service that is defined by a YAML description file. */
 export function describedDriver(
   loaded: LoadedDescription,
   context: QueryContext,
@@ -49,7 +49,8 @@ export function describedDriver(
           return because === null ? { kind: 'good', index: atLeast } : { kind: 'bad', because };
         },
       }),
-      // A description does not say which errors are transient, so all but a rejected request are retried, up to the engine's limit.
+      // A service's description file does not say which errors are transient, so every error except a rejected request is retried, up to
+      // the engine's limit.
       isTransient: (refusal) =>
         !(refusal instanceof CallRefused && [400, 401, 403, 404, 405].includes(refusal.status ?? 0)),
     },
@@ -61,7 +62,7 @@ function observerOf(
   context: QueryContext,
   plannedDigest: string | undefined,
 ): Observer<DescribedMember, MemberState, string | undefined> {
-  // Safety rule: if the description has changed since the plan was approved, no further member is stopped.
+  // Safety rule: if the service's description file has changed since the plan was approved, no further member is stopped.
   const changed: UnsafeSetting = {
     node: basename(loaded.path),
     setting: 'digest',
@@ -116,7 +117,7 @@ function leadershipOf(context: QueryContext): Leadership<DescribedMember, Leader
     return leader === member.node && problems.length === 0;
   };
   return {
-    // A description does not report election terms, so all leadership claims rank the same.
+    // A service's description file provides no election terms, so all leadership claims rank the same.
     claim: async (member, limits) => ((await leads(member, limits)) ? { name: member.node, term: 0 } : null),
     confirmedBy: 'old-leader',
     transfer: async ({ client }, to, limits) => {

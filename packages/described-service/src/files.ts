@@ -15,7 +15,7 @@ export function shippedDescriptions(): readonly DescriptionFile[] {
   return descriptionsIn(join(import.meta.dirname, '../descriptions'));
 }
 
-/** The description files in a folder, by name. It does not read them, and this module loads no parser. */
+/** Lists the service description files in a folder, by name. It does not read them, so importing this module loads no YAML parser. */
 export function descriptionsIn(folder: string): readonly DescriptionFile[] {
   return readdirSync(folder)
     .toSorted()

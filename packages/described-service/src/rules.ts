@@ -45,7 +45,10 @@ function seriesOf({ major, minor }: Version): string {
   return `${String(major)}.${String(minor)}`;
 }
 
-/** The lines for every plan and report: which file applies, what it cannot prove, and its own cautions. Pure. */
+/**
+ * The notices that every plan and report shows for a service description: which file applies, which checks it omits, and its own cautions.
+ * Pure.
+ */
 export function cautionsOf({ name, path, description, digest }: LoadedDescription): readonly string[] {
   const { unproved = [], cautions = [] } = description;
   return [

@@ -57,7 +57,7 @@ describe('observing', () => {
     expect(cluster.requests.filter((request) => !request.includes(' GET '))).toEqual([]);
   });
 
-  // Safety rule: unknown never counts as healthy.
+  // Safety rule: a member whose state is unknown never counts as healthy.
   test.each([
     ['a row does not hold', { ok: false }],
     ['the field of a row is missing', { ok: undefined }],

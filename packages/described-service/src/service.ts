@@ -47,7 +47,7 @@ function discoveryOf(description: Description): Omit<AdoptionSupport, 'health'> 
       if (call === undefined) return;
       const member = await DescribedMember.open(description, connection, node);
       await member.send(call, limits).catch((error: unknown) => {
-        // Any status shows that the API is there, except 400, with which a TLS server answers plain HTTP.
+        // Any HTTP status proves that the API is reachable, except 400, which is how a TLS server responds to plain HTTP.
         if (!(error instanceof CallRefused) || error.status === 400) throw error;
       });
     },

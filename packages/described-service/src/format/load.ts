@@ -24,7 +24,7 @@ import { descriptionSchema } from './schema.js';
 /** A valid description. */
 export interface LoadedDescription extends DescriptionFile {
   readonly description: Description;
-  /** SHA-256 of its values. Comments, layout and encoding do not change it. */
+  /** The SHA-256 of the description's parsed values. Comments, layout and encoding do not change it. */
   readonly digest: string;
 }
 

@@ -69,7 +69,8 @@ function placeholderProblems(
   const place = at.join('.');
   if (/^cautions|^requires\.\d+\.because$/.test(place)) return [];
   const allowed = ['address', 'host', 'port', ...ownPlaceholders(place, description)];
-  // Safety rule: arguments show in the process list, and URLs in access logs.
+  // Safety rule: secrets are allowed only in HTTP headers and environment variables. Command arguments would show in the process list, and
+  // URLs in access logs.
   const mayHaveSecrets = /^(http\.headers|programs\.[^.]+\.env)\./.test(place);
   return placeholdersIn(text).flatMap((name) => {
     if (/^secret\.[A-Za-z_]\w*$/.test(name))

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { type Description, proofs } from './description.js';
 import { pathSyntax } from './path.js';
 
-/** OpenSSH allows ten sessions per connection, and the calls of one observation run in parallel. */
+/** The maximum number of status calls in a description. They run in parallel, and OpenSSH allows only ten sessions per connection. */
 const maxCalls = 8;
 
 const scalar = z.union([z.string(), z.number(), z.boolean()], 'must be a text, a number, true or false');

@@ -35,14 +35,15 @@ export class NodeFinder {
     if (known !== undefined || isIP(host) !== 0 || !/^[a-z\d][\w.-]*$/.test(host)) return known;
     const lines = await member.send({ run: ['getent', 'ahosts', host] }, input).catch(() => '');
     const addresses = lines.split(/\s+/).filter((word) => isIP(word) !== 0);
-    // Debian's /etc/hosts maps an instance's own name to loopback. That is true only on this member, so it is not cached.
+    // A host name that resolves to loopback is the reporting member's own, because Debian's /etc/hosts maps it so. This result is valid
+    // only on that member, so it is not cached.
     if (addresses.length > 0 && addresses.every((one) => /^127\.|^::1$/.test(one))) return member.node;
     const node = this.#nodeAt(addresses);
     if (node !== undefined) this.#resolved.set(host, node);
     return node;
   }
 
-  /** A name with the addresses of several nodes belongs to a load balancer, and identifies none. */
+  /** The one node that has any of these addresses. Undefined if several do, as for a load balancer's name. */
   #nodeAt(addresses: readonly string[]): string | undefined {
     const nodes = [...this.#addresses].filter(([, address]) => addresses.includes(address));
     return nodes.length === 1 ? nodes[0]?.[0] : undefined;

@@ -4,7 +4,7 @@ import type { Call } from '../format/description.js';
 /** An HTTP status that the description does not accept, or a command's exit code other than 0. */
 export class CallRefused extends MemberRefused {
   override readonly name = 'CallRefused';
-  /** Undefined for a command. */
+  /** The HTTP status of the response; undefined if the call was a command. */
   readonly status: number | undefined;
 
   constructor(asked: Asked, says: string, code: { readonly status: number } | { readonly exit: number }) {

@@ -40,7 +40,10 @@ export function reportedIn(description: Description, answers: Answers, address: 
   };
 }
 
-/** For each row of `healthy`, the conditions that do not hold. A missing value equals nothing. Pure. */
+/**
+ * The conditions under the description's `healthy` key that a member's responses do not meet, for each entry. A missing value never
+ * satisfies an equality. Pure.
+ */
 export function failedConditions(
   { healthy }: Description,
   answers: Answers,
@@ -55,14 +58,14 @@ export function failedConditions(
   );
 }
 
-/** An entry of `requires` that does not hold. */
+/** A requirement under the description's `requires` key that a member does not meet. */
 export interface Unmet {
   readonly setting: string;
   readonly value: string;
   readonly because: string;
 }
 
-/** The entries of `requires` that do not hold. Pure. */
+/** The requirements under the description's `requires` key that a member does not meet. Pure. */
 export function unmetRequirements(
   { requires = [] }: Description,
   answers: Answers,

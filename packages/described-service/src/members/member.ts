@@ -20,7 +20,7 @@ export interface CallInput extends CallOptions {
 
 const defaultDeadlineMs = 10_000;
 
-/** The connection keeps only the last 64 KiB of a command's output. */
+/** The size limit of a command's output, because the SSH connection keeps only the last 64 KiB. */
 const maxOutputBytes = 64 * 1024;
 
 /** Sends a description's calls to one member. Its errors contain no secret. */

@@ -17,7 +17,7 @@ export interface MemberState extends Omit<Reported, 'leader'> {
   readonly kind: 'answered';
   readonly node: string;
   readonly leader: string | null;
-  /** Why it is not healthy; empty if it is. */
+  /** The reasons why the member is not healthy; empty if it is. */
   readonly problems: readonly string[];
   readonly unmet: readonly Unmet[];
 }
@@ -67,7 +67,7 @@ export async function queryMember(
     context.trace({ node: member.node, calls, state });
   };
   try {
-    // The marker may not exist yet, so a failed read of it appears only in the trace.
+    // A failed read of the marker key is not an error, because the key may not exist yet. It appears only in the trace.
     const answers = results
       .filter(({ name }) => Object.hasOwn(ask, name))
       .map((result) => {
@@ -93,7 +93,7 @@ async function stateOf(
   const reported = reportedIn(description, answers, member.values.get('address') ?? '');
   if (typeof reported === 'string') throw new MemberUnreadable({ member: node, question: 'ask' }, reported);
   const voters: string[] = [];
-  // One at a time, because each may run a command.
+  // Resolve the voters' names one at a time, because each lookup may run a command on the instance.
   for (const voter of reported.voters)
     voters.push((await nodes.find(voter, member, input)) ?? member.redact(voter));
   const leader = (await nodes.find(reported.leader, member, input)) ?? null;

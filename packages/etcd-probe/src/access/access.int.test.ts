@@ -192,7 +192,7 @@ describe('access to a real cluster of 3.5.16', () => {
       expect(await ctl(billing, 'get', key), key).toContain('permission denied');
     }
     expect(await ctl(billing, 'user', 'list')).toContain('permission denied');
-    // A new prefix replaces the first one, for both certificates.
+    // Issuing access with a new key prefix replaces the earlier prefix, for both the old and the new certificate.
     const again = await issued('billing', 'invoices/');
     expect(await ctl(billing, 'put', '/billing/a', '2')).toContain('permission denied');
     for (const one of [billing, again]) expect(await ctl(one, 'put', 'invoices/a', '1')).toContain('OK');

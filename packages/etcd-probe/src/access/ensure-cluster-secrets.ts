@@ -31,7 +31,8 @@ export async function ensureClusterSecrets(
 ): Promise<void> {
   const { nodes, operators } = stores;
   const [present, known] = [await nodes.list(), await operators.list()];
-  // The CA is created last, so a cluster that has one is not new, even if all certificates were removed to get new ones.
+  // A cluster that has the applications' CA is not new, because that CA is created last. This holds even if all its certificates were
+  // deleted to force new ones.
   const isNew = isNewSet(present) && !known.includes(authorities);
   if (isNew && login === 'wanted') await operators.ensure(rootPassword, newPassword);
   const isLost = !isNewSet(present) && !present.includes(operator);

@@ -36,7 +36,8 @@ export async function issueAccess(
   { reach, nodes, secrets, operators }: EtcdAccessPlace,
   { name, prefix, days }: EtcdAccessWanted,
 ): Promise<EtcdAccessIssued | EtcdAccessRefusal> {
-  // Members' certificates have their names as common name, so they would authenticate as this application.
+  // Reject reserved names. etcd takes a certificate's common name as the user, so a member's certificate would authenticate as an
+  // application with the same name.
   if (['root', 'operator', ...nodes.map((node) => node.name)].includes(name)) return { kind: 'name-taken' };
   const auth = await authOf(reach);
   const isAsked = await auth.isOn();
@@ -66,7 +67,7 @@ export async function issueAccess(
     { by: nameOfAuthority(signing), ends },
     now,
   );
-  // Recorded first, so that access created by a killed command is listed and can be revoked.
+  // Record the grant before creating the user, so that access created by a killed command is listed and can be revoked.
   await keepGrant(operators, grant);
   if (isAsked) await admit(auth, grant);
   const certificate = certificatesIn(own).join('');
@@ -100,7 +101,7 @@ async function refusingNodes(reach: EtcdReach, tls: Tls): Promise<readonly strin
         .then((member) => member.versions())
         .catch((error: unknown) => ({ silent: error }));
       if ('silent' in operator) return operator;
-      // Tried twice, to rule out a transient connection failure.
+      // Try the certificate twice, to rule out a transient connection failure.
       const isAccepted = (await accepts(reach, node, tls)) || (await accepts(reach, node, tls));
       return { node, isAccepted };
     }),

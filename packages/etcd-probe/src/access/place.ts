@@ -23,7 +23,7 @@ export type EtcdAccessRefusal =
   | { readonly kind: 'unknown' }
   /** Authentication is disabled, so the certificate has full access until it expires (milliseconds since the epoch). */
   | { readonly kind: 'open-to-all'; readonly ends: number }
-  /** The operator's certificate has a common name, with which members would refuse Moult itself. */
+  /** The operator's certificate has a common name, so members would reject Moult's own requests once authentication is enabled. */
   | { readonly kind: 'named-operator' }
   /** etcd 3.4 cannot be upgraded with authentication enabled, and loses passwords in a mixed cluster with 3.5. */
   | { readonly kind: 'old-version'; readonly version: string }

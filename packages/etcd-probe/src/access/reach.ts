@@ -9,7 +9,7 @@ import { credentialsOf } from '../secrets/passwords.js';
 import { httpTransport } from '../transport/http-transport.js';
 import type { Transport } from '../transport/transport.js';
 
-/** A `ClusterConnection` whose dials may take a signal. */
+/** A `ClusterConnection` whose tunnel openers accept an abort signal. */
 export interface EtcdReach extends Omit<ClusterConnection, 'forward'> {
   forward(node: string, port: number): Promise<Dial>;
 }
@@ -58,7 +58,7 @@ export async function firstReachableTransport(reach: EtcdReach): Promise<Transpo
 
 const logins = new WeakMap<EtcdReach, Login>();
 
-/** One login per connection, shared by all its clients, because etcd checks passwords slowly on purpose. */
+/** The etcd login of a cluster connection. All its clients share one, because etcd's password check is deliberately slow. */
 export function loginOf(reach: EtcdReach): Login {
   const known = logins.get(reach);
   if (known !== undefined) return known;

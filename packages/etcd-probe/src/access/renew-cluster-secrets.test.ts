@@ -81,7 +81,7 @@ describe('a cluster with applications', () => {
     expect([...operators.kept.keys()]).toEqual(['authorities']);
   });
 
-  // Safety rule: the application could not verify server certificates signed by the new CA.
+  // Safety rule: an application keeps its old CA file, so it could not verify server certificates that only the new CA has signed.
   it('keeps issued certificates valid on both sides, during and after a rotation', async () => {
     const before = await issue('before', created);
     const meanwhile: Issued[] = [];
@@ -91,7 +91,7 @@ describe('a cluster with applications', () => {
       expect([before, ...meanwhile].map(agree)).not.toContain(false);
     });
     expect([before, ...meanwhile].map(agree)).not.toContain(false);
-    // The other CAs are new: the operator's, and the one that signs for applications from now on.
+    // The rotation still replaces the other CAs: the operator's, and the one that signs applications' certificates from now on.
     const keysIn = (text: string): readonly string[] =>
       certificatesIn(text).map((one) =>
         new X509Certificate(one).publicKey.export({ type: 'spki', format: 'pem' }).toString(),

@@ -26,7 +26,8 @@ export async function renewPasswords({
   const auth = etcdAuth(transport, { login: loginOf(reach) });
   if (!(await auth.isOn())) return { kind: 'asks-nobody' };
   if (!(await operators.list()).includes(operatorSecretNames.rootPassword)) return { kind: 'foreign-root' };
-  // Safety rule: a 3.4 member treats a password change from a 3.5 member as an empty password.
+  // Safety rule: check the cluster version first, because an etcd 3.4 member applies a password change from a 3.5 member as an empty
+  // password.
   const { cluster } = await etcdClient(transport).versions();
   if (!knowsLogin(cluster)) return { kind: 'old-version', version: cluster };
   const change = (name: OwnUser) => async (password: string) => {
@@ -35,7 +36,7 @@ export async function renewPasswords({
     await etcdAuth(transport, { login: newLogin({ name, password }) }).rolesOf(name);
   };
   const isOurs = (await ensureOperatorLogin(auth, operators)) === 'ours';
-  // `root` comes last, because all these requests authenticate as root.
+  // Change the password of `root` last, because all these requests authenticate as root.
   const users: readonly OwnUser[] = isOurs ? ['operator', 'root'] : ['root'];
   for (const user of users) await renewPassword(operators, user, change(user));
   return { kind: 'renewed', users };

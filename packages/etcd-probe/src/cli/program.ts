@@ -13,7 +13,7 @@ const probe: Probe<EtcdClient, ClusterReason, MemberNumbers> = {
   defaultPort,
   options: ownOptions,
   connect,
-  // Hashing reads all data, so `check` does it and `watch` does not.
+  // Hashing a member's data reads all of it, so only the one-time `check` command does that, and `watch` does not.
   look: async (clients, { how, ...limits }) =>
     judge(await look(clients, { ...limits, hashes: how === 'once' ? 'yes' : 'no' })),
   wording: {

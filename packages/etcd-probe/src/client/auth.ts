@@ -33,7 +33,7 @@ export interface EtcdAuth {
   allowPrefix(role: string, prefix: string, more?: CallOptions): Promise<void>;
 }
 
-/** Ten seconds: a new password is hashed slowly on purpose, and every change goes through the quorum. */
+/** The default request deadline (ms). It is long because password hashing is deliberately slow, and every change needs the quorum. */
 const defaultDeadlineMs = 10_000;
 
 const done = z.object({});

@@ -57,7 +57,10 @@ export interface EtcdClient {
   versions(more?: More): Promise<Versions>;
   health(more?: More): Promise<HealthPage>;
   live(more?: More): Promise<Live>;
-  /** The backend quota, or null if there is none. Optional, so that clients written by others stay valid. */
+  /**
+   * The backend quota in bytes, or null if there is none. The method is optional, so that existing implementations of this interface still
+   * compile.
+   */
   quotaBytes?(more?: More): Promise<number | null>;
   members(more?: More): Promise<readonly ListedMember[]>;
   alarms(more?: More): Promise<readonly Alarm[]>;
@@ -75,7 +78,7 @@ export interface EtcdClient {
   receiveSnapshot(sink: ByteSink, more?: More & { readonly maxBytes?: number }): Promise<SnapshotReceived>;
 }
 
-/** A member that needs more than two seconds to report its status is not healthy. */
+/** The default request deadline (ms). A member that needs more than two seconds to report its status is not healthy. */
 const defaultDeadlineMs = 2_000;
 
 /** A client of one member. */

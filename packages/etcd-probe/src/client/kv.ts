@@ -10,7 +10,7 @@ export type Consistency = 'linearizable' | 'serializable';
 export interface KeyValue {
   readonly key: string;
   readonly value: Uint8Array;
-  /** Revisions: equal on every member that has the same history. */
+  /** The revisions at which the key was created and last modified. They are equal on every member with the same history. */
   readonly createRevision: number;
   readonly modRevision: number;
 }

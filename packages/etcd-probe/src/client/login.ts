@@ -27,8 +27,8 @@ const authenticated = z.object({ token: z.string().min(1) });
 const maxTokenBytes = 65_536;
 
 /**
- * Half a second is several times what a password check takes. Without this limit, a frozen member would use up the deadlines of callers that wait for
- * its token, and healthy members would appear unreachable.
+ * How long (ms) callers wait for another caller's login before they try their own; several times what a password check takes. Without this
+ * limit, a frozen member would use up their deadlines, and healthy members would appear unreachable.
  */
 const defaultPatienceMs = 500;
 
@@ -90,7 +90,7 @@ async function inTime<T>(asked: Promise<T>, ms: number): Promise<T | null> {
   }
 }
 
-/** `invalid auth token`, or a token from before users or roles were changed. */
+/** Whether etcd rejected the token, because it is invalid or predates a change of users or roles. */
 function isTokenRefused(error: unknown): boolean {
   if (!(error instanceof EtcdRefused)) return false;
   if (error.code === grpcCodes.unauthenticated) return true;
@@ -142,8 +142,9 @@ async function authenticateWith(
 const refusal = z.object({ code: z.number().int(), message: z.string().max(200) });
 
 /**
- * A refusal keeps its code, so that a transient one (a leader change) is retried. "Authentication is not enabled" shares the code of "not leader" and
- * would be retried forever, so it becomes permission denied. A response that is not etcd's own is not quoted, because it may echo the password.
+ * Converts a failed login into an error. It keeps etcd's code, so that a transient failure (a leader change) is retried. "Authentication is
+ * not enabled" shares the code of "not leader" and would be retried forever, so it becomes permission denied. A response that is not etcd's
+ * own is not quoted, because it may echo the password.
  */
 function refusedLogin(
   asked: Asked,

@@ -10,14 +10,14 @@ describe('a number field', () => {
   );
 
   it('150 is written as in the description of the format', () => {
-    // https://protobuf.dev/programming-guides/encoding/#simple
+    // This example comes from https://protobuf.dev/programming-guides/encoding/#simple
     expect(Buffer.from(varintField(1, 150)).toString('hex')).toBe('089601');
   });
 });
 
 describe('a message', () => {
   it('of a member’s hash is read: header, hash, compaction', () => {
-    // As etcd 3.5.16 sent it: field 1 is a message, field 2 the hash, field 3 the revision it is compacted to.
+    // A HashKV response recorded from etcd 3.5.16. Field 1 is the header, field 2 the hash, and field 3 the compaction revision.
     const sent = '0a1a08f7ad89dfe7bed1cec901108cb8d1e4a4abbfcffc011807200210cea1c5820f1803';
     expect(fieldsOf(Buffer.from(sent, 'hex'))).toEqual(
       new Map([

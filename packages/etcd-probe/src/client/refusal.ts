@@ -16,7 +16,7 @@ export const grpcCodes = {
   unauthenticated: 16,
 } as const;
 
-// 3.4 writes `error` and `message`, 3.5 `message` only.
+// The schema of etcd's JSON error body. It uses the field `message`, because 3.4 sends both `error` and `message`, but 3.5 only `message`.
 const refusal = z.object({ code: z.number().int(), message: z.string() });
 
 /** An error response from an etcd member. */

@@ -14,7 +14,7 @@ import { EtcdRefused } from './refusal.js';
 /** The default size limit of a snapshot: 8 GiB, etcd's suggested maximum database size. */
 export const defaultMaxSnapshotBytes: number = 8 * 1024 ** 3;
 
-/** Ten minutes, enough for several gigabytes over a slow tunnel. */
+/** The deadline for downloading a snapshot (ms). Ten minutes is enough for several gigabytes over a slow tunnel. */
 const snapshotDeadlineMs = 600_000;
 
 /** The size limit of one line of the stream. In 3.4 and 3.5 a line holds 32 KiB of data as base64. */
@@ -22,7 +22,7 @@ const maxLineBytes = 8 * 1024 * 1024;
 
 const line = z.union([
   z.object({ result: z.object({ blob: z.base64().default('') }) }),
-  // The gateway of 3.4 and 3.5 calls it `grpc_code`, that of 3.6 `code`.
+  // The error code in the stream is named `grpc_code` by the JSON gateway of etcd 3.4 and 3.5, and `code` by that of 3.6.
   z.object({
     error: z.object({
       message: z.string(),

@@ -8,13 +8,13 @@ export interface MemberStatus {
   readonly clusterId: string;
   readonly memberId: string;
   readonly version: string;
-  /** The leader it follows, by member id; null when it knows none. */
+  /** The member id of the leader that this member follows; null if it knows none. */
   readonly leaderId: string | null;
   readonly term: number;
-  /** Last raft index it has in its log, and the last it has applied. */
+  /** The last Raft index in this member's log. The next field is the last index that it has applied. */
   readonly raftIndex: number;
   readonly appliedIndex: number;
-  /** Revision of its own data. */
+  /** The current revision of this member's key-value data. */
   readonly revision: number;
   readonly learner: boolean;
   /** Active alarms, and an error if the member has no leader, as etcd words them. */

@@ -124,7 +124,8 @@ describe.each(['3.4.23', '3.5.16'] as const)('a real cluster of %s', (version) =
       Array(3).fill({ kind: 'answered', healthy: true, sentinel: 'readable' }),
     );
     expect(unsafe).toEqual([]);
-    // Equal digests prove that the hashes were read: unread hashes give different digests and no unsafe setting.
+    // Check that the digests are equal, which proves that the hashes were read. Unread hashes would also report no unsafe setting, but give
+    // different digests.
     expect(new Set(members.map(digestOf)).size).toBe(1);
     const kept = member?.clientWith({ login });
     await kept?.readKey('k', 'linearizable');

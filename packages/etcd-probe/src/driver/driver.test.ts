@@ -144,7 +144,7 @@ describe('an observation', () => {
 
   it('finds a learner, a member that never started, and an alarm, each once', async () => {
     const listed = [{ ID: '3', name: 'c', isLearner: true }, { ID: '255' }];
-    // 3.7 prints one or two spaces, depending on the build.
+    // etcd 3.7 separates the fields of an alarm with one or two spaces, depending on the build.
     const errors = ['memberID:2  alarm:NOSPACE '];
     const { unsafe } = await fakeCluster({ listed, status: () => ({ errors }) }).driver.look(['a', 'b']);
     expect(unsafe.map(({ node, setting, value }) => `${node} ${setting} ${value}`)).toEqual([

@@ -9,7 +9,7 @@ import { etcdObserver } from './look.js';
 import type { EtcdDriverOptions } from './options.js';
 import { isTransient } from './outcome.js';
 
-/** An observation queries the members, then the sentinels, then the hashes. */
+/** The number of consecutive query rounds in one observation: member status, sentinel keys, and data hashes. */
 const rounds = 3;
 
 /** The etcd driver. It never adds or removes a member, and needs no removal guard because etcd keeps absent members. */

@@ -3,7 +3,7 @@ import type { MemberFacts } from '../gather/seen.js';
 
 const mib = 2 ** 20;
 
-/** Below this size, and below `manyRevisions`, the history is no concern. */
+/** A database smaller than this, with fewer than `manyRevisions` revisions, gets no warning about missing compaction. */
 const largeBytes = 64 * mib;
 const manyRevisions = 100_000;
 
@@ -16,7 +16,7 @@ type Member = Pick<MemberFacts, 'hash'> & {
 
 /** Warns about a database that grows towards its quota, at which etcd stops accepting writes. */
 export class GrowthCautions {
-  /** Read once, because the metrics page is large. Null if it could not be read. */
+  /** The backend quota in bytes, or null if it could not be read. It is read only once, because the metrics page is large. */
   #quota: Promise<number | null> | undefined;
 
   async of(

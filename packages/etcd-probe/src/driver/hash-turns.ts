@@ -7,7 +7,7 @@ import type { DriverContext } from './options.js';
 interface Round {
   readonly at: number;
   readonly tookMs: number;
-  /** The members that responded, with their versions. The round is reused only while this stays the same. */
+  /** Identifies the members that responded, with their versions. The cached hashes are reused only while this stays the same. */
   readonly who: string;
   readonly hashes: readonly HashSeen[];
 }

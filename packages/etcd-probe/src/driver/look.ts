@@ -15,7 +15,8 @@ import { unsafeSettings } from './unsafe.js';
 export function etcdObserver(context: DriverContext): Observer<EtcdClient, MemberFacts, KeysRead> {
   const turns = new HashTurns(context);
   const growth = new GrowthCautions();
-  // Shorter than the whole query: a health endpoint that blocks must not make the member unreachable.
+  // Give the health endpoint less time than the whole query. It blocks without a quorum, and that must not make the member count as
+  // unreachable.
   const deadlineMs = Math.floor(context.questionMs * 0.8);
   return {
     status: (client, { signal }) => memberFacts(client, { signal, deadlineMs }),
@@ -60,20 +61,24 @@ async function factsOf(
   if (leader === null) return null;
   const versions = await leader.versions({ deadlineMs: context.questionMs }).catch(() => null);
   return {
-    // A member rejects logins while authentication is disabled, and anonymous requests while it is enabled.
+    // The client's login state shows whether authentication is on: a member rejects logins while it is disabled, and anonymous requests
+    // while it is enabled.
     'access control': leader.asks === 'login' ? 'on' : 'off',
     ...(versions === null ? {} : { 'cluster version': versions.cluster }),
   };
 }
 
-/** The sentinels from a quorum read, or null if it fails. */
+/** Reads the cluster's sentinels (the marker keys that prove a member kept its data) with a quorum read. Null if the read fails. */
 async function clusterSentinels(context: DriverContext, leader: EtcdClient | null): Promise<KeysRead | null> {
   if (leader === null) return null;
   const options = { deadlineMs: context.questionMs };
   return leader.readPrefix(context.prefix, 'linearizable', options).catch(() => null);
 }
 
-/** Equal data gives equal digests. An unknown digest differs on every member. */
+/**
+ * The digest by which members' data is compared. If the hash is unknown, the digest includes the node's name, so that it never matches
+ * another member's.
+ */
 function digestOf(node: string, hash: HashSeen | undefined): string {
   if (hash?.kind !== 'read') return `${hash?.kind ?? 'unread'} on ${node}`;
   return `${hash.hash.toString(16).padStart(8, '0')} at ${String(hash.revision)}, compacted to ${String(hash.compactRevision)}`;

@@ -31,7 +31,7 @@ function neverStarted(seen: ClusterSeen): readonly UnsafeSetting[] {
 /** Matches an alarm. Newer versions separate the fields with one or two spaces, depending on the build. */
 const raised = /^memberID:(\d+)\s+alarm:(\w+)$/;
 
-/** An alarm is in the status of every member, as `memberID:… alarm:NOSPACE`. */
+/** Extracts the active alarms from the members' status, where each appears as `memberID:… alarm:NOSPACE`. */
 function alarms(seen: ClusterSeen): readonly UnsafeSetting[] {
   const all = answersOf(seen);
   return all.flatMap(({ status, members }) =>

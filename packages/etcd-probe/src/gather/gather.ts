@@ -6,7 +6,7 @@ import type { ClusterSeen, HashSeen, MemberFacts, MemberReport } from './seen.js
 
 /** Options of an observation. */
 export interface LookOptions extends CallOptions {
-  /** Milliseconds since the epoch. */
+  /** Returns the current time in milliseconds since the epoch. */
   readonly now: () => number;
   /** `no` skips the hashes, for which members read all their data. Default: `yes`. */
   readonly hashes?: 'yes' | 'no';

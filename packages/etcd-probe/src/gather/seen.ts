@@ -7,7 +7,7 @@ import type { HealthPage, Live, MemberStatus } from '../client/status.js';
 export interface MemberFacts {
   readonly kind: 'answered';
   readonly status: MemberStatus;
-  /** Its own list of members. */
+  /** The cluster's members according to this member's own data. */
   readonly members: readonly ListedMember[];
   readonly health: HealthPage;
   /** Whether the member can read its own data, with or without a quorum. */

@@ -60,7 +60,7 @@ function health({ health: page }: MemberFacts): readonly MemberReason[] {
   return page.kind === 'well' ? [] : [{ kind: 'unwell', because: page.because }];
 }
 
-/** A member without a quorum is unhealthy but live. One that cannot read its own data needs a restart. */
+/** Reports a member that fails `/livez`: it cannot read its own data, and needs a restart. A member that only lacks a quorum still passes. */
 function alive({ live }: MemberFacts): readonly MemberReason[] {
   return live === 'not-live' ? [{ kind: 'not-live' }] : [];
 }

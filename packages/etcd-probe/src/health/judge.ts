@@ -26,7 +26,10 @@ export function judge(seen: ClusterSeen, bounds: HealthBounds = defaultBounds): 
   });
 }
 
-/** A voter that was not queried is never healthy. Learners do not affect health; the driver reports them as unsafe settings. */
+/**
+ * Reports voters that were not queried, because their health is unknown. Learners do not affect health; the driver reports them as unsafe
+ * settings.
+ */
 function unasked(seen: ClusterSeen): readonly ClusterReason[] {
   const facts = answersOf(seen);
   const answered = new Set(facts.map(({ status }) => status.memberId));
@@ -34,7 +37,7 @@ function unasked(seen: ClusterSeen): readonly ClusterReason[] {
   const missing = [...listed.values()].filter(({ id, learner }) => !answered.has(id) && !learner);
   const never = missing.filter(({ name }) => name === null);
   const started = missing.filter(({ name }) => name !== null);
-  // Unreachable members have not identified themselves, so they may be the missing ones.
+  // Count the unreachable members. Their names are unknown, so they may be the voters that seem not to have been queried.
   const silent = seen.members.length - facts.length;
   return [
     ...never.map((one) => ({ kind: 'never-started', id: nameOf(one), address: addressOf(one) }) as const),
@@ -46,7 +49,7 @@ function unasked(seen: ClusterSeen): readonly ClusterReason[] {
   ];
 }
 
-/** A learner that was not queried is harmless until another member is added. */
+/** Notes about learners that were not queried. They do not affect health, and matter only when another member is added. */
 function notesOf(seen: ClusterSeen): readonly string[] {
   const facts = answersOf(seen);
   const answered = new Set(facts.map(({ status }) => status.memberId));

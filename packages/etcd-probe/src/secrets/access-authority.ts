@@ -50,9 +50,9 @@ export async function trustAccessAuthority(
 }
 
 /**
- * Prepares the next CA for applications, and returns the trust settings for the members' new secrets. Issued certificates stay valid on both sides:
- * members trust their CA, and have certificates of the oldest trusted CA, which every application knows. No CA is added while an application has a
- * certificate of the previous one. `isUsed` checks that, by `nameOfAuthority`.
+ * Prepares the next CA for applications, and returns the trust settings for the members' new secrets. Applications keep working: members
+ * still trust the CA of every issued certificate, and their own certificates come from the oldest trusted CA, which every application
+ * knows. No CA is added while an application has a certificate from the previous one; `isUsed` checks that, by `nameOfAuthority`.
  */
 export async function prepareAuthorities(
   operators: OperatorSecrets,

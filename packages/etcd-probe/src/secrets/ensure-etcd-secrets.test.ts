@@ -74,7 +74,7 @@ describe('the secrets of a cluster', () => {
   });
 });
 
-// Safety rule: running instances accept no other certificates, and a database no other passwords.
+// Safety rule: a running cluster's lost secrets are not regenerated, because its members would reject new certificates and passwords.
 describe('a running cluster that has lost a secret', () => {
   it('gets another certificate for the operator, which members accept, and keeps all others', async () => {
     const store = new MemorySecrets();

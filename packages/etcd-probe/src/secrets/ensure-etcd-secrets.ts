@@ -6,9 +6,9 @@ export interface SecretStore {
   list(): Promise<readonly string[]>;
   ensure(name: string, make: () => string): Promise<'created' | 'found'>;
   deleteAll(): Promise<unknown>;
-  /** Without this method, a lost operator certificate is not replaced. */
+  /** Reads secrets by name. If a store lacks this method, a lost operator certificate is not replaced. */
   read?(names: readonly string[]): Promise<ReadonlyMap<string, string>>;
-  /** Without this method, a set that lacks the operator's certificate counts as unfinished. */
+  /** Deletes secrets by name. If a store lacks this method, secrets without the operator's certificate count as an unfinished set. */
   delete?(names: readonly string[]): Promise<unknown>;
 }
 
@@ -61,7 +61,7 @@ async function makeAll(
   names: readonly string[],
   make: (name: string) => string,
 ): Promise<void> {
-  // Skip the marker if the store could never delete it.
+  // Write the marker of an unfinished creation only if the store can delete it afterwards.
   if (store.delete !== undefined) await store.ensure(unfinished, () => 'yes');
   for (const name of names) {
     const made = await store.ensure(name, () => make(name));

@@ -15,7 +15,10 @@ export const passwordSecrets: readonly string[] = Object.values(secretOf).flatMa
   nextPassword(name),
 ]);
 
-/** Marks that there is no next password. SSM accepts no empty value, and recreates a deleted parameter only after a delay. */
+/**
+ * The stored value that means "no next password". It is needed because SSM accepts no empty value, and recreates a deleted parameter only
+ * after a delay.
+ */
 const none = 'none';
 
 /** A random password of 24 bytes in base64url. */
@@ -59,6 +62,6 @@ export async function renewPassword(
 function nextOf(user: OwnUser, secrets: ReadonlyMap<string, string>): string | null {
   const name = secretOf[user];
   const next = secrets.get(nextPassword(name)) ?? none;
-  // If both are equal, the rotation was killed just before its last write.
+  // If the next password equals the current one, the rotation was killed just before its last write and is effectively complete.
   return next === none || next === secrets.get(name) ? null : next;
 }

@@ -13,7 +13,10 @@ export function together(texts: readonly string[]): string {
   return more.length === 0 ? first : [...new Set(texts.flatMap(certificatesIn))].join('');
 }
 
-/** From a text of stored CAs with their keys, the last certificate of each. That is the extended one, if any, which members trust. Pure. */
+/**
+ * Extracts the last certificate of each CA from a PEM text of CAs with their keys. If a CA's validity was extended, that is the extended
+ * certificate, which members trust. Pure.
+ */
 export function trustedIn(text: string): readonly string[] {
   const each = text.match(/-----BEGIN PRIVATE KEY-----[^]*?(?=-----BEGIN PRIVATE KEY-----|$)/g) ?? [];
   return each.flatMap((one) => certificatesIn(one).slice(-1));

@@ -14,7 +14,7 @@ export type RenewalStage =
   | 'new-certificates'
   /** Only the new CAs are trusted. */
   | 'new-trusted'
-  /** All nodes agree on one set; the copies of both are being removed. */
+  /** All nodes use the same set of certificates, and the stored copies of the old and the new set are being deleted. */
   | 'clean-up';
 
 /** Whether a rotation proceeds to the new certificates or rolls back to the old ones. */

@@ -44,7 +44,7 @@ export const etcdAdoption: AdoptionSupport = {
         next: 'Promote it or remove it: etcdctl member promote ID.',
       };
     if (!/^404\b/.test(error.says)) return undefined;
-    // With a configuration file, the gateway is off by default.
+    // Look for etcd's configuration file: if one is used, the JSON gateway that Moult needs is off by default.
     const file = configuration.find((one) => /\.(ya?ml|conf)$/.test(one)) ?? 'its configuration file';
     return {
       reason: 'no-json-gateway',

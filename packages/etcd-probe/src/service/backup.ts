@@ -12,7 +12,10 @@ import { inspectSnapshot } from '../snapshot/inspect.js';
 
 const { rootPassword, operatorPassword } = operatorSecretNames;
 
-/** The snapshot is held in memory. This is etcd's default quota of 2 GiB, with room for a database that has exceeded it. */
+/**
+ * The size limit of a backup's snapshot, which is held in memory. It is etcd's default quota of 2 GiB, plus room for a database that has
+ * exceeded it.
+ */
 const maxBytes = 3 * 1024 ** 3;
 
 /**

@@ -19,7 +19,7 @@ import { type EtcdReach, memberOf } from '../access/reach.js';
 /** The images use etcd's default heartbeat and election timeout (ms). */
 const electionTimeoutMs = 1_000;
 
-/** Ten years (ms): certificates can only be rotated as a whole set, so expiry should rarely force it. */
+/** The validity of certificates (ms): ten years. They can only be rotated all together, so expiry should rarely force a rotation. */
 const validMs = 10 * 365 * 86_400_000;
 
 /** Certificates are backdated by this much to tolerate clock skew (ms). */

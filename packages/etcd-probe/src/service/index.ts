@@ -33,7 +33,7 @@ const client: ClientSupport = {
       files: {
         ...(login === null ? {} : { password: login.password }),
         'ca.pem': secrets.get(etcdSecretNames.clientAuthority) ?? '',
-        // Contains both the key and the certificate.
+        // The operator's PEM file contains both the key and the certificate.
         'operator.pem': secrets.get(etcdSecretNames.operator) ?? '',
       },
     };
@@ -46,7 +46,7 @@ const provisioning: Provisioning = {
   loginUser: etcdService.loginUser,
   peerPorts: etcdService.peerPorts.map((port) => ({ name: 'peers', port, protocol: 'tcp' })),
   clientPorts: etcdClientPorts,
-  // Instance tags list the members, so no EC2 call is needed.
+  // At boot an instance calls only SSM. It needs no EC2 call, because its tags list the members.
   awsCalls: ['ssm'],
   instanceTags: ({ nodes }) => etcdService.instanceTags(nodes),
   ensureSecrets: async (secrets, { nodes }, now, restricted) => {
@@ -59,7 +59,7 @@ const provisioning: Provisioning = {
   },
   operatorSecrets: etcdService.operatorSecrets,
   operatorOnlySecrets: etcdService.operatorOnlySecrets,
-  // Only root can read the keys, so root's shell has to expand their names.
+  // The command runs in a root shell, because only root can read the key files and expand the wildcards in their names.
   inspectCommand: {
     anonymous: `sudo sh -c "${etcdService.byHand}"`,
     authenticated: `sudo sh -c "${etcdService.byHand} --user operator"`,

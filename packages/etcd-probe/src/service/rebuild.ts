@@ -9,7 +9,7 @@ const deadlineMs = 8_000;
 
 /** Replaces a member as etcd's guide to runtime reconfiguration does: remove the old one, then add a new one at the same address. */
 export const etcdRebuild: Rebuild = {
-  // With strict-reconfig-check, etcd adds no member while another is disconnected.
+  // A rebuild needs all other members up, because etcd's strict-reconfig-check refuses to add a member while another is disconnected.
   needs: 'all',
   remove: async (context) => {
     const caller = await callerOf(context);

@@ -16,7 +16,7 @@ interface Meta {
 
 const magic = 0xed0cdaed;
 const layout = 2;
-/** etcd's B+tree has only a few levels, so a deeper one is corrupt. */
+/** The depth limit of the B+tree. A real etcd database has only a few levels, so a deeper tree is corrupt. */
 const maxDepth = 64;
 
 /**

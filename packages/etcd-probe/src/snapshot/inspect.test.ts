@@ -63,7 +63,7 @@ describe('a snapshot', () => {
   it('whose meta pages fail their checksum is refused', async () => {
     const verdict = await inspect(
       resealed((data) => {
-        // The root's page number, in both copies.
+        // Overwrite the root page number in both of bbolt's meta pages.
         for (const page of [0, 1]) data.writeBigUInt64LE(3n, page * 4096 + 32);
         return data;
       }),

@@ -19,7 +19,7 @@ export type SnapshotVerdict =
   | { readonly kind: 'bad'; readonly because: string };
 
 const sumBytes = 32;
-/** A database file is a whole number of disk sectors, so the remainder is the checksum. */
+/** The size of a disk sector. A database file is a whole number of sectors, so any remaining bytes of a snapshot are its checksum. */
 const sectorBytes = 512;
 const pieceBytes = 1024 * 1024;
 

@@ -11,7 +11,7 @@ import { leftovers } from './leftovers.js';
 export interface MemberSpec {
   readonly node: string;
   readonly version: FixtureVersion;
-  /** A loopback address of its own; the container shares the host's network, so that it keeps it across restarts. */
+  /** The member's own loopback address. Its container shares the host's network, so the address stays the same across restarts. */
   readonly address: string;
   readonly args: readonly string[];
   readonly volume: string;

@@ -21,7 +21,7 @@ try {
 async function record(version: '3.4.23' | '3.5.16'): Promise<unknown> {
   await using cluster = await Cluster.start({ version });
   const leader = await cluster.leader();
-  // Enough for a tree with branches, and one value that needs more than a page.
+  // Write enough keys for the B+tree to have branch pages, and one value that is larger than a page.
   for (let at = 0; at < 200; at += 1)
     await leader.client.writeKey({ key: `key/${String(at)}`, value: 'v'.repeat(at) });
   await leader.client.writeKey({ key: 'large', value: 'x'.repeat(20_000) });

@@ -35,7 +35,7 @@ export function grpcCall(stream: Duplex, address: Address, asked: GrpcRequest): 
     call.once('trailers', hear);
     call.on('data', (chunk: Buffer) => {
       size += chunk.byteLength;
-      // A stream that does not end must not fill the memory.
+      // Limit the response size, so that an endless stream cannot exhaust memory.
       if (size > maxAnswerBytes)
         call.destroy(new Error(`an answer longer than ${String(maxAnswerBytes)} bytes`));
       else chunks.push(chunk);

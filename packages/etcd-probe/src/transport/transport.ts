@@ -8,7 +8,7 @@ export interface TransportRequest extends HttpRequest {
 
 /** One gRPC call with one message each way. */
 export interface GrpcRequest {
-  /** `/package.Service/Method`. */
+  /** The path of the gRPC method, as `/package.Service/Method`. */
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
   /** The message, encoded as protobuf, without gRPC's framing. */

@@ -78,7 +78,7 @@ it('a version with a known bug is allowed with a warning', () => {
   });
 });
 
-// Fixed in 3.4.38, 3.5.23 and 3.6.5: https://github.com/etcd-io/etcd/tree/main/CHANGELOG
+// The bug behind this version rule was fixed in etcd 3.4.38, 3.5.23 and 3.6.5: https://github.com/etcd-io/etcd/tree/main/CHANGELOG
 it.each([
   ['3.4.23', '3.4.37', 'caution'],
   ['3.4.23', '3.4.38', 'nothing'],

@@ -8,7 +8,10 @@ import { credentialsOf } from '../secrets/passwords.js';
 import { etcdKeys } from './grpc-keys.js';
 import { type ConnectEtcd, type EtcdKeys, etcdQuorumProbe, etcdTarget } from './traffic.js';
 
-/** Each client authenticates on its own, so that a member that is down cannot delay the clients of the others. */
+/**
+ * Connects to the members as the operator. Each client logs in on its own, so that a member that is down cannot delay the clients of the
+ * others.
+ */
 function asOperator(connection: ClusterConnection): ConnectEtcd {
   const login = loginWhenAsked(async () => {
     const secrets = await connection.operatorOnly?.();
@@ -40,7 +43,7 @@ function asApplication({
 
 /** The rehearsal workload of etcd. */
 export const workload: Workload = {
-  // Leadership is transferred without an election. One second is a margin for a busy host.
+  // The longest downtime that a rehearsal accepts. etcd transfers leadership without an election, so this is only a margin for a busy host.
   maxOutageMs: 1_000,
   target: (node, connection) =>
     etcdTarget(

@@ -57,7 +57,7 @@ export function etcdQuorumProbe(node: string, connect: ConnectEtcd): QuorumProbe
           isFull ? client.members(options) : null,
           isFull ? client.versions(options) : null,
         ]);
-        // A member's id never changes, so an older list still resolves names.
+        // Keep the previous member list if none was read. Member ids never change, so it still maps them to names.
         known = listed ?? known;
         return {
           ...ownStatus(node, status, known),

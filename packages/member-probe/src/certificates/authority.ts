@@ -1,4 +1,4 @@
-// Must come first: the certificate library resolves its components with this metadata.
+// This import must come first, because the certificate library needs its reflection metadata when it loads.
 import 'reflect-metadata';
 import { webcrypto } from 'node:crypto';
 import {
@@ -18,7 +18,7 @@ import {
 } from '@peculiar/x509';
 import { excludedDomain } from './excluded-domain.js';
 
-/** P-256: supported by every version of Go and Node.js, and a key takes a millisecond to generate. */
+/** Keys use ECDSA P-256, which every version of Go and Node.js supports, and which takes a millisecond to generate. */
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
 
 /** The validity period of a certificate. */

@@ -1,11 +1,11 @@
-// Must come first: the certificate library resolves its components with this metadata.
+// This import must come first, because the certificate library needs its reflection metadata when it loads.
 import 'reflect-metadata';
 import { X509Certificate } from '@peculiar/x509';
 
-/** Name constraints: https://www.rfc-editor.org/rfc/rfc5280#section-4.2.1.10 */
+/** The OID of the X.509 name constraints extension: https://www.rfc-editor.org/rfc/rfc5280#section-4.2.1.10 */
 const nameConstraints = '2.5.29.30';
 
-/** ASN.1 tags of that extension. */
+/** The ASN.1 tags that the name constraints extension uses. */
 const tags = { sequence: 0x30, excluded: 0xa1, dnsName: 0x82 } as const;
 
 /**

@@ -52,7 +52,7 @@ export class WriteTrial {
     this.#acknowledged += 1;
   }
 
-  /** The statistics so far. */
+  /** The statistics of the test writes so far. */
   seen(): Writes {
     const sinceMs = this.#clock() - this.#lastAckAt;
     return {

@@ -25,7 +25,10 @@ export async function passwordLogin(
   return login?.user === undefined ? undefined : { username: login.user, password: login.secret };
 }
 
-/** The route to a member: as it was found in an adopted cluster, otherwise `tlsRoute` through a tunnel to `port`. */
+/**
+ * The route to a member's API. An adopted cluster uses the route that was discovered at adoption; any other uses TLS through an SSH tunnel
+ * to `port`.
+ */
 export async function memberRoute(
   connection: ClusterConnection,
   node: string,

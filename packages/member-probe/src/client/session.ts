@@ -5,7 +5,7 @@ import type { ConnectionOptions } from '../transport/dial.js';
 export interface ClientLibrary<Client> {
   /** The protocol name for TLS negotiation (ALPN). */
   readonly protocol: string;
-  /** Called for every new connection, because the node's instance may have been replaced. */
+  /** Returns the route to the member. It is called for every new connection, because the node's instance may have been replaced. */
   readonly route: () => Promise<ConnectionOptions>;
   /** Creates a client for the Unix socket at `path`, which leads to the member. */
   readonly create: (path: string) => Promise<Client>;
@@ -18,7 +18,10 @@ const idleMs = 10_000;
 
 interface Session<Client> {
   readonly client: Promise<Client>;
-  /** Rejects each running call when the session ends. A race with one long-lived promise would retain every reply. */
+  /**
+   * Callbacks that reject the calls in progress when the session ends. Racing each call against one long-lived promise instead would keep
+   * every reply in memory.
+   */
   readonly running: Set<(error: unknown) => void>;
   readonly idle: NodeJS.Timeout;
 }

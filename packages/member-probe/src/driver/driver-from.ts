@@ -33,7 +33,7 @@ export function driverFrom<Client, Facts extends Answered, Sentinels, Claim exte
         outcomeOf: (error) => outcomeOfError(error, isTransient),
       },
       (leader, limits) => {
-        // The lease may have expired during the search for the leader.
+        // Check the cluster's lease again, because it may have expired during the search for the leader.
         limits.beforeSend();
         return act(leader, limits);
       },
@@ -60,7 +60,8 @@ export function driverFrom<Client, Facts extends Answered, Sentinels, Claim exte
         if (typeof sentinel !== 'number') return sentinel;
         if (backup === undefined) return done({ index: sentinel, sentinel });
         const name = `${plan}-${node}`;
-        // Without the call's deadline: a large download continues, and a later call collects it.
+        // The backup runs without this call's deadline, so that a large download continues in the background and a later call collects its
+        // result.
         const begin = (): Promise<BackupVerdict> =>
           backup(client, { name, atLeast: sentinel }, { beforeSend: limits.beforeSend });
         return backupOutcome(await saves.next(name, begin, limits.signal), sentinel);
@@ -86,7 +87,10 @@ function currentLeader<Client, Claim extends LeaderClaim>(
   });
 }
 
-/** A service may acknowledge a transfer that does not happen, so only an observed one is done. */
+/**
+ * Verifies that leadership has moved. A service may acknowledge a transfer that never happens, so it counts as done only once it is
+ * observed.
+ */
 async function verifyTransfer<Client, Claim extends LeaderClaim>(
   context: Context<Client>,
   leadership: Leadership<Client, Claim>,

@@ -72,7 +72,10 @@ export interface Leadership<Client, Claim extends LeaderClaim> {
   transfer(leader: LeaderFound<Client, Claim>, to: string, limits: Limits): Promise<'requested' | NotDone>;
   /** The evidence of a transfer: the old leader gives up its claim, or the new one makes its own. */
   readonly confirmedBy: 'old-leader' | 'new-leader';
-  /** The reason for refusing a transfer under rules with `leadership: 'election'`. */
+  /**
+   * The message for refusing a leadership transfer, if the service's rules say that it can only hold an election (`leadership:
+   * 'election'`).
+   */
   readonly unsupported?: string;
 }
 

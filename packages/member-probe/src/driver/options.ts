@@ -11,7 +11,7 @@ export interface DriverOptions<Client> {
    */
   readonly connect: (node: string, signal: AbortSignal) => Promise<Client>;
   readonly snapshots: SnapshotStore;
-  /** Milliseconds since the epoch. */
+  /** Returns the current time in milliseconds since the epoch. */
   readonly now: () => number;
   /** The timeout of each driver function in milliseconds. Keep it below the engine's `settings.callMs`. */
   readonly callMs?: number;
@@ -30,7 +30,10 @@ export interface DriverLimits {
 /** A driver's inputs and limits. */
 export type DriverContext<Client> = Required<DriverOptions<Client>> & DriverLimits;
 
-/** 15 s: below the engine's 20 s, so that the driver reports the cause before the engine times out. */
+/**
+ * The default timeout of a driver call (ms). It is below the engine's 20 s, so that the driver reports the cause before the engine times
+ * out.
+ */
 const defaultCallMs = 15_000;
 
 /** Adds the defaults and the query deadline. `rounds` is the number of consecutive queries in one observation, which must fit into a call. */

@@ -23,7 +23,8 @@ export interface MemberView {
 /** The majority view of a Raft-like cluster. */
 export function consensusAmong(views: readonly MemberView[]): Consensus {
   const servers = views.filter(({ term }) => term !== null);
-  // A partitioned member starts one election after another, so its high term means nothing.
+  // Prefer members that know a leader when determining the term. A partitioned member starts one election after another, so its high term
+  // means nothing.
   const led = servers.filter(({ leader }) => leader !== null);
   const terms = (led.length > 0 ? led : servers).flatMap(({ term }) => term ?? []);
   const leaders = views.flatMap(({ leader }) => leader ?? []);

@@ -6,9 +6,9 @@ export interface MemberNumbers {
   readonly appliedIndex: number;
   /** Raft entries behind the furthest member. */
   readonly lag: number;
-  /** Names of its voters, as it lists them. */
+  /** The names of the voters according to this member. */
   readonly voters: readonly string[];
-  /** The leader's name, as it knows it. */
+  /** The name of the leader according to this member. */
   readonly leader: string | null;
 }
 

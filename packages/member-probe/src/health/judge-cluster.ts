@@ -14,9 +14,9 @@ export interface ClusterFindings<Reason> extends Pick<
   ClusterHealth<Reason, never>,
   'at' | 'leader' | 'term' | 'voters' | 'versions' | 'notes'
 > {
-  /** Members that were queried twice or not at all. Listed before the quorum's reasons. */
+  /** Reasons about members that were queried twice or not at all. The report lists them before any reasons about the quorum. */
   readonly membership: readonly Reason[];
-  /** The service's other reasons, listed after the quorum's. */
+  /** Other service-specific reasons why the cluster is unhealthy. The report lists them after any reasons about the quorum. */
   readonly others: readonly Reason[];
 }
 

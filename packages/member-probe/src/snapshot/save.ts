@@ -13,7 +13,7 @@ export interface SnapshotRules<Good extends { readonly kind: 'good' }> {
   readonly inspect: (file: StoredFile) => Promise<Good | Bad>;
   /** The last log position that the snapshot contains. */
   readonly reached: (good: Good) => number;
-  /** The service's term for that position, such as `index` or `revision`. */
+  /** The service's word for a log position in messages, such as `index` or `revision`. */
   readonly counts: string;
 }
 

@@ -14,7 +14,7 @@ export interface Bridge {
 
 let folder: string | undefined;
 
-/** Only the owner can enter the folder, so no other local user can reach a member's loopback interface through it. */
+/** Creates the folder for a tunnel's Unix socket. Only its owner can enter it, so no other local user can reach a member through the socket. */
 function privateFolder(): string {
   if (folder !== undefined) return folder;
   const created = mkdtempSync(join(tmpdir(), 'moult-bridge-'));

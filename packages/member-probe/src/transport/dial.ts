@@ -24,7 +24,8 @@ export async function open(
   protocol: string,
 ): Promise<Duplex> {
   signal.throwIfAborted();
-  // A TCP socket is not awaited: HTTP writes once it is connected, and its error handler then covers the connection too.
+  // A plain TCP socket is returned before it has connected. The HTTP client waits for the connection, and its error handler also covers a
+  // failure to connect.
   const raw =
     dial === undefined ? connectTcp({ host: address.host, port: address.port }) : await dial(signal);
   if (address.scheme === 'http') return raw;

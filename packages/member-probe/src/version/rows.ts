@@ -15,7 +15,7 @@ export interface VersionRow {
   readonly source: string;
   /** Limits the rule to clusters in which the driver observes this fact with this value. */
   readonly where?: readonly [fact: string, value: string];
-  /** Only between versions with this suffix, such as `+ent`. */
+  /** Limits the rule to upgrades between versions with this suffix, such as `+ent`. */
   readonly edition?: string;
 }
 

@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream';
 import { answerOf } from '../transport/http-transport.js';
 import type { Transport, TransportAnswer, TransportRequest } from '../transport/transport.js';
 
-/** The limit on idle connections: the number of concurrent requests when a member stalls for half a second. */
+/** The maximum number of idle connections. It matches the number of requests that pile up when a member stalls for half a second. */
 const maxIdle = 16;
 
 /** Idle timeout (ms). A server may limit connections per client address, and the upgrade's own requests share that limit. */
@@ -47,7 +47,7 @@ class DialAgent extends Agent {
         done(null, withSocketMethods(stream));
       },
       (error: unknown) => {
-        // The agent ignores the stream if there is an error, although its type requires one.
+        // Node's HTTP agent ignores the callback's stream argument if there is an error, although the type requires one.
         (done as (error: unknown) => void)(error);
       },
     );
@@ -60,7 +60,7 @@ class DialAgent extends Agent {
  */
 function closeIdle(stream: Duplex): void {
   stream.destroy();
-  // Must follow `destroy`: the agent removes an idle connection only if it is no longer writable.
+  // Emit `agentRemove` only after `destroy`, because the HTTP agent removes an idle connection only if it is no longer writable.
   stream.emit('agentRemove');
 }
 

@@ -4,9 +4,9 @@ import type { MemberClients } from './member-clients.js';
 
 /** Classifies the errors of a service's client. */
 export interface ErrorRules {
-  /** The member responded with an error, so the connection works. */
+  /** Whether an error is the member's own response, which shows that the connection works. */
   readonly isRefusal: (error: unknown) => boolean;
-  /** The write certainly did not take effect and never will. */
+  /** Whether an error proves that the write did not take effect and never will. */
   readonly hadNoEffect: (error: unknown) => boolean;
 }
 

@@ -22,7 +22,7 @@ export interface Login {
 /** How to connect to one member. */
 export interface MemberOptions {
   readonly node: string;
-  /** Called for every new connection, because the node's instance may have been replaced. */
+  /** Returns the route to the member. It is called for every new connection, because the node's instance may have been replaced. */
   readonly route: () => Promise<ConnectionOptions>;
   /** Resolves to undefined for an anonymous client. */
   readonly login: () => Promise<Login | undefined>;
@@ -45,7 +45,7 @@ export const majority = { w: 'majority', j: true } as const;
 
 const defaultDeadlineMs = 10_000;
 
-/** A reply can have `ok: 1` although its write failed. */
+/** The schema of a write error inside a reply. MongoDB can reply with `ok: 1` although the write failed. */
 const writeError = z.object({ code: z.number(), errmsg: z.string() });
 const writeErrors = z.object({ writeErrors: z.array(writeError).optional() });
 
@@ -63,7 +63,7 @@ export class MongoMember {
       protocol: 'mongodb',
       route: options.route,
       create: (path) => createClient(path, options),
-      // Without `connect`, a client whose first connection has failed rejects every later command.
+      // Call `connect` explicitly. Otherwise a MongoClient whose first connection has failed rejects every later command.
       connect: (client) => client.connect(),
       close: (client) => client.close(),
     });
@@ -90,7 +90,7 @@ async function createClient(path: string, { login, poolSize = 4 }: MemberOptions
   // Imported here, so that commands that query no member do not load the library.
   const [{ MongoClient }, auth] = await Promise.all([import('mongodb'), login()]);
   return new MongoClient(`mongodb://${encodeURIComponent(path)}`, {
-    // Otherwise the primary would answer a command that is meant for a secondary.
+    // Disable replica set discovery, or the driver would send a command that is meant for a secondary to the primary.
     directConnection: true,
     appName: 'moult',
     retryReads: false,

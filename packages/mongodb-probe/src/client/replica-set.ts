@@ -45,11 +45,14 @@ export interface ReplicaSetView {
   readonly isTooStale: boolean;
   /** When the primary wrote the last operation that this member has applied, in units of 50 ms. */
   readonly appliedIndex: number;
-  /** The newest majority-committed time that it can read at. */
+  /** The newest majority-committed timestamp at which this member can read. */
   readonly committed: Timestamp | undefined;
 }
 
-/** The unit of a position (ms). An idle primary writes every 10 s, which must stay below the default `maxLag` of 250. */
+/**
+ * The unit (ms) in which a member's replication position is counted. One position is 50 ms, so an idle primary's 10 s write interval is 200
+ * positions, below the default `maxLag` of 250.
+ */
 export const positionMs = 50;
 
 /** The schema of a BSON timestamp. It keeps the library's object, so that the value can be sent back. */

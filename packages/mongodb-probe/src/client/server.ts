@@ -12,7 +12,7 @@ export interface ServerView {
   readonly id: string;
   /** `shardsvr` or `configsvr` in a sharded cluster. */
   readonly clusterRole: string | undefined;
-  /** Whether `fsyncLock` keeps it from applying writes. */
+  /** Whether `fsyncLock` keeps the member from applying writes. */
   readonly isLocked: boolean;
   /** The collections on which an index is being built. */
   readonly indexBuilds: readonly string[];
@@ -124,7 +124,7 @@ export async function readVersion(member: MongoMember, limits?: CallOptions): Pr
   return (await member.run({ send: { buildInfo: 1 }, reply }, limits)).version;
 }
 
-/** See {@link ServerView.compatibility}. */
+/** Reads a member's feature compatibility version; see {@link ServerView.compatibility}. */
 export async function readCompatibility(
   member: MongoMember,
   limits?: CallOptions,
@@ -135,7 +135,7 @@ export async function readCompatibility(
   ];
 }
 
-/** See {@link ServerView.id}. */
+/** Reads the UUID that identifies a member's data directory; see {@link ServerView.id}. */
 export async function readId(member: MongoMember, limits?: CallOptions): Promise<string> {
   const [log] = await member.run(startupLog, limits);
   if (log === undefined) throw new Error('the collection local.startup_log is missing');

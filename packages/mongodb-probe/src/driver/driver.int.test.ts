@@ -34,7 +34,8 @@ describe('the driver conforms, with three members of 8.0:', () => {
         ways.misroute(node, to);
         return Promise.resolve();
       },
-      // Replication delay makes the member really lag. One position is 50 ms, and the suite accepts half the requested lag.
+      // Makes a member lag by configuring a replication delay. One log position is 50 ms, and the test suite accepts half the requested
+      // lag.
       holdBack: async (node, entries) => {
         const secondaryDelaySecs = entries === 0 ? 0 : 3_600;
         await set.reconfigure(node, { secondaryDelaySecs, priority: entries === 0 ? 1 : 0 });
@@ -53,7 +54,7 @@ describe('the driver conforms, with three members of 8.0:', () => {
       },
       wait: (ms) => sleep(ms),
       now: Date.now,
-      // More than a heartbeat, with which the secondaries learn of a new primary.
+      // Wait longer than one heartbeat interval, because the secondaries learn of a new primary from heartbeats.
       settleMs: 3_000,
     };
   });

@@ -18,12 +18,12 @@ import { mongodbObserver } from './observer.js';
 /** The inputs of the driver. */
 export type MongodbDriverOptions = Omit<DriverOptions<MongoMember>, 'snapshots'>;
 
-/** An observation reads the status, and then the digests. */
+/** The number of consecutive query rounds in one observation: the members' status, and then their data digests. */
 const rounds = 2;
 
 /**
- * Two heartbeats (ms). Until the primary learns of a freeze, it may hand over to a frozen member, which blocks writes for an election
- * timeout.
+ * How long (ms) to wait after `replSetFreeze` before the primary steps down: two heartbeats. Until the primary learns of a freeze, it may
+ * hand over to a frozen member, which blocks writes for an election timeout.
  */
 const freezeSpreadMs = 4_500;
 
@@ -72,13 +72,13 @@ async function stepDown(
       { send: { replSetFreeze: seconds }, reply: acknowledged },
       brief,
     );
-  // Also ends the waiting period of a member that stepped down a moment ago.
+  // Unfreeze the successor. That also makes it electable again if it stepped down a moment ago.
   await freeze(to, 0);
   try {
-    // An unreachable member is no obstacle. If it wins the election, the driver reports that.
+    // Freeze the other secondaries, and ignore any that is unreachable. If such a member wins the election anyway, the driver reports that.
     await Promise.allSettled(others.map((node) => freeze(node, freezeSeconds)));
     await sleep(freezeSpreadMs, undefined, { signal: limits.signal });
-    // Writes are blocked while the successor catches up. If it takes longer, the primary stays and the engine tries again.
+    // Writes are blocked while the successor catches up, for at most 3 s. If it needs longer, the primary stays and the engine tries again.
     const send = { replSetStepDown: 60, secondaryCatchUpPeriodSecs: 3 };
     await primary.client.run({ send, reply: acknowledged }, limits);
     await awaitPrimary(await connect(to, limits.signal), brief);
@@ -88,7 +88,7 @@ async function stepDown(
   }
 }
 
-/** The successor is asked to stand for election at once, and usually wins within 100 ms. */
+/** Waits until the successor is primary. The old primary asks it to stand for election at once, and it usually wins within 100 ms. */
 async function awaitPrimary(successor: MongoMember, limits: Limits): Promise<void> {
   for (let tries = 0; tries < 20; tries += 1) {
     if ((await primaryView(successor, limits).catch(() => null)) !== null) return;

@@ -37,7 +37,7 @@ function member(name: string, change: Partial<MemberFacts> = {}): MemberFacts {
 }
 
 test.each<[Partial<MemberFacts>, string[]]>([
-  // An idle primary writes every 10 s.
+  // A lag of 10 s is healthy, because an idle primary writes only every 10 s.
   [{ appliedIndex: 800 }, []],
   [{ appliedIndex: 700 }, ['it is 15 s behind']],
   [{ state: 'STARTUP2' }, ['its state is STARTUP2']],

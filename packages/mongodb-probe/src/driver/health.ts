@@ -8,7 +8,7 @@ import { byAge, compatibilityFact } from './rules.js';
 /** Everything that one member reports about itself. */
 export type MemberFacts = ReplicaSetView & ServerView & { readonly kind: 'answered' };
 
-/** The view of most members. */
+/** The primary, term and voters that most members agree on. */
 export function consensusOf(all: readonly MemberFacts[]): Consensus {
   return consensusAmong(
     all.map((one) => ({
@@ -56,7 +56,8 @@ export function clusterFindings(all: readonly MemberFacts[]): Omit<ServiceSeen, 
     cautions: [...priorityCautions(view.members), ...hostNameCautions(view.members)],
     facts: { [compatibilityFact]: compatibility.join(' to ') },
     electionTimeoutMs: view.electionTimeoutMs,
-    // The remedy is not `minRetentionHours`, because a member forgets that when it restarts.
+    // How long a member may be down and still catch up from the oplog. The advice for a short window does not suggest `minRetentionHours`,
+    // because a member forgets that setting when it restarts.
     catchUp: {
       node: shortest.name,
       setting: 'oplog window',
@@ -100,7 +101,10 @@ function sharding(all: readonly MemberFacts[]): readonly UnsafeSetting[] {
     .slice(0, 1);
 }
 
-/** An index build waits for every voter. If one is unhealthy already, the build must not block its repair. */
+/**
+ * Reports running index builds as unsafe, because a build waits for every voter. They are not reported if a voter is already unhealthy, so
+ * that they do not block its repair.
+ */
 function indexBuilds(all: readonly MemberFacts[], view: MemberFacts): readonly UnsafeSetting[] {
   const consensus = consensusOf(all);
   const healthy = all.filter((one) => problemsOf(one, consensus).length === 0);

@@ -14,7 +14,7 @@ import { clusterFindings, consensusOf, type MemberFacts, problemsOf } from './he
 
 /** Reads everything that the health check needs from one member. */
 export async function readFacts(member: MongoMember, limits?: CallOptions): Promise<MemberFacts> {
-  // The replica set's error is thrown first, so that a standalone server is reported as such.
+  // If both reads fail, throw the error of the replica set query, so that a standalone server is reported as such.
   const [set, server] = await Promise.allSettled([
     readReplicaSet(member, limits),
     readServer(member, limits),
@@ -87,7 +87,7 @@ function stateOf(
 
 /** A digest of Moult's own collection only. `dbHash` of the applications' data would block writes, and cannot be taken at a common time. */
 function digestOf({ name, replicaSetId }: MemberFacts, copy: readonly Sentinel[] | null): string {
-  // Two unknown digests must never be equal.
+  // An unread digest includes the member's name, so that it never matches another member's.
   if (copy === null) return `unread on ${name}`;
   return createHash('sha256')
     .update(JSON.stringify([replicaSetId, copy]))

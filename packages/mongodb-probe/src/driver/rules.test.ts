@@ -9,7 +9,7 @@ test.each([
   ['8.0.23', '8.0.4', '7.0', 'allowed'],
   ['6.0.1', '6.0.28', '6.0', 'allowed'],
   ['8.0.23', '8.3.7', '8.0', 'allowed'],
-  // A member that was left behind by a finalization.
+  // A member that still runs 7.0 after the others raised the feature compatibility version may be upgraded.
   ['7.0.34', '8.0.23', '7.0 to 8.0', 'allowed'],
   ['7.0.34', '8.3.7', '7.0', 'would be skipped: upgrade to 8.0 first'],
   ['8.0.23', '8.3.7', '7.0', 'run the command finalize first'],

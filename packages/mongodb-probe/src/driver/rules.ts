@@ -51,7 +51,7 @@ function change(from: string, to: string, compatibility: string | undefined): Ru
   const unknown = [old, next].find((series) => !(series in successors));
   if (unknown !== undefined)
     return refused(`Moult changes between the series ${Object.keys(successors).join(', ')}, not ${unknown}`);
-  // Without an observed compatibility version, assume the one that permits the step.
+  // If the feature compatibility version was not observed, assume the value that permits this upgrade or downgrade.
   return byAge(old, next) < 0
     ? upgrade(old, next, compatibility ?? old)
     : downgrade(old, next, compatibility ?? next);
@@ -61,7 +61,8 @@ function upgrade(old: string, next: string, compatibility: string): Ruling {
   const allowed = successors[old] ?? [];
   if (!allowed.includes(next))
     return refused(`a release series would be skipped: upgrade to ${allowed.join(' or ')} first`);
-  // The compatibility ends with `next` if this member was left behind when the others were finalized. It recovers on the new version.
+  // Allow the upgrade if the feature compatibility version matches the old series, or already names the new one. The latter means that this
+  // member was left behind when the others were finalized, and it recovers on the new version.
   if (compatibility === old || compatibility.endsWith(next)) return { kind: 'allowed' };
   return refused(`${compatibilityFact} is still ${compatibility}: run the command finalize first`);
 }

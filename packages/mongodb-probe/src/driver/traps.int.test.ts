@@ -95,7 +95,8 @@ describe('with three real members', () => {
     const { primary } = await set.roles();
     const windowMinutes = async () => ((await set.look()).catchUp?.windowMs ?? 0) / 60_000;
     expect(await windowMinutes()).toBeGreaterThan(60);
-    // The oplog holds 990 MB, so at this rate it lasts five times as long as the set has existed.
+    // Write large documents to shorten the oplog window. The oplog holds 990 MB, so at this rate it lasts five times as long as the replica
+    // set has existed.
     const documents = [{ text: randomBytes(4_000_000).toString('hex') }];
     for (let written = 0; written < 25; written += 1)
       await set.run(primary, { insert: 'large', documents, writeConcern: { w: 3 } }, 'shop');

@@ -53,7 +53,7 @@ export const access: ApplicationAccess = {
         command: 'access',
         args: `end ${name}`,
       });
-    // Recorded first, so that no user exists that `access list` does not show.
+    // Record the grant before creating the user, so that an interruption cannot leave a user that `access list` does not show.
     await operators.replace(grantPrefix + name, database);
     const { username, password } = await createApplicationUser(reach, { name, database });
     const addresses = description.nodes.map(({ serviceAddress }) => `${serviceAddress}:${String(port)}`);

@@ -7,13 +7,14 @@ import { nodeTag } from '../client/replica-set.js';
 import { grantPrefix } from './access.js';
 import { configReply } from './rebuild.js';
 
-/** A checkpoint of a large cache can take minutes (ms). */
+/** The deadline for flushing data to disk before a volume snapshot (ms). A checkpoint of a large cache can take minutes. */
 const flushMs = 600_000;
 
 /** Backups of MongoDB as snapshots of the primary's volume. Every member starts from a copy, and replays its journal. */
 export const backup: BackupSupport = {
   method: 'volume',
-  // Two secondaries can acknowledge a majority write before the primary has journaled it.
+  // Flush the primary before its volume is snapshotted, because two secondaries can acknowledge a majority write before the primary has it
+  // on disk.
   flush: async (connection, node) => {
     const fsync = { send: { fsync: 1 }, reply: acknowledged };
     await memberOf(connection, node, 'admin').run(fsync, { deadlineMs: flushMs });

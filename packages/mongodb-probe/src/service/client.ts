@@ -6,7 +6,7 @@ export function uriVariable(position: number): string {
   return position === 0 ? 'MONGODB_URI' : `MONGODB_URI_${String(position)}`;
 }
 
-/** A client cannot discover the other members through a tunnel, so each connection string names one. */
+/** Gives the user one connection string per member, because a client cannot discover the other members through a tunnel. */
 export const client: ClientSupport = {
   port,
   addresses: 'leader',
@@ -21,7 +21,7 @@ export const client: ClientSupport = {
       files: { ...Object.fromEntries(uris), 'ca.pem': secrets.get(secretNames.ca) ?? '' },
     };
   },
-  // Keeps the password out of the arguments, which other users can see.
+  // The example reads the connection string from the environment, which keeps the password out of the process list.
   example: `mongosh --nodb --shell --eval 'db = connect(process.env.MONGODB_URI)'`,
   served: { port, authority: secretNames.ca },
 };

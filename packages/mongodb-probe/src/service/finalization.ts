@@ -33,7 +33,8 @@ export const finalization: Finalization = {
       outcomeOf: (error: unknown) => outcomeOfError(error, isTransient),
     };
     return atLeader(context, call, rules, async (primary, limits) => {
-      // Safety rule: MongoDB does not check this itself, and would cut off a member that runs the old version.
+      // Safety rule: verify every member's version before raising the feature compatibility version. MongoDB does not check this, and would
+      // cut off a member that still runs the old version.
       for (const { name } of primary.members) {
         if (!nodes.includes(name))
           return { kind: 'refused', because: `the member ${name} is not a node of this cluster` };
@@ -46,7 +47,8 @@ export const finalization: Finalization = {
         await memberOf(connection, primary.node, 'moult-finalize').run({ send, reply: acknowledged }, limits);
         return done();
       } catch (error) {
-        // A refusal promises that nothing was changed, but the command can fail halfway.
+        // Read the feature compatibility version again after an error. The command can fail halfway, and reporting a refusal would wrongly
+        // imply that nothing changed.
         const found = await readCompatibility(primary.client, limits).catch(() => [target]);
         return found.includes(target)
           ? { kind: 'unknown', because: reasonOf(error) }

@@ -21,7 +21,7 @@ const provisioning: Provisioning = {
   ensureSecrets,
   initialize,
   operatorSecrets,
-  // The image has no shell client.
+  // Suggest the system log for manual inspection, because the image does not include the MongoDB shell.
   inspectCommand: { anonymous: 'sudo journalctl -u mongodb -n 50' },
 };
 

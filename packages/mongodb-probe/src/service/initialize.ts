@@ -54,7 +54,7 @@ export async function initialize(connection: ClusterConnection, layout: ClusterL
     if (!hasCode(error, codes.authenticationFailed)) throw error;
     await create(memberOf(connection, admin.node, 'anonymous'), await newUser('admin', 'root'));
   }
-  // `moult` comes last: the members count as healthy as soon as it can log in.
+  // Create the user `moult` last, because the members count as healthy as soon as it can log in.
   for (const user of ['moult-finalize', 'moult'] as const) {
     await create(admin, { createRole: user, privileges: privileges[user], roles: [] });
     await create(admin, await newUser(user, user));

@@ -22,8 +22,8 @@ export const configReply: z.ZodType<{
 }> = z.object({ config: z.looseObject({ version: z.number(), members: z.array(member) }) });
 
 /**
- * Removes the member and adds it again. An added member has no vote until its initial sync is complete, whereas an emptied one would vote at
- * once, without the writes that it had acknowledged.
+ * Rebuilds a member by removing it from the replica set and adding it again. A newly added member has no vote until its initial sync is
+ * complete. One that was merely emptied would vote at once, without the writes that it had acknowledged.
  */
 export const rebuild: Rebuild = {
   needs: 'quorum',

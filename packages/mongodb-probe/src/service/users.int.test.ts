@@ -136,7 +136,8 @@ describe('a new replica set of five', () => {
   it('is not initiated a second time on a member without data', async () => {
     const { primary, secondaries } = await set.roles();
     const [empty] = secondaries;
-    // Moved to an unused port, so that the others do not configure it again.
+    // Point the member's configuration entry at an unused port, so that the other members do not send it the replica set configuration
+    // again.
     await set.reconfigure(empty, { host: `${set.address(empty)}:1` });
     await set.stop(empty);
     await set.eraseData(empty);

@@ -18,13 +18,19 @@ const collection = 'keys';
 const found = z.object({ value: z.string().nullable().default(null), version: z.number().default(0) });
 const absent: Found = { value: null, version: 0 };
 
-/** A connection carries one command at a time. This many serve a rehearsal's 60 operations a second at a latency of 0.5 s. */
+/**
+ * The number of connections per member. Each carries one command at a time, so 32 sustain a rehearsal's 60 operations a second at a latency
+ * of 0.5 s.
+ */
 const poolSize = 32;
 
 /** An application's connections to all members. */
 class Application {
   readonly #members: ReadonlyMap<string, MongoMember>;
-  /** Shared by all operations, so that a failure costs one search. Resolves to null if there is no primary. */
+  /**
+   * The search for the primary, which resolves to null if there is none. All operations share it, so that a failover triggers only one
+   * search.
+   */
   #primary: Promise<MongoMember | null> | undefined;
 
   constructor(connection: WorkloadConnection) {
@@ -58,7 +64,8 @@ class Application {
       const primary = await untilAborted(search, signal).catch(() => null);
       if (signal.aborted) return { kind: 'failed', because: 'the replica set has no primary' };
       if (primary !== null) {
-        // The library would close the connection of an aborted command. On a busy host, the new logins then make the next commands late too.
+        // On abort, stop waiting but do not cancel the command. The library would close its connection, and on a busy host the new logins
+        // would delay the next commands too.
         const sent = untilAborted(primary.run({ database, ...command }), signal);
         const answer = await answerOf(sent, 'find' in command.send ? 'failed' : 'unknown');
         if (answer.kind !== 'ok') forget();
@@ -103,7 +110,8 @@ function target(member: string, connection: WorkloadConnection): KvTarget {
       const $set = {
         value: { $cond: [matches, { $literal: value }, '$value'] },
         version: { $cond: [matches, version + 1, '$version'] },
-        // A mismatch is written too, so that a deposed primary cannot report one from stale data.
+        // Increment a counter even if the comparison fails. That makes every compare-and-set a majority write, so a deposed primary cannot
+        // report a mismatch from stale data.
         attempts: { $add: [{ $ifNull: ['$attempts', 0] }, 1] },
       };
       const reply = z
@@ -142,7 +150,8 @@ const quorumProbe: Workload['quorumProbe'] = (node, connection): QuorumProbe => 
 
 /** The rehearsal workload: majority writes and linearizable reads by an application's user. */
 export const workload: Workload = {
-  // Below the election timeout, so that a step-down that ends in an election fails the rehearsal.
+  // The longest downtime that a rehearsal accepts. It is below the election timeout, so a step-down that ends in a full election fails the
+  // rehearsal.
   maxOutageMs: 4_000,
   bakes: { bakeMs: 2 * electionTimeoutMs, canaryBakeMs: 2 * electionTimeoutMs },
   takeoverMs: 4 * electionTimeoutMs,

@@ -29,7 +29,7 @@ export class ReplicaSet implements AsyncDisposable {
   #folder = '';
 
   private constructor(count: number) {
-    // Test files that run at the same time have different process ids.
+    // Derive the loopback network from the process id, so that test files that run at the same time use different addresses.
     const network = `127.${String(1 + (process.pid % 250))}.${String((started += 1))}`;
     this.nodes = Array.from({ length: count }, (_, at) => `mongodb-${String(at)}`);
     const nodes = this.nodes.map((name, at) => ({
@@ -194,7 +194,7 @@ export class ReplicaSet implements AsyncDisposable {
   }
 }
 
-/** A call with a lease of a minute. */
+/** The context of a driver call, with a lease that lasts a minute. */
 export function call(): { readonly token: string; readonly notAfter: number } {
   return { token: 'test', notAfter: Date.now() + 60_000 };
 }

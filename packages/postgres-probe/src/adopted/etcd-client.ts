@@ -42,7 +42,7 @@ async function readTls(secrets: ReadonlyMap<string, string>): Promise<Tls | unde
     try {
       return path === undefined ? undefined : await readFile(path, 'utf8');
     } catch (error) {
-      // The value may be a key that was given in place of its path, so only the error's code is shown.
+      // Show only the error's code and not the path, because the user may have put the private key itself in the variable.
       const because = error instanceof Error && 'code' in error ? String(error.code) : errorMessage(error);
       throw CommandFailed.of(
         'invalid-input',

@@ -7,7 +7,7 @@ import { etcdPort, etcdVariables, localEtcdClients } from './etcd-client.js';
 /** Why a node does not count as healthy although its PostgreSQL may be. */
 export interface EtcdProblem {
   readonly node: string;
-  /** A sentence without a full stop. */
+  /** The problem, as a sentence without a full stop. */
   readonly because: string;
   /** Set if etcd rejects the operator's login. */
   readonly isDenied?: boolean;
@@ -29,7 +29,10 @@ const scriptMs = 3_000;
 /** Observes the etcd members on the database nodes, whose quorum a reboot affects too. */
 export class LocalEtcd {
   readonly #connection: ClusterConnection;
-  /** Set once etcd was seen on any node, and kept, so that a stopped etcd is never mistaken for one that runs elsewhere. */
+  /**
+   * The factory of etcd clients. It is set once etcd is seen on any node and then kept, so that a stopped etcd is never mistaken for one
+   * that runs on other instances.
+   */
   #clients: Promise<(node: string) => EtcdClient> | undefined;
 
   constructor(connection: ClusterConnection) {

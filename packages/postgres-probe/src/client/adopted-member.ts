@@ -51,8 +51,8 @@ export async function adoptedMember(connection: ClusterConnection, node: string)
   });
   return {
     ...client,
-    // Check write access now. Reads need no authentication, so a wrong password would otherwise show only at the switchover, after two
-    // nodes were replaced.
+    // Check write access to Patroni with the status query. Reads need no authentication, so a wrong password would otherwise show only at
+    // the switchover, after two nodes were replaced.
     patroni: async (more = {}) => {
       if (!writable.has(node)) await checkWriteAccess(patroni, more);
       writable.add(node);

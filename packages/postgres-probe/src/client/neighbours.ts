@@ -37,7 +37,8 @@ export async function compareNeighbours(
   const order = found.map(
     ({ before, nullsFirst }, at) => `${own(at)} using ${before} nulls ${nullsFirst ? 'first' : 'last'}`,
   );
-  // The first key in which two rows differ decides. A comparison with null is null, and then the place of nulls decides.
+  // Build the SQL condition for two adjacent rows that are out of order. The first index key in which they differ decides; if one value is
+  // null, the index's NULLS FIRST or LAST setting decides.
   const isWrong = found.reduceRight(
     (next, { before, nullsFirst }, at) =>
       `(coalesce(${own(at)} ${before} ${last(at)}, ${nullsFirst ? last(at) : own(at)} is not null)

@@ -12,7 +12,7 @@ export type IndexOrder =
 /** Runs work in a new session whose deadline is extended by `moreMs` milliseconds. */
 export type WithSession = <T>(moreMs: number, work: (session: Session) => Promise<T>) => Promise<T>;
 
-/** ERRCODE_INDEX_CORRUPTED. */
+/** PostgreSQL's SQLSTATE for a corrupted index (ERRCODE_INDEX_CORRUPTED). */
 const corrupted = 'XX002';
 
 /**
@@ -41,10 +41,10 @@ const sortedByLocale = `select c.oid as id, c.oid::regclass::text as name,
     and o.opcintype = any ('{jsonb,record,anyarray,anyrange,anymultirange}'::regtype[]::oid[])))
   order by pages`;
 
-/** The number of indexes per session. A login for each would take longer than checking a small index. */
+/** The number of indexes to check in one session. A separate login for each would take longer than checking a small index. */
 const together = 20;
 
-/** The deadline per page corresponds to 8 MB a second, which even slow volumes reach. */
+/** The time (ms) that an index check is allowed per page. It corresponds to 8 MB a second, which even slow volumes reach. */
 const msPerPage = 1;
 
 /** The longest deadline. A Node.js timer fires at once if it is set for more than 24 days. */

@@ -127,7 +127,7 @@ const identity = z
 /** The fields that every version of Patroni reports. */
 export interface PatroniIdentity {
   readonly version: string;
-  /** Undefined in old versions. */
+  /** The member's name. Old versions of Patroni do not report it. */
   readonly name: string | undefined;
   /** PostgreSQL's `server_version_num`; undefined unless it runs. */
   readonly serverVersion: number | undefined;

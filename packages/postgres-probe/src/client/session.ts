@@ -89,7 +89,7 @@ function configOf(
     application_name: 'postgres-probe',
     stream: () => stream,
     ssl: tls ?? false,
-    // A function, because `pg` would look up a missing password in the environment and in ~/.pgpass.
+    // The password is given as a function, because `pg` would otherwise look up a missing one in the environment and in ~/.pgpass.
     password: () => {
       if (password !== undefined) return password;
       throw new PostgresRefused(asked, '28P01', 'it asks for a password, and none was given');

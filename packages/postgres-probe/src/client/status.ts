@@ -45,7 +45,10 @@ export interface DatabaseStatus {
     /** False if only the version of column collations differs, not that of the database. Omitted if unknown. */
     readonly ofDatabase?: boolean;
   }[];
-  /** Whether the image's index rebuilder is connected, which rebuilds such indexes while this member is primary. Omitted if unknown. */
+  /**
+   * Whether the image's index rebuilder is connected. While this member is primary, it rebuilds indexes that were built with another
+   * collation version. Omitted if unknown.
+   */
   readonly rebuildsIndexes?: boolean;
   readonly checksums: 'on' | 'off';
   readonly damagedPages: number;
@@ -182,7 +185,8 @@ async function readHistory(query: Session['query'], timeline: number): Promise<H
     const [row] = await query('select md5(pg_read_file($1)) as digest', [file]);
     return { kind: 'read', digest: digestRow.parse(row).digest };
   } catch (error) {
-    // The user may lack the privilege, or the member may not have fetched the file yet. An unread history equals no other.
+    // Report the timeline history as unread if the user lacks the privilege or the member has not fetched the file yet. An unread history
+    // never matches another member's.
     if (error instanceof PostgresRefused) return { kind: 'unread', because: reasonOf(error) };
     throw error;
   }

@@ -4,8 +4,9 @@ import type { MemberFacts } from '../gather/seen.js';
 import { slotName } from '../health/judge-member.js';
 
 /**
- * Adds the member id, and counts absent nodes as members: Patroni drops a stopped member from its list, but it rejoins by itself.
- * PostgreSQL has no id per member, so the id is that of the cluster's data with the member's name.
+ * Adapts a member's report for an adopted cluster. Absent nodes still count as members, because Patroni drops a stopped member from its
+ * list but it rejoins by itself. PostgreSQL has no id per member, so the member id combines the cluster's system identifier with the
+ * member's name.
  */
 export function adoptedAnswer(
   answer: MemberAnswer,
@@ -19,7 +20,7 @@ export function adoptedAnswer(
   };
 }
 
-/** Layouts in which an upgrade would halt after it has replaced a node. */
+/** Reports cluster layouts in which an upgrade would halt after it has already replaced a node. */
 export function unsafeLayout(leader: MemberFacts | null, nodes: readonly string[]): readonly UnsafeSetting[] {
   if (leader === null) return [];
   const { members, patroni } = leader;
@@ -32,7 +33,7 @@ export function unsafeLayout(leader: MemberFacts | null, nodes: readonly string[
       value: `${name} (${address})`,
       because: 'it runs on none of the adopted instances; adopt the instances of all members',
     }));
-  // The tags of an absent member are unknown.
+  // Whether Patroni's tags bar a member from failover. The tags of a member that is absent from Patroni's list are unknown.
   const isBarred = (other: string): boolean =>
     members.some(({ name, mayLead }) => name === other && !mayLead);
   if (!nodes.filter((other) => other !== node).every(isBarred)) return strangers;

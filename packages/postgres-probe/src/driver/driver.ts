@@ -12,7 +12,7 @@ import { type GuardOutcome, restoreGuard, setGuard } from '../guard/guard.js';
 import { postgresObserver, withVotes } from './look.js';
 import type { PostgresDriverOptions } from './options.js';
 
-/** An observation queries the members once. */
+/** The number of consecutive query rounds in one observation. */
 const rounds = 1;
 
 /** The driver of PostgreSQL with Patroni. It never removes a member and never forces a promotion. */
@@ -57,7 +57,7 @@ const leadership: Leadership<PostgresClient, LeaderClaim> = {
     await client.switchOver({ from, to }, limits);
     return 'requested';
   },
-  // The old primary stops before the new one accepts writes.
+  // Only the new primary can confirm a switchover, because the old one stops before the new one accepts writes.
   confirmedBy: 'new-leader',
 };
 

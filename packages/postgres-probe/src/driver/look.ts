@@ -22,7 +22,7 @@ import { cautionsOf, unsafeSettings } from './unsafe.js';
 
 type Queried = QueriedMember<PostgresClient, MemberFacts, readonly KeyValue[]>;
 
-/** Lag is counted in WAL pages, so that the engine's limit of 250 is 2 MB. */
+/** The size of a WAL page in bytes. Replication lag is counted in pages, so that the engine's lag limit of 250 corresponds to 2 MB. */
 const pageBytes = 8_192;
 
 /** Queries PostgreSQL and Patroni on every member. */
@@ -124,7 +124,10 @@ function sentinelsOn(
   return sentinelState(each ?? null);
 }
 
-/** Members with the same system, timeline and history have the same data up to their positions. An unknown digest differs on every member. */
+/**
+ * The digest by which members' data is compared. Members with the same system identifier, timeline and history have the same data up to
+ * their WAL positions. If the history is unread, the digest never matches another member's.
+ */
 function digestOf({ database: { system, timeline, history } }: MemberFacts, node: string): string {
   if (history.kind === 'unread') return `unread on ${node}`;
   return `system ${system}, timeline ${String(timeline)}, history ${history.digest}`;

@@ -47,7 +47,7 @@ function ownSettings({ patroni: { name, version }, order = [] }: MemberFacts): r
           node: name,
           setting: 'Patroni',
           value: version,
-          // https://patroni.readthedocs.io/en/latest/releases.html#version-3-1-0
+          // Source for this warning: https://patroni.readthedocs.io/en/latest/releases.html#version-3-1-0
           because:
             'before 3.1 it may reacquire the leader lock after a partition and cause split brain; update it first',
         },

@@ -8,9 +8,9 @@ const requeryDelayMs = 500;
 const differs = { bytes: 1024 * 1024, silentMs: 1_000 };
 
 /**
- * Queries standbys again that appear to lag or be cut off. Members are not queried at the same instant, so an idle primary that writes in
- * between (a checkpoint, or a WAL switch that counts as 16 MiB) would make all standbys appear so. Their second response is compared with
- * the primary's first.
+ * Queries a second time any standbys that appear to lag or be cut off. Members are not queried at the same instant, so one write by an idle
+ * primary in between (a checkpoint, or a WAL switch that counts as 16 MiB) would make all standbys seem to lag. Their second response is
+ * compared with the primary's first.
  */
 export async function askAgain<Asked>(
   asked: readonly Asked[],

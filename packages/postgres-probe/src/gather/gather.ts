@@ -5,7 +5,7 @@ import type { ClusterSeen, MemberFacts, MemberReport } from './seen.js';
 
 /** Options of an observation. */
 export interface LookOptions extends CallOptions {
-  /** Milliseconds since the epoch. */
+  /** Returns the current time in milliseconds since the epoch. */
   readonly now: () => number;
   /** `no` skips the check of indexes that were built with other locale versions. Default: `yes`. */
   readonly order?: 'yes' | 'no';

@@ -10,7 +10,7 @@ export interface MemberFacts {
   /** The index check's result for each database with another collation version. Omitted if the check was not requested. */
   readonly order?: readonly (IndexOrder & { readonly database: string })[];
   readonly patroni: PatroniStatus;
-  /** The members on the list of its Patroni. */
+  /** The cluster's members according to this member's Patroni. */
   readonly members: readonly ListedMember[];
   /** The cluster's dynamic configuration, as this member's Patroni reads it. */
   readonly settings: ClusterSettings;

@@ -12,7 +12,10 @@ const setting = 'member_slots_ttl';
 /** Patroni's default for `member_slots_ttl`. */
 const defaultSeconds = 1_800;
 
-/** Two hours: longer than a node's replacement takes, and short enough that WAL does not fill the volume if the upgrade halts. */
+/**
+ * How long the primary retains WAL for an absent member during an upgrade (s). Two hours is longer than a node's replacement takes, and
+ * short enough that WAL does not fill the volume if the upgrade halts.
+ */
 const guardSeconds = 7_200;
 
 /** The outcome of changing the WAL retention. */

@@ -178,8 +178,8 @@ describe('a real cluster', () => {
       const said = await victim.client.patroni().catch(() => null);
       return said?.state === 'running' ? true : null;
     });
-    // The standby reconnects every five seconds, and pg_stat_wal_receiver shows `streaming` until the primary rejects the request. Its lag
-    // keeps it unhealthy in that moment.
+    // Poll for the diagnosis: the standby reconnects every five seconds, and pg_stat_wal_receiver briefly shows `streaming` until the
+    // primary rejects it. Its lag keeps it unhealthy during that moment.
     await until('the diagnosis', async () => {
       const said = await sentences();
       expect(said).toContain(`${victim.spec.node} has `);
@@ -234,7 +234,7 @@ describe('a real cluster that could lose commits', () => {
     await cluster.settled(2);
   });
 
-  // The state after a split brain. Patroni's own endpoints report all members as running.
+  // This test simulates the state after a split brain, in which Patroni's own endpoints still report all members as running.
   it('is unhealthy when members have diverged, even on the same timeline', async () => {
     const leader = await cluster.leader();
     const [one, other] = await cluster.followers();
@@ -265,7 +265,7 @@ describe('a real cluster with small volumes', () => {
   it('is unhealthy once a standby’s volume is full, and keeps accepting writes', async () => {
     const [leader, [full]] = [await cluster.leader(), await cluster.followers()];
     await full.fillVolume();
-    // The standby can still recycle old WAL files, so write several.
+    // Write several WAL files, because the standby can recycle old ones before it needs new disk space.
     for (let files = 0; files < 8; files += 1) await leader.fillLog(16_000_000);
     const isRed = (one: ClusterReason): boolean =>
       one.kind === 'member' &&
@@ -277,7 +277,7 @@ describe('a real cluster with small volumes', () => {
       return health.reasons.some(isRed) ? health : null;
     });
     expect(still).toBe(leader.spec.node);
-    // Commits wait until Patroni drops that standby from the synchronous set.
+    // Commits wait until Patroni removes the failed standby from the set of synchronous standbys.
     const write = (): Promise<void> => leader.client.writeKey({ key: 'order', value: 'taken' });
     await until('a write', () =>
       write().then(

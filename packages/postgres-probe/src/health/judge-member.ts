@@ -91,7 +91,10 @@ function pages({ database }: MemberFacts): readonly MemberReason[] {
   return database.damagedPages === 0 ? [] : [{ kind: 'damaged-pages', pages: database.damagedPages }];
 }
 
-/** A different locale version is harmless. A different sort order is not, because index scans then miss rows. */
+/**
+ * Reports indexes whose order differs from this member's collation, because index scans then miss rows. A different locale version alone is
+ * harmless.
+ */
 function order({ order: read = [] }: MemberFacts): readonly MemberReason[] {
   return read.flatMap((one): readonly MemberReason[] => {
     const { database } = one;

@@ -58,13 +58,13 @@ export function synchronousMode(settings: ClusterSettings): 'off' | 'on' | 'stri
   return isOn(settings['synchronous_mode_strict']) ? 'strict' : 'on';
 }
 
-/** A member that was not queried is never healthy. */
+/** Reports members that were not queried, because their health is unknown. */
 function unasked(seen: ClusterSeen): readonly ClusterReason[] {
   const facts = answersOf(seen);
   const answered = new Set(facts.map(({ patroni }) => patroni.name));
   const listed = new Map(facts.flatMap(({ members }) => members.map((one) => [one.name, one] as const)));
   const missing = [...listed.values()].filter(({ name }) => !answered.has(name));
-  // Unreachable members have not identified themselves, so they may be the missing ones.
+  // The names of unreachable members are unknown, so they may be the members that seem not to have been queried.
   if (missing.length <= seen.members.length - facts.length) return [];
   return missing.map(({ name, address }) => ({ kind: 'unasked', member: name, address }));
 }

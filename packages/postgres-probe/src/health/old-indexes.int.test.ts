@@ -93,7 +93,7 @@ describe('after a new operating system the indexes of a cluster', () => {
 
   it('are rebuilt later when an application changes their table', async () => {
     await olden(leader);
-    // The rebuild and this transaction would deadlock, and after a second PostgreSQL would abort the later one.
+    // Run a transaction that would deadlock with the index rebuild. After a second, PostgreSQL would abort whichever began waiting later.
     await leader.query(`begin;
       insert into words values (0, 'nothing');
       do $$ begin
@@ -115,7 +115,7 @@ describe('after a new operating system the indexes of a cluster', () => {
     await olden(leader);
     await hears('Type in this database: reindex index ');
     const once = await indexesOf(leader);
-    // Safety rule: moving an index gives it a new file but keeps its old sort order.
+    // Safety rule: an index that was moved to another tablespace has a new file but its old sort order, so it must not count as rebuilt.
     await leader.query('alter role postgres set allow_in_place_tablespaces = on');
     await leader.query(`create tablespace other location ''`);
     await leader.query('alter index rooms_tstzrange_excl set tablespace other');
@@ -155,7 +155,7 @@ describe('after a new operating system the indexes of a cluster', () => {
     expect(await indexesOf(leader)).toEqual(elsewhere);
   });
 
-  // These safety rules cannot be tested with real members, which all have the same image.
+  // These safety rules of the index rebuilder need simulated conditions, because the real test members all run the same image.
   it('wait while members have different locales, or the volume lacks space', async () => {
     const code = `import runpy, sys
 sys.path.append('/')

@@ -53,7 +53,8 @@ export const postgresAdoption: AdoptionSupport = {
   health: async (connection) => {
     const clients = await Promise.all(connection.nodes.map((node) => adoptedMember(connection, node)));
     const [seen, etcd] = await Promise.all([
-      // Reading the indexes can take hours. The upgrade does it where a node's locales differ from the primary's.
+      // Skip the check of index sort order here, because it can take hours. The upgrade runs it for each node whose locales differ from the
+      // primary's.
       look(clients, { now: connection.now, order: 'no' }),
       new LocalEtcd(connection).look(),
     ]);

@@ -4,7 +4,7 @@ import { databaseAccess, passwordNames } from '../client/member.js';
 import { inSession } from '../client/session.js';
 import { allowPromotion, keepArchivingOff, restoredMembers } from './restored-members.js';
 
-/** A checkpoint of a large cache can take minutes (ms). */
+/** The deadline for the checkpoint before a volume snapshot (ms). With a large cache it can take minutes. */
 const flushMs = 600_000;
 
 /** Shell code that sets `major` to the backup's major version, and `programs` to that version's binary folder in the image. */
@@ -37,7 +37,10 @@ case $control in *WARNING* | *warning*) echo 'the control file of PostgreSQL is 
   },
 };
 
-/** Patroni's state is restored too: it holds the cluster's settings, and keeps the empty members from creating a new database. */
+/**
+ * The script that loads a backup on one node. It restores Patroni's state too, which holds the cluster's settings and keeps the empty
+ * members from creating a new database.
+ */
 function loadScript(input: LoadInput): string {
   const { source, volume, node, origin, cluster } = input;
   const seed = cluster.nodes.find(({ name }) => name === origin) ?? cluster.nodes[0];
@@ -51,8 +54,9 @@ chown -R postgres: ${volume}/postgres`;
 }
 
 /**
- * Single-user mode recovers the copy and sets the cluster's passwords, so those of the backup are never valid here.
- * Safety rule: the copy does not archive, because its WAL files have the names of the original's.
+ * The script that prepares the first member from a backup. It recovers the data in single-user mode and sets this cluster's passwords, so
+ * that the backup's are never valid here. Safety rule: it turns WAL archiving off, because the restored WAL files have the same names as
+ * the original cluster's.
  */
 function seedScript({ source, volume }: LoadInput): string {
   const { superuser, replication } = passwordNames;

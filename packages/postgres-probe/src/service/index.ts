@@ -78,12 +78,13 @@ export const postgres: ServiceDefinition = {
     };
     if (connection.adopted !== undefined)
       return withLocalEtcd(postgresDriver({ ...options, adopted: true }), connection);
-    // This etcd is only observed, so nothing is written to the folder.
+    // The etcd driver only observes here and takes no snapshots, so nothing is written to its snapshot folder.
     return postgresDriver({ ...options, vote: etcd.driver(etcd.rules(), connection, tmpdir()) });
   },
   adoption: postgresAdoption,
   provisioning,
-  // Patroni copies an empty standby from the primary. The file `major` says which of an image's versions the cluster runs.
+  // To rebuild a member, empty its data so that Patroni clones it from the primary. The file `major` records which of the image's
+  // PostgreSQL versions the cluster runs.
   rebuild: { ...etcdRebuild, clear: [...etcdRebuild.clear, 'postgres'], copy: ['postgres/major'] },
   backup: postgresBackup,
   rotations: { default: postgresRenewal },

@@ -181,7 +181,8 @@ describe('a certificate rotation of PostgreSQL', () => {
 
   const passwords = ['api-password', 'replication-password', 'superuser-password'];
 
-  // Safety rule: this needs both the pause for confirmation and both CAs in the file that applications get then.
+  // Safety rule: applications stay connected only if the rotation pauses for confirmation, and the CA file that they get during the pause
+  // contains both CAs.
   it('killed at any write ends with new certificates, and locks out neither members nor applications', async () => {
     expect(writes).toBeGreaterThan(50);
     for (let write = 1; write <= writes; write += 1) {

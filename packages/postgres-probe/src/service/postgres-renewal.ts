@@ -16,7 +16,8 @@ export const postgresRenewal: Rotation = {
       `  3. ${says('new-trusted')}`,
     ]),
   next,
-  // Safety rules, one for each direction: an application is locked out if its CA file lacks the CA of the primary's certificate.
+  // Safety rule: neither a rotation nor its rollback may continue while applications' CA files lack the CA of the primary's next
+  // certificate, because they would be locked out.
   check: (secrets, step, place) => {
     const refused = rotationBlocker(secrets.path, step, place);
     return refused === null ? Promise.resolve() : Promise.reject(refused);
@@ -40,7 +41,8 @@ function rotationBlocker(folder: string, step: RotationStep, place: RotationCont
       ],
       typed?.other('renew-certificates', '--applications-ready'),
     );
-  // From the third round on, `outputs` publishes only the new CA.
+  // From the third round of a rotation on, the `outputs` command publishes only the new CA, so applications may no longer trust the old
+  // one.
   if (step.from === 'new-trusted' && step.to === 'new-certificates')
     return CommandFailed.of(
       'too-late-to-undo',

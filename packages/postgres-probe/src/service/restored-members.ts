@@ -38,8 +38,8 @@ export function restoredMembers(reach: ClusterConnection): RestoredMembers {
 }
 
 /**
- * Patroni promotes only a member that its state lists as synchronous and up to date, which the copy of a standby may not be.
- * Safety rule: that state is deleted only while no member leads and a single one runs, so it cannot choose a member that is behind.
+ * Lets Patroni promote the restored member by deleting its replication state, which may not list that member as synchronous and up to date.
+ * Safety rule: the state is deleted only while no member leads and a single one runs, so Patroni cannot choose a member that is behind.
  */
 export async function allowPromotion(members: RestoredMembers): Promise<void> {
   const isPrimary = async (node: string): Promise<boolean> =>
@@ -52,15 +52,16 @@ export async function allowPromotion(members: RestoredMembers): Promise<void> {
 }
 
 /**
- * Moves the load script's `archive_mode` into Patroni's settings, because a conversion refuses settings of ALTER SYSTEM.
- * Safety rule: the override stays if the image sets `archive_mode`, which takes precedence over Patroni's settings.
+ * Keeps WAL archiving off after a restore, by moving `archive_mode` from ALTER SYSTEM into Patroni's settings; a major upgrade refuses
+ * ALTER SYSTEM settings. Safety rule: the ALTER SYSTEM override stays if the image sets `archive_mode`, because that takes precedence over
+ * Patroni's settings.
  */
 export async function keepArchivingOff(members: RestoredMembers): Promise<void> {
   const overrides = `select from pg_file_settings where name = 'archive_mode' and sourcefile like '%.auto.conf'
     and pg_read_file('/run/postgres/patroni.json')::jsonb #> '{postgresql,parameters,archive_mode}' is null`;
   for (const node of members.nodes) {
     if ((await members.query(node, overrides)).length === 0) continue;
-    // The running server keeps its mode, and Patroni writes this one before every start.
+    // No restart is needed: the running server keeps its `archive_mode`, and Patroni writes the new setting before every start.
     await members.changeSettings(node, { postgresql: { parameters: { archive_mode: 'off' } } });
     await members.query(node, 'ALTER SYSTEM RESET archive_mode');
   }

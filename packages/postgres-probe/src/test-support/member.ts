@@ -15,12 +15,12 @@ export const password = 'not-a-secret';
 /** Everything one member is started with. */
 export interface MemberSpec {
   readonly node: string;
-  /** A loopback address of its own; the container shares the host's network, so that it keeps it across restarts. */
+  /** The member's own loopback address. Its container shares the host's network, so the address stays the same across restarts. */
   readonly address: string;
   readonly volume: string;
   /** Every member's address by its name. */
   readonly cluster: Readonly<Record<string, string>>;
-  /** One certificate and its key, for all of them. */
+  /** The TLS certificate and key, which all members share. */
   readonly certificate: { readonly cert: string; readonly key: string };
 }
 
@@ -164,7 +164,7 @@ async function startContainer(spec: MemberSpec): Promise<StartedTestContainer> {
   return container.start();
 }
 
-/** https://patroni.readthedocs.io/en/latest/yaml_configuration.html */
+/** A member's Patroni configuration. Reference: https://patroni.readthedocs.io/en/latest/yaml_configuration.html */
 function patroniConfiguration({ node, address, cluster }: MemberSpec): unknown {
   const [certfile, keyfile] = ['/run/node/cert.pem', '/run/node/key.pem'];
   return {
@@ -182,7 +182,7 @@ function patroniConfiguration({ node, address, cluster }: MemberSpec): unknown {
     etcd3: { hosts: Object.values(cluster).map((host) => `${host}:2379`) },
     bootstrap: {
       dcs: {
-        // The minimum that Patroni accepts, because tests wait for elections.
+        // The leader lock's TTL is the minimum that Patroni accepts, so that tests wait less for a failover.
         ttl: 20,
         loop_wait: 2,
         retry_timeout: 5,

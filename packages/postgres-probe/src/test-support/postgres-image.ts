@@ -94,7 +94,10 @@ const bookworm: readonly Pin[] = [
   ['etcd-server', '3.4.23-4+b4', '3a9445d4560ad6de1c375756b2a17d97713df44cbd20a658c871fe108af7ef5d'],
 ];
 
-/** Debian 13's Patroni is pure Python. Debian 12's can reacquire the leader lock after a partition and cause split brain. */
+/**
+ * Patroni comes from Debian 13, which works on Debian 12 because it is pure Python. Debian 12's own version can reacquire the leader lock
+ * after a partition and cause split brain.
+ */
 const trixie: readonly Pin[] = [
   ['patroni', '4.0.7-3~deb13u1', 'b8a6d276d3adb0c9b8a6d6198575c6081134bd2038b4780d08a6c34375972931'],
   ['python3-ydiff', '1.4.2-1', 'a190592dd43cc4e3a751133d407ae27d9275f896fe7a0c263461e87aabc8148e'],

@@ -71,11 +71,11 @@ async function prepare(connection: ClusterConnection): Promise<ClientCredentials
 
 /** The rehearsal workload of PostgreSQL. */
 export const workload: Workload = {
-  // A commit waits until a standby follows the new primary.
+  // The longest downtime that a rehearsal accepts. After a switchover, commits wait until a synchronous standby follows the new primary.
   maxOutageMs: 6_000,
-  // Twice the time that a standby takes to report a lost primary.
+  // The bake time is twice the time that a standby takes to report a lost primary.
   bakes: { bakeMs: 10_000, canaryBakeMs: 10_000 },
-  // A failover starts when the dead primary's lock expires, after 20 s.
+  // The time allowed for a failover. It starts only when the dead primary's leader lock expires, after 20 s.
   takeoverMs: 40_000,
   prepare,
   target: (node, connection) => postgresTarget(node, asApplication(connection)),

@@ -28,7 +28,7 @@ const poolSize = 16;
 /** Connection timeout (ms). A running member needs milliseconds. */
 const connectMs = 1_000;
 
-/** Query timeout (ms). A connection to a terminated instance reports no error. */
+/** Query timeout (ms). It is needed because a connection to a terminated instance hangs without reporting an error. */
 const silentMs = 5_000;
 
 /** The polling interval of the search for the primary (ms). */
@@ -140,7 +140,10 @@ export class PostgresPools {
     return untilAborted(Promise.any(asked), signal).catch(() => null);
   }
 
-  /** All waiting statements share one query per member. Separate queries, thousands per second, would slow down the failover. */
+  /**
+   * Whether a node is the primary. All waiting statements share one such query per member, because thousands of separate ones per second
+   * would slow down the failover.
+   */
   #leads(node: string): Promise<boolean> {
     const known = this.#looks.get(node);
     if (known !== undefined) return known;
@@ -162,7 +165,10 @@ export class PostgresPools {
   }
 }
 
-/** Severity ERROR rolls the statement back. After FATAL, a commit that waited for a standby may have taken effect. */
+/**
+ * Whether an error proves that the statement was rolled back, as severity ERROR does. After FATAL, a commit that was waiting for a standby
+ * may have taken effect.
+ */
 function isRolledBack(error: unknown): boolean {
   return error instanceof DatabaseError && error.severity === 'ERROR';
 }

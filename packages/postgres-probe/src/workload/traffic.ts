@@ -69,7 +69,10 @@ const statusRow = z.tuple([
   }),
 ]);
 
-/** PostgreSQL's share of a sample's one second (ms). After that, the sample uses etcd's response alone. */
+/**
+ * How long (ms) a health sample waits for PostgreSQL, out of its total of one second. After that, the sample uses only the response of the
+ * node's etcd member.
+ */
 const statusMs = 600;
 
 /** State that the probes of one cluster share. */

@@ -25,7 +25,7 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  // The order of disposal matters, because one laboratory hosts the simulated account that both regions share.
+  // Close the laboratories in reverse order, because the first one hosts the simulated account that both regions share.
   for (const lab of opened) await lab[Symbol.asyncDispose]();
 });
 

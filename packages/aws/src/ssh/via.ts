@@ -73,7 +73,7 @@ function endpointCarrier(id: string, { host, port }: Host, { environment, region
 const usual = ['id_rsa', 'id_ecdsa', 'id_ed25519'];
 
 function optionsFor(jump: string, { identity, cloud }: ViaParts): readonly string[] {
-  // Override a jump host from the user's SSH configuration, but only for a single hop. With several hops `-J` already does that, and `ssh`
+  // These options disable a jump host from the SSH configuration. With several hops they are omitted: `-J` already does that, and `ssh`
   // rejects a second jump option.
   const own = jump.includes(',') ? [] : ['-o', 'ProxyJump=none', '-o', 'ProxyCommand=none'];
   const files = usual.map((name) => join(homedir(), '.ssh', name)).filter((path) => existsSync(path));

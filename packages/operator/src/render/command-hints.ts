@@ -93,7 +93,7 @@ export function commandHints(
     other: (name, args = '') => line(release, name, [...flags, args]),
     by: (other, name, args = '') => line(other, name, [...flags, args]),
     build: ({ name, version }, serviceVersion) => {
-      // The builder reads the region only from the environment.
+      // The region is passed as `AWS_REGION`, because the image builder has no flag for it.
       const region = said.flags['--region'];
       const there = region === undefined ? [] : [`AWS_REGION=${shellWord(region)}`];
       const asked = serviceVersion === undefined ? [] : ['--service-version', shellWord(serviceVersion)];
@@ -114,7 +114,10 @@ export function commandHints(
   };
 }
 
-/** Built-in image definitions ship with `moult` and with a release's container image. The folder of any other definition is unknown. */
+/**
+ * Returns the command that builds an image. Built-in image definitions ship with `moult` and with a release's container image; for any
+ * other, the command has a placeholder for the folder.
+ */
 function builder(
   { name, version }: { readonly name: string; readonly version: string },
   typed: { readonly release: string; readonly through: 'nx' | 'bin'; readonly said: HintOptions },

@@ -6,7 +6,7 @@ import { type Reason, reasonLines } from '@moult/service';
 /** The final lines and the exit code of a run. */
 export interface RunEnding {
   readonly lines: readonly string[];
-  /** 0 done, 1 bug, 3 operator needed, 130 interrupted and safe. */
+  /** The exit code: 0 for success, 1 for a bug, 3 if an operator must act, 130 after a safe interruption. */
   readonly exitCode: 0 | 1 | 3 | 130;
 }
 
@@ -102,7 +102,7 @@ function describeInWords(end: RunEnd, typed: CommandHints, recoveryHint: string)
   }
 }
 
-/** A released lease has no holder, but another runner may have started and finished in the meantime. */
+/** Describes who took over the lease. Even if it has no holder now, another run may have started and finished in the meantime. */
 function overtaker(by: string): string {
   return by === 'nobody' ? 'the lease has expired, and another run may have taken over' : `${by} took over`;
 }

@@ -6,7 +6,7 @@ export interface Leadership {
   readonly term: number;
   readonly voters: number;
   readonly members: number;
-  /** Set while a majority is reachable and none of them names a reachable leader. */
+  /** Set during an election: a majority of members is reachable, and none of them names a reachable leader. */
   readonly isElecting?: true;
   /** Set if the service has no leader. `voters` then counts the healthy members. */
   readonly isLeaderless?: true;
@@ -25,7 +25,8 @@ export function leadershipOf({ members, groups }: ServiceSeen): Leadership {
   if (groups !== undefined && answers.every(({ answer }) => answer.leader === undefined))
     return { isLeaderless: true, leader: null, term: 0, voters: voting.length, members: members.length };
   const leader = leaders.find((one) => one != null) ?? null;
-  // Followers keep naming a stopped leader until their election timeout expires.
+  // A named leader counts only if it responds or a healthy voter exists, because followers keep naming a stopped leader until their
+  // election timeout expires.
   const isLed = voting.length > 0 || answers.some(({ node }) => node === leader);
   return {
     ...(!isLed && answers.length > members.length / 2 ? { isElecting: true } : {}),

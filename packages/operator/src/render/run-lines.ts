@@ -19,7 +19,10 @@ export interface Shown {
   readonly started: Readonly<Record<string, number>>;
   /** The last message of each waiting step. */
   readonly waiting: Readonly<Record<string, string>>;
-  /** The steps, by `subject step`, that have made a call. Absent while a resumed run may be in a step that made its call earlier. */
+  /**
+   * The steps, by `subject step`, that have performed an action; an optional step without one is shown as skipped. Absent at the start of a
+   * resumed run, whose current step may have acted earlier.
+   */
   readonly acted?: readonly string[];
   /** Whether the run creates a cluster. Half of the steps are then idle, and are shown only if they waited. */
   readonly forms: Plan['forms'];
@@ -105,7 +108,7 @@ function recorded(shown: Shown, stamp: string, { at, fact }: { at: number; fact:
     const { subject, step, because } = fact.halt;
     return { lines: [line(stamp, subject, step, `✗ halted: ${because}`)], shown };
   }
-  // Operator requests carry a reason; all other facts are bookkeeping.
+  // Of the remaining journal entries, only operator requests such as a pause are printed, with their reason.
   return { lines: 'because' in fact ? [line(stamp, '', fact.kind, fact.because)] : [], shown };
 }
 

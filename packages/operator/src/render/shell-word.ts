@@ -14,7 +14,7 @@ function withControls(text: string): string {
   return `$'${inside}'`;
 }
 
-/** Uses three digits per byte, so that a following digit is not part of the escape. */
+/** Escapes a character as octal bytes, with three digits each, so that a following digit is not part of the escape. */
 function octal(character: string): string {
   return [...Buffer.from(character)].map((byte) => `\\${byte.toString(8).padStart(3, '0')}`).join('');
 }

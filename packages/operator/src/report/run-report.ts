@@ -13,9 +13,9 @@ export interface RunReportInput extends Pick<ReportParts, 'images' | 'environmen
   readonly plan: Plan;
   readonly entries: readonly Entry[];
   readonly releaseBefore: string | null;
-  /** Null if another process began the run and the initial state is unknown. */
+  /** The nodes before the run; null if another process began the run and their state is unknown. */
   readonly nodesBefore: NodesSeen | null;
-  /** Null if the cluster could not be observed. */
+  /** The nodes after the run; null if the cluster could not be observed. */
   readonly nodesAfter: NodesSeen | null;
   /** The changes of the applied Terraform plans; null if they were not recorded. */
   readonly terraform: readonly TerraformChange[] | null;
@@ -51,7 +51,7 @@ function isDone(entries: readonly Entry[]): boolean {
   return last?.kind === 'finished' && last.outcome === 'done';
 }
 
-/** Exit code 0 means that the final convergence check passed. */
+/** The report's check that no changes were pending after the run, which the command's exit code 0 proves. */
 function provedCheck(ended: CommandEnd): ReportParts['checks'][number] {
   const name = 'the run finished with no pending changes';
   if (ended.kind === 'failed') return { name, held: 'no', evidence: ended.says };

@@ -8,8 +8,9 @@ import { withClusterLease } from '../stack/with-cluster-lease.js';
 import { provisioningOf } from '../release/cluster-release.js';
 
 /**
- * Restores the shared secret from the members if the stored one is missing or differs. Members keep it with their data, so a regenerated one is unused.
- * Safety rule: it is never regenerated while instances run, because they would reject the next instance.
+ * Restores the cluster's shared secret (such as Consul's gossip key) from the members if the stored one is missing or differs. Members keep
+ * it with their data and ignore a regenerated one. Safety rule: it is never regenerated while instances run, because they would reject the
+ * next instance.
  * @throws {CommandFailed} (4) if it is missing and no member returns it.
  */
 export async function restoreSharedSecret(
@@ -21,7 +22,7 @@ export async function restoreSharedSecret(
   if ((await clusterInstances(from.clients.ec2Reads, clusterId(from))).length === 0) return;
   if ((await findSecretMismatch(from, description, sharedSecret)) === null) return;
   await withClusterLease(from, async ({ session }) => {
-    // Checked again, because a rotation may have started or finished meanwhile.
+    // Compares the secret again under the lease, because a rotation may have started or finished meanwhile.
     const wrong = await findSecretMismatch(session, description, sharedSecret);
     if (wrong === null) return;
     const secrets = secretsOf(session).nodes;
@@ -40,7 +41,7 @@ async function findSecretMismatch(
   const { name } = sharedSecret;
   const secrets = secretsOf(session).nodes;
   const isStored = (await secrets.list()).includes(name);
-  // During a rotation, the next secret is stored before members use it.
+  // A mismatch is expected during a rotation, because the next secret is stored before members use it.
   if (isStored && !isSettled(await readSecretsNote(recordsOf(session)))) return null;
   await using opened = await openObservedCluster(session, description);
   const answer = await sharedSecret.ask(opened.reach);

@@ -7,7 +7,7 @@ import type { ClusterRelease } from '../release/cluster-release.js';
 import type { ClusterSession } from '../session/cluster-session.js';
 import type { ReleaseImage, RunOrigin } from './run-origin.js';
 
-/** The session that applies the rollback, and what its run records. */
+/** Returns the session that performs a rollback, and the origin image to record with its run. */
 export async function rollbackSession(
   session: ClusterSession,
   has: ClusterDescription,
@@ -16,7 +16,7 @@ export async function rollbackSession(
   const { name, previous } = session.release;
   if (image?.release === name) {
     const back = await pinnedTo(sessionOfPrevious(session, session.release), has, image);
-    // It records its own target, so that a repeated `rollback` goes no further back.
+    // The rollback records its target image as its own origin, so that a repeated `rollback` goes no further back.
     if (back !== null) return { back, origin: { from: image } };
     throw CommandFailed.of(
       'image-not-found',
@@ -30,12 +30,12 @@ export async function rollbackSession(
     throw CommandFailed.of(reason, exitCode, because);
   }
   const back = sessionOfPrevious(session, previous);
-  // If the exact image is gone, the newest one of that release serves.
+  // If the recorded image no longer exists, the previous release's newest image is used instead.
   const exact = image?.release === previous.name ? await pinnedTo(back, has, image) : null;
   return { back: exact ?? back, origin: {} };
 }
 
-/** The session with this image chosen. Null if the image is no longer usable. */
+/** Returns the session configured to roll out exactly this image; null if the image is no longer usable. */
 async function pinnedTo(
   session: ClusterSession,
   has: ClusterDescription,
@@ -54,13 +54,13 @@ async function pinnedTo(
 /** The session for the release that a run goes to: the command's own, or in a rollback the previous one. */
 export function sessionOfRun(session: ClusterSession, { intent, release }: RunRecord): ClusterSession {
   const { name, previous } = session.release;
-  // Two definitions that differ only outside the instances have the same name.
+  // The intent is checked too, because two definitions that differ only in settings that keep the instances have the same release name.
   if (previous?.name === release && (intent === 'rollback' || name !== release))
     return sessionOfPrevious(session, previous);
   return intent === 'rollback' ? sessionOfPrevious(session, session.release) : session;
 }
 
-/** The session for the release that a rollback goes to. It ignores `--image-id`, which names the image that is being left. */
+/** Returns the session for the release that a rollback goes to. It ignores `--image-id`, which names the image being rolled back from. */
 export function sessionOfPrevious(session: ClusterSession, previous: ClusterRelease): ClusterSession {
   if (previous.config !== undefined) return { ...session, release: previous, config: previous.config };
   const config: { -readonly [Key in keyof Config]: Config[Key] } = { ...session.config };

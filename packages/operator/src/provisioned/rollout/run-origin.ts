@@ -12,7 +12,8 @@ export type RunOrigin = Pick<RunRecord, 'from' | 'keepsImage'>;
 type LastRun = Pick<RunSeen, 'pointer' | 'progress'>;
 
 /**
- * Determines the image that a new run starts from. `running` has an entry per instance: Terraform's state already names the new image. Pure.
+ * Determines the image that a new run starts from. It uses the instances in `running`, because Terraform's state already names the new
+ * image. Pure.
  */
 export function runOrigin(
   plan: Pick<Plan, 'conversion' | 'image' | 'release'>,
@@ -26,13 +27,17 @@ export function runOrigin(
   );
   const count = ({ imageId }: ReleaseImage): number => others.filter((one) => one.imageId === imageId).length;
   const [commonest] = [...others].sort((one, other) => count(other) - count(one));
-  // A conversion without moves completes the upgrade before it.
+  // If no instance changes, the previous run's origin is kept. A data conversion that replaces no node counts as completing that previous
+  // upgrade.
   if (commonest === undefined)
     return plan.conversion === undefined ? { ...carried, keepsImage: true } : carried;
   return originOfAborted(last) ?? { from: commonest };
 }
 
-/** The instances that an aborted upgrade has left on its image are not a state to return to. */
+/**
+ * Returns the origin of the last run if that was an aborted upgrade, because a rollback must not return to the image that it left on some
+ * instances.
+ */
 function originOfAborted(last: LastRun): RunOrigin | undefined {
   const { record } = last.pointer;
   if (record?.from === undefined || record.keepsImage === true) return undefined;
@@ -51,7 +56,8 @@ export function rollbackImage(
   if (plan === null) return record.from;
   const reached = { release, imageId: plan.image.id };
   if (!isDone(last)) return record.keepsImage === true ? reached : record.from;
-  // An upgrade that was interrupted between Terraform and its run has no record yet.
+  // If Terraform already names a newer image, an upgrade was interrupted before its run was recorded, so the last run's target is the image
+  // to return to.
   const isAhead = stack.release === release && ![plan.image.id, record.from?.imageId].includes(stack.imageId);
   return isAhead ? reached : record.from;
 }

@@ -16,7 +16,7 @@ export function stackFinalizer(session: ClusterSession, description: ClusterDesc
     withMembers: async (work) => {
       await using opened = await openObservedCluster(session, description);
       const cluster = { cluster: description.cluster, nodes: nodesOf(description) };
-      // Awaited, because the connections close when the function returns.
+      // `return await` is required, because the SSH connections close when this function returns.
       return await work({
         connection: opened.reach,
         clock: opened.eyes.clock,
@@ -28,7 +28,10 @@ export function stackFinalizer(session: ClusterSession, description: ClusterDesc
   };
 }
 
-/** The version in the stack's image. The state is read again, because a rollback applies Terraform before its run begins. */
+/**
+ * Returns the service version in the stack's image. It reads Terraform's state again, because a rollback applies Terraform before its run
+ * begins.
+ */
 async function deployedVersion(session: ClusterSession, known: ClusterDescription): Promise<string> {
   const { clients, release, typed } = session;
   const stack = (await currentStackState(session))?.description ?? known;

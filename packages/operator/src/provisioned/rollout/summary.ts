@@ -16,11 +16,11 @@ interface NodeLine {
   readonly zone: string;
   readonly instance: string;
   readonly image: string;
-  /** Where to log in. */
+  /** The IP address for SSH. */
   readonly address: string;
   readonly serviceAddress: string;
   readonly volume: string;
-  /** As reported by the member. Null if it does not respond. */
+  /** The service version that the member reports; null if it does not respond. */
   readonly version: string | null;
   readonly role:
     | 'leader'
@@ -49,7 +49,7 @@ export interface ClusterSummary {
   readonly login?: 'asked';
   /** The SSH command for the first node, with the key in use. Absent if the node cannot be logged in to. */
   readonly connect?: string;
-  /** Present while a node is out. */
+  /** Advice for repairing the cluster; present only while a node is out of service. */
   readonly repair?: RepairAdvice;
 }
 
@@ -87,7 +87,7 @@ export function summarise(
   };
 }
 
-/** No member reports a leader: tells unreachable members from missing credentials. */
+/** The status text if no member reports a leader. It distinguishes unreachable members from missing credentials. */
 function noLeadership({ service }: Observation): string {
   const isShutOut = service.members.some(
     ({ answer }) => answer.kind === 'silent' && answer.heard === 'no-rights',
@@ -105,7 +105,7 @@ function unsafeOf({ service }: Observation): readonly string[] {
   );
 }
 
-/** The releases that launched the instances, regardless of later applies. Null without instances. */
+/** Names the releases that the running instances were launched with, which may differ from the last applied one. Null without instances. */
 function releasesOf(instances: readonly ClusterInstance[]): string | null {
   const releases = new Set(instances.flatMap(({ tags }) => tagOf(tags, tagKeys.release) ?? []));
   return releases.size === 0 ? null : [...releases].sort().join(' and ');
@@ -138,7 +138,7 @@ function nodeLine(
   };
 }
 
-/** An SSH failure takes precedence, because it also makes the member unreachable. */
+/** Explains why a member does not respond. An SSH failure takes precedence, because it also makes the member unreachable. */
 function unreachableReason(
   answer: MemberSeen['answer'] | undefined,
   guests: Observation['guests'],
@@ -181,7 +181,7 @@ const roleProblems: Partial<Record<NodeLine['role'], string>> = {
   learner: 'is a learner, which has no vote; promote it or remove it',
 };
 
-/** The table. Pure. */
+/** Formats a cluster summary as a table of nodes, followed by problems and warnings. Pure. */
 export function summaryLines(summary: ClusterSummary): readonly string[] {
   const head = [
     'node',

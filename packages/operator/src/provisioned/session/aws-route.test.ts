@@ -32,7 +32,7 @@ function look(
   return checkAwsRoute(clients.ec2Reads, { ...network, ...more }, has, { account: '1' });
 }
 
-// Safety rule: without it a new cluster halts at its first machine, which cannot read its secrets.
+// Safety rule: without a route to AWS, a new cluster halts at its first instance, which cannot read its secrets.
 test('subnets that reach AWS only with a public address are refused without one', async () => {
   const refused = look([byInternet]);
   await expect(refused).rejects.toMatchObject({ exitCode: 4 });

@@ -32,7 +32,7 @@ export async function checkAwsRoute(
   const [first] = apart;
   if (first === undefined) return [];
   const missing = first.missing.join(' and ');
-  // A VPC that another account shares does not show its endpoints.
+  // A VPC shared by another account is not refused, because its VPC endpoints are invisible to this account.
   const isShared = account !== undefined && ways.tables.some(({ OwnerId = account }) => OwnerId !== account);
   const unreachable = isShared ? [] : apart.filter(({ through }) => through === undefined);
   if (has === null && unreachable.length > 0)

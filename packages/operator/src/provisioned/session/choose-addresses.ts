@@ -13,7 +13,7 @@ export interface NodePlacements {
   readonly places: Readonly<
     Record<string, { readonly volume: string; readonly subnet: string; readonly address: string }>
   >;
-  /** `data`: members identify each other by these addresses, so they cannot change. */
+  /** `data` if the volumes hold data. The addresses then cannot change, because members identify each other by them. */
   readonly hold: 'data' | 'nothing';
 }
 
@@ -28,12 +28,12 @@ export interface AddressRequest {
 
 /** A service address for each node, and the addresses that existing data needs but that are taken. */
 export interface ChosenAddresses {
-  /** By node; a node is missing where its subnet is full. */
+  /** The service address of each node. A node is missing if its subnet is full. */
   readonly addresses: Readonly<Record<string, string>>;
   readonly taken: readonly AddressTaken[];
 }
 
-/** The first four addresses of a subnet and its last belong to AWS. */
+/** The number of addresses that AWS reserves at the start of a subnet. It also reserves the last one. */
 const awsFirst = 4;
 
 /**
@@ -42,7 +42,7 @@ const awsFirst = 4;
  */
 export function chooseAddresses(wish: AddressRequest): ChosenAddresses {
   const { nodes, subnets, uses } = wish;
-  // Previous addresses first, so that a new node cannot get one.
+  // Assigns the nodes' previous addresses first, so that a new node cannot take one of them.
   const { addresses: before, taken } = keptAddresses(wish);
   const addresses = { ...before };
   const stuck = new Set(taken.map(({ node }) => node));

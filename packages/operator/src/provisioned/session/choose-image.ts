@@ -11,11 +11,11 @@ import type { ClusterRelease } from '../release/cluster-release.js';
 export interface ChosenImage {
   readonly image: Image;
   readonly serviceVersion: string;
-  /** The version that the image runs on data of the previous version. Absent if it has only one version. */
+  /** For an image that converts data: the service version that it runs on the old data until the conversion. Absent for other images. */
   readonly convertsFrom?: string;
   /** `x86_64` or `arm64`. Absent if EC2 does not report it. */
   readonly architecture?: string;
-  /** The name of its root device, if EC2 reports it. */
+  /** The name of the image's root device, if EC2 reports it. */
   readonly rootDevice?: string;
   /** Set if the image routes its service address to every CIDR block of the VPC. */
   readonly routesAllBlocks?: true;

@@ -11,7 +11,7 @@ import type { CloudAccess } from '../../account/cloud-access.js';
 
 /** The previous placement of nodes, as recorded on retained volumes. */
 export interface KnownPlacement {
-  /** The CIDR block that their data refers to. Null if there is no data. */
+  /** The CIDR block of the member addresses stored in the volumes' data; null if they hold no data. */
   readonly block: string | null;
   /** Subnets and addresses in an existing VPC. */
   readonly places?: NodePlacements;

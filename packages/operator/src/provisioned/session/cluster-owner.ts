@@ -12,7 +12,7 @@ import { readObject } from './read-object.js';
 export async function refuseOtherService(stores: ClusterStores, service: string): Promise<string> {
   const { id, records } = stores;
   const recorded = (await readObject(records.s3, records.place.bucket, keyOf(records)))?.trim() ?? null;
-  // Without a record, a cluster is named after its service.
+  // If no service is recorded for the cluster, it is assumed to be the service with the cluster's name.
   const owner = recorded ?? id.cluster;
   if (owner === service || !(await exists(stores))) return owner;
   const cluster = `${id.environment}/${id.cluster}`;
@@ -35,7 +35,8 @@ export async function claimCluster(stores: ClusterStores, service: string): Prom
 }
 
 /**
- * Safety rule: a release must not change a cluster that has a recorded definition. It would skip the rehearsal, and leave the record wrong.
+ * Refuses to let a ready-made release change a cluster that has a recorded definition. Safety rule: that would skip the required rehearsal
+ * and make the record wrong.
  * @throws {CommandFailed} (4)
  */
 export async function refuseDefinedCluster({ id, records }: ClusterStores): Promise<void> {
@@ -45,7 +46,7 @@ export async function refuseDefinedCluster({ id, records }: ClusterStores): Prom
   throw CommandFailed.of('other-release', 4, because);
 }
 
-/** Removes the record. Call it last: an interrupted `destroy` needs the record to continue. */
+/** Deletes the record of the cluster's service. Call it last, because an interrupted `destroy` needs the record to continue. */
 export async function unclaimCluster(records: RunRecords): Promise<void> {
   await removeObject(records.s3, { bucket: records.place.bucket, key: keyOf(records) });
 }

@@ -24,14 +24,14 @@ type Sight =
 /** The context of a command: one cluster in one environment and cloud, and the process that works on it. */
 export interface ClusterSession {
   readonly config: Config;
-  /** The key `checks` of the local configuration, unvalidated. */
+  /** The `checks` setting of `moult.config.ts` (hooks, alarms, approval and maintenance windows), not yet validated. */
   readonly checks?: unknown;
-  /** Replaces the release's own rollback after a firing alarm. It is passed the session of the upgrade. */
+  /** The rollback to run when an alarm fires, instead of the release's default one. It receives the upgrade's session. */
   readonly rollBack?: (session: ClusterSession) => Promise<ExitCode>;
   readonly release: ClusterRelease;
   readonly cloud: CloudAccess;
   readonly clients: Clients;
-  /** Twelve digits: the account of the credentials. */
+  /** The twelve-digit id of the AWS account that the credentials belong to. */
   readonly account?: string;
   readonly stateBucket: string;
   readonly lifetime: Lifetime;
@@ -43,7 +43,7 @@ export interface ClusterSession {
   readonly sshPools?: SshPools | undefined;
   /** Cache of journal entries. Entries are immutable, so only newer ones are fetched. Omit to read all. */
   readonly entries?: Map<string, readonly Entry[]>;
-  /** The image for Terraform's template, in place of the one that the settings choose. It does not pin the cluster. */
+  /** Overrides the image in Terraform's launch template for this command only. Unlike `--image-id`, it is not remembered for later commands. */
   readonly image?: ChosenImage;
   /** Looks up an instance type in EC2. Omit to skip the lookup. */
   readonly typeSeen?: (name: string) => Promise<TypeSeen>;
@@ -59,14 +59,14 @@ export interface ClusterSession {
   readonly beforeApply?: (leased: ClusterSession, state: StackState | null) => Promise<void>;
   /** Called with the changes of each Terraform plan once it is applied; an empty list if the plan had none. */
   readonly onApplied?: (changes: readonly PlannedChange[]) => void;
-  /** Whether writes are probed while nodes are replaced. Default: they are not. */
+  /** `tried` writes a test key to measure availability while nodes are replaced. Default: no test writes. */
   readonly writes?: 'tried' | 'left';
   /** Whether each run ends with a report in `folder`. Default: `off`. */
   readonly report?: 'on' | 'off';
-  /** `here`: this command is the rotation, so it needs no warning that the rotation is unfinished. */
+  /** Set to `here` if this command is rotating secrets, which suppresses the warning about an unfinished rotation. */
   readonly renewal?: 'here';
   readonly interrupts: Interrupts;
-  /** Identifies this process. Two runs never share it. */
+  /** The name under which this process holds the lease. It is unique to the process. */
   readonly holder: string;
   /** Formats commands for "next:" hints. */
   readonly typed: CommandHints;
@@ -101,7 +101,7 @@ export async function currentStackState(
   return state;
 }
 
-/** The location of the cluster's other records. */
+/** The S3 location of the cluster's journals, lease and other records, apart from Terraform's state. */
 export function recordsLocation(session: Pick<ClusterSession, 'config' | 'release' | 'stateBucket'>): {
   readonly bucket: string;
   readonly prefix: string;
@@ -134,7 +134,7 @@ export function storesOf(session: ClusterSession): ClusterStores {
   return { id: clusterId(session), ec2, records: recordsOf(session), secrets: secretsOf(session) };
 }
 
-/** The runner of a session's command. */
+/** Extracts the `Runner` from a session: the process's identity, output and options for executing a run. */
 export function runnerOf(session: ClusterSession): Runner {
   const { holder, say, typed: hints, interrupts, now, writes, report = 'off', onEvent } = session;
   const writeProbe = writes === 'tried' ? 'on' : 'off';

@@ -11,7 +11,7 @@ export interface ClusterId {
 /** A cluster's SSM folders. */
 export type SecretStores = Readonly<Record<keyof ParameterFolders, ClusterSecrets>>;
 
-/** Where a cluster's resources, records and secrets are read. Under the lease, build it from the leased session. */
+/** The clients and locations for reading a cluster's resources, records and secrets. Under the lease, build it from the leased session. */
 export interface ClusterStores {
   readonly id: ClusterId;
   readonly ec2: EC2Client;
@@ -19,7 +19,7 @@ export interface ClusterStores {
   readonly secrets: SecretStores;
 }
 
-/** `expires` is the expiry time of a throwaway environment, which new secrets are tagged with, in addition to `tags`. */
+/** Creates the stores for a cluster's SSM folders. New secrets are tagged with `tags`, and with `expires` in a throwaway environment. */
 export function secretStores(
   ssm: Clients['ssm'],
   id: ClusterId,

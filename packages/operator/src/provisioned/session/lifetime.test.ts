@@ -10,7 +10,7 @@ test('a new environment gets the requested lifetime', () => {
   expect(lifetimeBy([], soon)).toEqual({ kind: 'throwaway', expires: soon });
 });
 
-// Safety rule: otherwise a flag would let the next destroy or sweep delete kept data.
+// Safety rule: `--expires` must not make kept data temporary, or the next `destroy` or `sweep` would delete it.
 test('kept data stays permanent, whatever expiry is requested', () => {
   const kept = [{ kind: 'volume', expires: undefined }] as const;
   expect(lifetimeBy(kept, soon)).toEqual(lasting);

@@ -24,7 +24,10 @@ export async function lifetimeOf(
   );
 }
 
-/** Permanent if any deciding resource is permanent, so that another one's expiry cannot delete its data. Pure. */
+/**
+ * Derives the lifetime from the VPC's tags, or without a VPC from all resources. One permanent resource makes the environment permanent, so
+ * that another's expiry cannot delete its data. Pure.
+ */
 export function lifetimeBy(things: readonly Dated[], asked: string | undefined): Lifetime {
   const network = things.filter(({ kind }) => kind === 'vpc');
   const deciding = network.length > 0 ? network : things;

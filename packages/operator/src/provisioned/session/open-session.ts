@@ -34,14 +34,14 @@ import { SshPools } from '../engine/open-cluster.js';
 /** The options for opening a session. */
 export interface SessionOptions {
   readonly config: Config;
-  /** The key `checks` of the local configuration, unvalidated. */
+  /** The `checks` setting of `moult.config.ts` (hooks, alarms, approval and maintenance windows), not yet validated. */
   readonly checks?: unknown;
   readonly release: ClusterRelease;
   readonly cloud: CloudAccess;
-  /** Set for a new throwaway environment. Otherwise the environment's tags decide. */
+  /** The lifetime of a new throwaway environment. If omitted, it is read from the tags of the environment's resources. */
   readonly lifetime?: Lifetime;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** If set, used instead of searching for a key. */
+  /** The SSH credentials to use instead of searching for a key. */
   readonly auth?: SshAuth;
   readonly say: (line: string) => void;
   readonly onEvent?: (event: RunEvent) => void;

@@ -14,12 +14,12 @@ export interface ClientsRequest {
 export function clientsOf({ asked, has, ports = [] }: ClientsRequest): ClusterClients | undefined {
   const before = has?.clients;
   if (asked === undefined) {
-    // A cluster whose ports were closed stays closed, whatever release it becomes.
+    // Without `--clients`, a cluster whose client ports were closed stays closed, also after an upgrade to another release.
     if (before === undefined || isClosed(before)) return before && { ports: [], from: [] };
     return { ports, from: before.from };
   }
   if (asked.includes('none')) return before && { ports: [], from: [] };
-  // These groups are always allowed, and EC2 rejects a duplicate rule.
+  // The cluster's own security groups are dropped from the list, because they are always allowed and EC2 rejects a duplicate rule.
   const known = new Set(['group', has?.securityGroupId, before?.securityGroupId]);
   return { ports, from: [...new Set(asked)].filter((one) => !known.has(one)) };
 }

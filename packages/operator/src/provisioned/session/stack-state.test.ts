@@ -36,7 +36,7 @@ const resource = (type: string, name: string, id: string, status?: string) => ({
   instances: [{ ...(status === undefined ? {} : { status }), attributes: { id } }],
 });
 
-/** Everything that the cluster needs, as Terraform keeps it. */
+/** All resources of a complete cluster, as Terraform's state stores them. */
 const all = [
   resource('aws_vpc', 'network', 'vpc-1'),
   resource('aws_launch_template', 'machine', 'lt-1'),

@@ -8,22 +8,22 @@ import { readObject } from './read-object.js';
 
 /** A cluster's Terraform state, read from S3 without starting Terraform. */
 export interface StackState {
-  /** Null if the stack is incomplete: never fully applied, or partly destroyed. */
+  /** The cluster's description; null if the stack is incomplete (never fully applied, or partly destroyed). */
   readonly description: ClusterDescription | null;
   /** The stack's last description, even if it is incomplete. */
   readonly lastKnown: ClusterDescription | null;
   /** Ids of everything the state holds. */
   readonly ids: ReadonlySet<string>;
-  /** Addresses in the state by id: `aws_ebs_volume.data_…` by `vol-…`. */
+  /** Maps AWS resource ids to their Terraform addresses, such as `vol-…` to `aws_ebs_volume.data_…`. */
   readonly addresses: ReadonlyMap<string, string>;
-  /** Addresses of volumes whose creation was interrupted. They exist, and Terraform would replace them. */
+  /** The Terraform addresses of volumes whose creation was interrupted. They exist, but Terraform would replace them. */
   readonly taintedVolumes: readonly string[];
   /** Names of the instance role and of its profile; null where the state has none. */
   readonly role: string | null;
   readonly profile: string | null;
-  /** A digest of its attributes for every resource, by address. Only the deprecated `stackChanges` compares them. */
+  /** A digest of each resource's attributes, by Terraform address. Only the deprecated `stackChanges` compares them. */
   readonly digests: ReadonlyMap<string, string>;
-  /** A digest of the whole object. It changes with every write, because the state has a serial number. */
+  /** A digest of the whole state file. It changes with every write, because the state has a serial number. */
   readonly revision: string;
   /** The resources that Terraform refreshes before it plans. */
   readonly resources: readonly StateResource[];
@@ -31,9 +31,9 @@ export interface StackState {
 
 /** One resource in Terraform's state. */
 export interface StateResource {
-  /** `aws_vpc`, or `data.aws_ami` for a data source. */
+  /** The Terraform resource type, such as `aws_vpc`, or `data.aws_ami` for a data source. */
   readonly type: string;
-  /** By Terraform's own names, such as `route_table_id`. */
+  /** The resource's attributes under Terraform's names, such as `route_table_id`. */
   readonly attributes: Readonly<Record<string, unknown>>;
 }
 
@@ -58,7 +58,7 @@ function stateSeen({ outputs, resources }: TerraformState): Omit<StackState, 're
     if (mode === 'managed' && id !== '') addresses.set(id, `${type}.${name}`);
   }
   const lastKnown = described.success ? described.data : null;
-  // Role and profile have one name, so they cannot be told apart by their ids.
+  // Looks up a resource's id by its type. The IAM role and the instance profile have the same id, so the map by id holds only one of them.
   const nameOf = (wanted: string): string | null =>
     resources.find(({ mode, type }) => mode === 'managed' && type === wanted)?.instances[0]?.attributes?.id ??
     null;
@@ -101,12 +101,15 @@ export function volumesIn(state: Pick<StackState, 'addresses'> | null): Readonly
   );
 }
 
-/** Outputs outlive their resources, so each described resource must still be in the state. */
+/**
+ * Whether every resource in the description is still in the state. Terraform's outputs alone prove nothing, because they outlive their
+ * resources.
+ */
 function isWhole(
   { nodes, vpcId, launchTemplate, network }: ClusterDescription,
   addresses: ReadonlyMap<string, string>,
 ): boolean {
-  // An existing VPC is not in Moult's state.
+  // An existing VPC and its subnets are not in the state, so the network interfaces that hold the service addresses are required instead.
   const around =
     network === undefined
       ? [vpcId, ...nodes.map(({ subnetId }) => subnetId)]

@@ -16,8 +16,8 @@ const locationKeys: readonly (keyof Config)[] = [
 ];
 
 /**
- * The flags and variables that a printed command must repeat to reach the same cluster. A variable in front of a command does not reach the
- * next command, so those that name the environment and the cluster are repeated. Pure.
+ * Returns the flags and variables that a suggested command must repeat to reach the same cluster. The variables for the environment and the
+ * cluster are included, because the user may have set them for one command only. Pure.
  */
 export function typedOptions({
   args,

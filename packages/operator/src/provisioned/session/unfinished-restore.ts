@@ -29,7 +29,7 @@ export async function refuseDuringRestore(session: ClusterSession, command: stri
   const entry = await unfinishedRestore(session);
   if (entry === null) return;
   const failure = restoreUnfinished(session, entry);
-  // Other commands may be needed to finish the creation of the still empty cluster.
+  // During the restore's `create` stage, commands only get a notice, because they may be needed to finish creating the still empty cluster.
   if (command !== 'status' && entry.stage !== 'create') throw failure;
   session.say(`${failure.message} To resume: ${session.typed.other('restore')}`);
 }

@@ -27,7 +27,7 @@ export interface Invocation {
   readonly args: readonly string[];
   /** The names of the built-in services. */
   readonly serviceNames?: readonly string[];
-  /** Settings that the command fixes itself. */
+  /** Settings that the command supplies itself, overriding the user's. */
   readonly fixed?: Readonly<Partial<Config>>;
   /** For a defined cluster: its settings and hints, which replace those from flags and variables. */
   readonly defined?: Pick<SessionOptions, 'checks' | 'config' | 'typed'> & {
@@ -48,7 +48,7 @@ export async function withSession<Code extends number>(
   return withSessionOptions(invocation, async (parts) => {
     await using session = await openSession(parts);
     await refuseDuringRestore(session, invocation.command);
-    // Awaited here and below, because resources are disposed when the function returns.
+    // `return await` is required here and below, because resources are disposed when the function returns.
     return await work((await invocation.defined?.session(session)) ?? session);
   });
 }
@@ -59,7 +59,7 @@ export async function withSessionOptions<Code extends number>(
   work: (parts: SessionOptions) => Promise<Code>,
 ): Promise<Code> {
   const { release, command, environment } = invocation;
-  // Set by workspace targets, where commands run through Nx.
+  // Nx targets set `MOULT_NX`, so that suggested commands use the `nx run` form.
   const through = environment['MOULT_NX'] === undefined ? 'bin' : 'nx';
   const [scope] = /^@[^/]+\//.exec(release.package.name) ?? [];
   const starter = variable(environment, 'MOULT_COMMAND');
@@ -68,7 +68,7 @@ export async function withSessionOptions<Code extends number>(
     commandHints(release.name, command, through, { ...typedOptions(invocation), scope, starter });
   const { config, checks } = invocation.defined ?? (await readSettings(invocation));
   refuseReservedName(config, invocation);
-  // For logs and Terraform's working files. All durable state is in the state bucket.
+  // The local folder for logs and Terraform's working files. All durable state is in the state bucket.
   const home = pathVariable(environment, 'MOULT_HOME') ?? '.moult';
   using interrupts = onSignals(invocation.interrupts === 'unsaid' ? () => undefined : say);
   const found = await cloudFor(config, environment);
@@ -89,7 +89,10 @@ export async function withSessionOptions<Code extends number>(
   }
 }
 
-/** Releases that predate cluster names take any cluster with their service's name for their own, so no other service may use it. */
+/**
+ * Refuses a cluster name that is another service's name, because releases that predate cluster names treat the cluster with their service's
+ * name as their own.
+ */
 function refuseReservedName({ cluster }: Config, { release, serviceNames = [] }: Invocation): void {
   if (cluster === undefined || cluster === release.service.name || !serviceNames.includes(cluster)) return;
   const because = `The cluster name ${cluster} is reserved for the service ${cluster}: choose another name with --cluster.`;

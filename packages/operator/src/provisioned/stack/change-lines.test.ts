@@ -26,7 +26,7 @@ test('creations are counted, and changes to existing resources are listed', () =
   ]);
 });
 
-// Safety rule: otherwise a firewall rule that was removed on purpose would be recreated unnoticed.
+// Safety rule: creations must be listed, or a firewall rule that was removed on purpose would be recreated unnoticed.
 test('for an existing stack, creations are listed too', () => {
   const rule = change('create', 'aws_vpc_security_group_ingress_rule.ssh');
   expect(changeLines([rule], 'stands')).toEqual([

@@ -113,7 +113,10 @@ function zonesIn(
   return network === undefined ? zones : Object.keys(network.subnets);
 }
 
-/** The default CIDR block for SSH. This machine's public address cannot reach private addresses. */
+/**
+ * Determines the default CIDR block with SSH access. Instances without public addresses need a bastion or an explicit block, because this
+ * machine's public address cannot reach them.
+ */
 async function newOperator(
   session: ClusterSession,
   { cidr, network }: Pick<ClusterSpec, 'cidr' | 'network'>,
@@ -128,18 +131,18 @@ async function newOperator(
   );
 }
 
-/** Absent where there are to be no records. */
+/** Returns the spec's DNS settings, omitting the field if the cluster has no DNS records. */
 function namesIn(session: ClusterSession, existing: ClusterDescription | null): Pick<ClusterSpec, 'names'> {
   const names = namesOf(session.config, existing, usualDomain(clusterId(session)));
   return names === undefined ? {} : { names };
 }
 
-/** Omitted if clients were never allowed: an older release's stack does not know the field. */
+/** Returns the spec's `clients` field. It is omitted if clients were never allowed, because an older release's stack does not know it. */
 function clientsIn({ clients }: ResolvedSettings): Pick<ClusterSpec, 'clients'> {
   return clients === undefined ? {} : { clients };
 }
 
-/** Omitted unless configured: an older release's stack does not know the field. */
+/** Returns the spec's `permissionsBoundary` field. It is omitted unless configured, because an older release's stack does not know it. */
 function boundaryOf({ permissionsBoundary }: Config): Pick<ClusterSpec, 'permissionsBoundary'> {
   return permissionsBoundary === undefined ? {} : { permissionsBoundary };
 }
@@ -151,14 +154,15 @@ export async function isLockedOut(session: ClusterSession, has: ClusterDescripti
   return isClosedTo(resolveSettings(config, standing).settled.operator.cidr, has);
 }
 
-/** This machine's CIDR block as AWS sees it, if an existing cluster follows it. Null if unknown. */
+/** Detects this machine's CIDR block as AWS sees it, unless the cluster's SSH rule was set explicitly. Null if it is not detected. */
 async function seenFrom(
   session: ClusterSession,
   existing: ClusterDescription | null,
 ): Promise<string | null> {
   if (existing === null || !followsOperator(session.config, existing)) return null;
   const { via, publicAddresses } = session.config;
-  // Safety rule: omitting `--via` must not lock the bastion out. This machine's public address cannot reach private addresses.
+  // Safety rule: for a private cluster, omitting `--via` must not replace the bastion's SSH rule with this machine's public address, which
+  // cannot reach the instances.
   if (via === undefined && existing.network?.publicAddresses === 'no' && publicAddresses !== 'yes')
     return null;
   return operatorBlock(placeOf(session), existing.cidr, session.seenAs).catch(() => null);
@@ -181,7 +185,7 @@ function refuseMalformed(spec: ClusterSpec): void {
   throw CommandFailed.of('invalid-input', 1, sentences);
 }
 
-/** Checks an instance type that is new to the cluster. One that is in use is known to fit. */
+/** Chooses or checks the zones for an instance type that the cluster does not use yet. A type that is in use needs no check. */
 async function chooseZones(
   session: ClusterSession,
   fitting: InstanceTypeRequest,

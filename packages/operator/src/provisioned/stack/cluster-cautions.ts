@@ -13,9 +13,9 @@ const renewalDays = 60;
 interface CautionContext {
   readonly service: ServiceDefinition;
   readonly hints: CommandHints;
-  /** Milliseconds since the epoch. */
+  /** The current time, in milliseconds since the epoch. */
   readonly now: number;
-  /** Set if this command is the rotation, which needs no warning that it is unfinished. */
+  /** Whether this command is rotating secrets, which suppresses the warning about an unfinished rotation. */
   readonly isRotating: boolean;
 }
 

@@ -3,7 +3,10 @@ import type { AccessContext, ClusterConnection } from '@moult/service';
 import type { ClusterSecrets } from '@moult/aws';
 import type { SecretStores } from '../session/cluster-stores.js';
 
-/** The operator-only secrets, or undefined if the caller's IAM policy predates them. Everything that does not need them still works. */
+/**
+ * Returns the store of operator-only secrets, or undefined if the caller's IAM policy is too old to allow reading them. Commands that do
+ * not need them still work.
+ */
 export async function allowedOperatorSecrets({
   operators,
 }: SecretStores): Promise<ClusterSecrets | undefined> {
@@ -16,7 +19,7 @@ export async function allowedOperatorSecrets({
   }
 }
 
-/** The input of a service's access capability. */
+/** Builds the context that a service's access capability needs: the cluster, its secrets and a connection to its members. */
 export function accessContext(
   { nodes, operators }: SecretStores,
   description: ClusterDescription,

@@ -35,7 +35,7 @@ function sessionWith({
   return { session: { ...session, release }, parts };
 }
 
-// Safety rule: an addition during a rotation would be lost with the next stage, or would restore an old value.
+// Safety rule: a secret added during a rotation would be lost with the next stage, or would restore an old value.
 test('no operator-only secrets are added during a rotation', async () => {
   const { session, parts } = sessionWith({ isDenied: false });
   await ensureSecrets(session, description);

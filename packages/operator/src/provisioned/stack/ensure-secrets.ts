@@ -25,7 +25,8 @@ export async function ensureSecrets(from: ClusterSession, description: ClusterDe
       await provisioning.ensureSecrets(secrets, description, now, part);
       return;
     }
-    // An existing cluster works without them, but a new one would allow anonymous access.
+    // Refuses to create a cluster with authentication if the caller cannot store operator-only secrets, because it would allow anonymous
+    // access. An existing cluster works without them.
     if (operators === undefined && access === 'tokens' && (await secrets.list()).length === 0) {
       const because = `You may not write below ${secrets.path}-access, where the keys and passwords of a new cluster are kept.`;
       throw CommandFailed.of('secrets-access-denied', 1, because, session.typed.other('policy'));
@@ -45,7 +46,10 @@ export async function restoreSecrets(
   if (operatorSecrets.some((name) => !present.includes(name))) await ensureSecrets(session, description);
 }
 
-/** Safety rule: running nodes would reject regenerated secrets, and load them at their next start. */
+/**
+ * Refuses to continue if all secrets are missing while instances run. Safety rule: running nodes would reject regenerated secrets, and load
+ * them at their next start.
+ */
 async function refuseMissingSecrets({ id, ec2, secrets: { nodes: secrets } }: ClusterStores): Promise<void> {
   if ((await secrets.list()).length > 0) return;
   const machines = await clusterInstances(ec2, id);

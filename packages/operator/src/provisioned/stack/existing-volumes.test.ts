@@ -32,7 +32,8 @@ test('a volume that was enlarged by hand keeps its size, and a smaller one grows
   ]);
 });
 
-// Safety rule: kept data is reused in the CIDR block of its volume's tag.
+// Safety rule: the tag must be correct, because a cluster that reuses kept data is created in the CIDR block that its volumes are tagged
+// with.
 test('an imported volume is tagged with the current CIDR block', async () => {
   sent.length = 0;
   await tagVolumesWithBlock(account({}), { adopt: { 'consul-1': 'vol-1' }, cidr: '10.7.0.0/16' }, []);

@@ -46,7 +46,10 @@ export async function tagVolumesWithBlock(
   await ec2Reads.send(new CreateTagsCommand({ Resources, Tags: [{ Key: tagKeys.block, Value: cidr }] }));
 }
 
-/** Uses a filter, so that a missing volume is omitted and left for Terraform to report. */
+/**
+ * Describes the volumes with these ids. It uses a filter, so that a missing volume is omitted instead of failing the call; Terraform
+ * reports it later.
+ */
 async function volumesAmong(ec2: Clients['ec2Reads'], ids: readonly string[]): Promise<readonly Volume[]> {
   if (ids.length === 0) return [];
   const which = { Filters: [{ Name: 'volume-id', Values: [...ids] }] };

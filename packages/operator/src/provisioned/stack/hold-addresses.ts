@@ -6,7 +6,8 @@ import { takenSentences } from '../session/find-network.js';
 import type { CommandHints } from '../../render/command-hints.js';
 
 /**
- * In an existing VPC, holds the service addresses of nodes without an instance. The cluster's own VPC reserves them.
+ * In an existing VPC, assigns the service addresses of nodes without an instance to a placeholder network interface, so that nothing else
+ * takes them. A dedicated VPC has subnet reservations instead.
  * @throws {CommandFailed} (4) naming the interface that has taken one.
  */
 export async function holdServiceAddresses(

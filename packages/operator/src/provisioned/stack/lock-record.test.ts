@@ -82,7 +82,7 @@ test('a lock from just before Terraform was killed is recorded, and one from aft
   expect((await noted())?.lock).toBeNull();
 });
 
-// Safety rule: otherwise a run that dies before it encounters the lock leaves one that must be removed by hand.
+// Safety rule: the evidence that a lock is stale must survive later runs that die early, or the lock would have to be removed by hand.
 test.each(['is killed', 'fails'])('the proof of a dead lock outlives a run that %s in init', async (how) => {
   await noteBefore([dead], 'lock-1');
   const second = await begin();
@@ -101,7 +101,7 @@ test('the lock of a manual Terraform run is kept, even after a runner has died',
   await killed.add(process.ppid, 'takes-lock');
   lockTaken('of the dead', began + 1_500);
   await vi.waitFor(async () => expect((await noted())?.lock?.id).toBe('of the dead'));
-  // The dead runner's Terraform was interrupted by the kernel and released its lock, but no process was left to record that.
+  // The dead run's Terraform was interrupted and released its lock, but no process was left to record that. A user then takes a new lock.
   lockTaken('of a person', began + 60_000);
   const next = await begin();
   expect(next.isStale('of a person')).toBe(false);

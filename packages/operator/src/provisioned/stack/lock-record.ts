@@ -19,7 +19,10 @@ export interface LockRecordOptions {
   readonly stateOf?: (process: Owner) => OwnerState;
 }
 
-/** A lock whose holder was never observed must be removed by hand, so polling is frequent. Each poll is one small read. */
+/**
+ * Poll interval (ms) for Terraform's lock file. It is short, because a stale lock whose holder was never observed must be removed by hand.
+ * Each poll is one small read.
+ */
 const lockPollMs = 500;
 
 /** A started Terraform process. Both times are in milliseconds, by the same clock. */
@@ -31,8 +34,8 @@ interface Running {
 }
 
 /**
- * Records the processes that work on a stack, and the lock they were observed to hold. Earlier processes and their lock stay recorded until they are
- * known to be done: a run that dies before it encounters that lock must not erase the proof.
+ * Records in S3 which processes work on a stack and which state lock they hold, so that a later run can prove the lock stale. Earlier
+ * processes stay recorded until they are known to be done, so that a run that dies early does not erase that evidence.
  */
 export class LockRecord {
   readonly #at: LockRecordOptions;
@@ -42,7 +45,7 @@ export class LockRecord {
   #running: Running | undefined;
   /** The lock watcher of the most recently started Terraform. */
   #watched: Promise<void> = Promise.resolve();
-  /** Serialises writes: of two concurrent ones, either could win. */
+  /** The last pending write of the record. Writes are chained, because of two concurrent ones either could win. */
   #written: Promise<void> = Promise.resolve();
 
   private constructor(
@@ -89,7 +92,7 @@ export class LockRecord {
     if (how === 'killed') this.#earlier = [...this.#earlier, ...this.#own];
     else if (this.#lock !== null && this.#lock.by === this.#running?.terraform) {
       this.#lock = null;
-      // Not awaited: the next write has the same content, and reports any failure.
+      // The write is not awaited, because the next one has the same content and reports any failure.
       void this.#write().catch(() => undefined);
     }
   }
@@ -99,7 +102,7 @@ export class LockRecord {
     return isStaleLock(this.#lock, id, this.#at.stateOf);
   }
 
-  /** Terraform held the lock, so no earlier process does. */
+  /** Forgets the processes of earlier runs. Call it once this Terraform has held the state lock, which proves that none of them does. */
   alone(): void {
     this.#earlier = [];
   }
@@ -113,16 +116,17 @@ export class LockRecord {
   }
 
   /**
-   * Polls until the lock appears, and once more if Terraform was killed, because it may have taken the lock since the last poll. A lock older than the
-   * process is foreign. A foreign lock taken in the second before our Terraform's attempt counts as ours until ours is refused and exits.
+   * Polls the state's lock file until this Terraform's lock appears, and once more if Terraform was killed, because it may have taken the
+   * lock since the last poll. A lock older than the process belongs to another one. Another process's lock taken in the second before this
+   * Terraform's attempt counts as ours until this Terraform is refused and exits.
    */
   async #watch(running: Running): Promise<void> {
     const { terraform: by, startedAt, ended } = running;
     const everyMs = this.#at.everyMs ?? lockPollMs;
-    // Bounded by the watched Terraform, which has a deadline.
+    // The loop ends when the watched Terraform process exits, which its timeout guarantees.
     for (let isLast = false; !isLast;) {
       isLast = ended.signal.aborted;
-      // A failed read is retried. At worst the proof is lost, and the operator decides.
+      // A failed read is retried at the next poll. At worst the lock is never recorded, and the operator must decide whether it is stale.
       const lock = await readLock(this.#at.s3, this.#at.state).catch(() => null);
       // A Terraform that exited by itself has released its lock.
       if (ended.signal.aborted && running.killedAt === undefined) return;
@@ -148,7 +152,7 @@ export class LockRecord {
 /** The S3 backend's lock file, stored beside the state. */
 interface StateLock {
   readonly id: string;
-  /** When it was taken, by the holder's clock, in milliseconds since the epoch. */
+  /** When the lock was taken, by the holder's clock, in milliseconds since the epoch. */
   readonly takenAt: number;
 }
 

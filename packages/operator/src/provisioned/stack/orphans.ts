@@ -10,11 +10,11 @@ export type OrphanVerdict =
       readonly kind: 'clean';
       /** Data volumes to import, by node. */
       readonly adopt: Readonly<Record<string, string>>;
-      /** In the order in which they can be removed. */
+      /** The unused resources, in an order in which they can be deleted. */
       readonly remove: readonly Resource[];
     };
 
-/** The kinds that Terraform creates. Instances and snapshots belong to the engine and are not in the state. */
+/** The resource kinds that Terraform creates. Instances and snapshots are created by the upgrade engine and are never in Terraform's state. */
 const terraforms = new Set<Resource['kind']>([
   'network-interface',
   'volume',
@@ -63,7 +63,7 @@ export function blockOfData(things: readonly Resource[]): string | null {
 export function placementsOf(things: readonly Resource[]): NodePlacements | null {
   const volumes = things.filter(({ kind, node, place }) => kind === 'volume' && node !== undefined && place);
   if (volumes.length === 0) return null;
-  // Of two volumes of a node the one with data counts.
+  // Volumes with data are sorted last, so that they win if a node has two volumes.
   const byData = [...volumes].sort((one, other) => Number(one.initialised) - Number(other.initialised));
   const places = byData.flatMap(({ id, node, place }) =>
     node === undefined || place === undefined ? [] : [[node, { volume: id, ...place }] as const],

@@ -11,7 +11,7 @@ import { planFile } from '../terraform/terraform.js';
 import { resourceDigest } from './resource-digest.js';
 import { Stack, type Workspace, writeConfiguration } from './stack.js';
 
-/** `counts`: reuses the last plan if nothing has changed since. `ignored`: always plans. */
+/** Whether a cached Terraform plan may be used. `counts` reuses it if nothing has changed since; `ignored` always runs Terraform. */
 export type LastPlan = 'counts' | 'ignored';
 
 /** Terraform's last plan and the digests of its inputs. */
@@ -60,7 +60,7 @@ export async function plannedChanges(
   }: { readonly spec: ClusterSpec; readonly state: StackState | null; readonly last: LastPlan },
 ): Promise<readonly PlannedChange[]> {
   const folder = await writeConfiguration(workspace, spec);
-  // Resources missing from an incomplete stack may still exist, and Terraform looks them up.
+  // An incomplete stack never uses the cached plan, because resources missing from its state may still exist and Terraform looks them up.
   const whole = state?.description == null ? null : state;
   const inputs = (): Promise<string> => inputsDigest(workspace, folder, whole);
   const resources = async (): Promise<string | null> =>
@@ -68,13 +68,14 @@ export async function plannedChanges(
   const kept = last === 'counts' && whole !== null ? await readKept(workspace.folder) : null;
   const isSameInput = kept !== null && kept.inputs === (await inputs());
   const asking = resources();
-  // If the state is locked, Terraform runs and reports it.
+  // The cached plan is not used if the state is locked, so that Terraform runs and reports the lock.
   if (isSameInput && kept.resources === (await asking) && !(await isLocked(workspace))) {
     workspace.runner.say('terraform: not started, because nothing has changed since its last plan');
     return kept.changes;
   }
   await using stack = await Stack.open(workspace, folder);
-  // Safety rule: the digest is taken before and after Terraform's refresh, which may or may not have seen a change in between.
+  // Safety rule: the plan is cached only if the AWS resources are the same before and after Terraform's refresh, which may have missed a
+  // change in between.
   const before = await asking;
   const plan = await stack.plan();
   const [{ changes }, after] = await Promise.all([stack.explained(plan), resources()]);
@@ -110,7 +111,7 @@ async function isLocked({ records, state: { bucket, key } }: Workspace): Promise
   return (await listObjects(records.s3, { bucket, prefix: `${key}.tflock` })).length > 0;
 }
 
-/** The cached plan is local, like the inputs that it is compared with. */
+/** The path of the cached plan. It is on this machine, like the configuration files that it is compared with. */
 function keptAt(folder: string): string {
   return join(folder, 'last-plan.json');
 }

@@ -3,7 +3,7 @@ import type { SecretsNote } from './secrets-note.js';
 
 const stage = 'reread';
 
-/** Rotates nothing: every node is replaced once, so that it reads the stored secrets. */
+/** The pseudo-rotation for `--reread`. It changes no secret, but replaces every node once so that it loads the stored secrets. */
 export const reread: Rotation = {
   next: (from) => (from === null ? stage : null),
   write: (_, { to }) => Promise.resolve(to === null ? 'unchanged' : 'changed'),

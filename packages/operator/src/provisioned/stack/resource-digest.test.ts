@@ -35,7 +35,7 @@ test('the digest ignores the order of responses and the last use of a role', asy
   ).toBe(first);
 });
 
-// Safety rule: otherwise `plan` would skip Terraform, and miss manual changes.
+// Safety rule: every manual change must alter the digest, or `plan` would skip Terraform and miss it.
 test.each([
   ['a size', { DescribeVolumesCommand: { Volumes: [{ ...volume, Size: 9 }] } }],
   ['a tag', { DescribeVolumesCommand: { Volumes: [{ ...volume, Tags: volume.Tags.slice(1) }] } }],

@@ -129,14 +129,14 @@ export async function resourceDigest(
     if (question === undefined || typeof id !== 'string') return null;
     ids.set(question, (ids.get(question) ?? new Set()).add(id));
   }
-  // Sorted, so that the order in the state does not matter.
+  // The requests are sorted, so that the digest does not depend on the order of resources in the state.
   const all = [...ids].sort(([one], [other]) => one.localeCompare(other));
   const answers = all.flatMap(([question, its]) => questions[question](clients, [...its].sort()));
   try {
     const whole = (await Promise.all(answers)).map((answer) => comparable(answer));
     return createHash('sha256').update(JSON.stringify(whole)).digest('hex');
   } catch {
-    // Terraform repeats the request and reports the error.
+    // Without a digest, Terraform runs, repeats the failed request and reports the error.
     return null;
   }
 }

@@ -24,7 +24,7 @@ test('a cluster without a note was never rotated, and its user data is unchanged
   for (const text of ['', '#!/bin/sh\n']) expect(userDataOf(text, neverRenewed)).toBe(text);
 });
 
-// Safety rule: only this line causes nodes to be replaced between two stages.
+// Safety rule: only the edition comment in the user data makes nodes be replaced between two stages of a rotation.
 test('every edition of the secrets has different user data, in a comment line', () => {
   expect(userDataOf('#!/bin/sh\n', { edition: 1 })).toBe('#!/bin/sh\n# moult secrets-edition=1\n');
   expect(userDataOf('#!/bin/sh', { edition: 2 })).toBe('#!/bin/sh\n# moult secrets-edition=2\n');

@@ -8,15 +8,15 @@ import { readObject } from '../session/read-object.js';
 
 /** Metadata of a cluster's secrets: how often they changed, and the progress of a rotation. */
 export interface SecretsNote {
-  /** 0 for the secrets that the cluster was created with. A machine that was launched for an earlier edition is replaced. */
+  /** The version number of the secrets, starting at 0 when the cluster is created. An instance launched with an earlier edition is replaced. */
   readonly edition: number;
-  /** The stored stage, as the service names it. Null if no rotation is in progress. */
+  /** The last completed stage of the rotation, as the service names it. Null if no rotation is in progress. */
   readonly stage: string | null;
   /** The stage that is being written; machines may have read some of it. */
   readonly writing: { readonly to: string | null } | null;
 }
 
-/** The default for a cluster without a note. */
+/** The rotation state of a cluster whose secrets were never rotated. */
 export const neverRenewed: SecretsNote = { edition: 0, stage: null, writing: null };
 
 const schema: z.ZodType<SecretsNote> = z.object({
@@ -25,7 +25,10 @@ const schema: z.ZodType<SecretsNote> = z.object({
   writing: z.object({ to: z.string().nullable() }).nullable(),
 });
 
-/** Reads the note. Throws an Error that names the object if it is corrupt, because a guess could replace instances. */
+/**
+ * Reads the rotation state from `secrets.json`. Throws an Error that names the object if it is corrupt, because a guessed edition could
+ * replace instances.
+ */
 export async function readSecretsNote(records: RunRecords): Promise<SecretsNote> {
   const { Bucket, Key } = objectOf(records);
   const name = `s3://${Bucket}/${Key}`;
@@ -36,7 +39,7 @@ export async function readSecretsNote(records: RunRecords): Promise<SecretsNote>
   throw new Error(`${name} is not a valid record of a rotation: ${z.prettifyError(parsed.error)}`);
 }
 
-/** Writes the note. Call it under the lease. */
+/** Writes the rotation state to `secrets.json`. Call it under the lease. */
 export async function writeSecretsNote(records: RunRecords, note: SecretsNote): Promise<void> {
   await records.s3.send(new PutObjectCommand({ ...objectOf(records), Body: JSON.stringify(note) }));
 }

@@ -6,7 +6,7 @@ import { readStackState, type StackState } from '../session/stack-state.js';
 /** A stack as its state describes it. */
 export interface StackSeen {
   readonly description: ClusterDescription;
-  /** A digest of its attributes for every resource, by address. */
+  /** A digest of each resource's attributes, by Terraform address. */
   readonly resources: ReadonlyMap<string, string>;
 }
 

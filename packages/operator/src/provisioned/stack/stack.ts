@@ -49,7 +49,7 @@ export class Stack implements AsyncDisposable {
     const { holder, now, say } = runner;
     const notes = await LockRecord.begin({ s3: records.s3, records: records.place, state, holder, now });
     const progress = new Progress(say, () => performance.now());
-    // The provider takes about ten seconds to start, without any output.
+    // Prints a progress line now, because the AWS provider takes about ten seconds to start without any output.
     say('terraform: planning');
     const terraform = terraformOn(workspace, folder, { notes, progress });
     const stack = new Stack(runner, terraform, notes, progress);
@@ -57,7 +57,7 @@ export class Stack implements AsyncDisposable {
       await terraform.init();
       return stack;
     } catch (error) {
-      // The caller never receives the stack, so it cannot dispose it.
+      // Disposes the stack here if `init` fails, because the caller never receives it.
       await stack[Symbol.asyncDispose]();
       throw error;
     }
@@ -103,7 +103,7 @@ export class Stack implements AsyncDisposable {
 
   /** Applies a plan that has passed the guard. */
   async apply(plan: SavedPlan): Promise<void> {
-    // The next command reads choices back from the outputs, so a change to outputs alone is applied too.
+    // A plan that changes only outputs is applied too, because the next command reads the cluster's settings from them.
     if (plan.changes.length > 0 || plan.outputs.length > 0) await this.#carryOut(plan);
   }
 
@@ -167,7 +167,8 @@ function terraformOn(
     backend: cloud.backend,
     ...(cloud.kind === 'aws' && account !== undefined ? { account } : {}),
     onMessage: (message) => progress.hear(message),
-    // Terraform takes seconds to reach the state. If it cannot be recorded, and so never proved dead, it is stopped before that.
+    // Records the Terraform process, or stops it if that fails: an unrecorded process could never be proved dead. It needs seconds to lock
+    // the state, so it is stopped in time.
     onProcess: (pid, does) => void notes.add(pid, does).catch((error: unknown) => unnoted.abort(error)),
     onEnd: (how) => notes.ended(how),
     mayStart: still,

@@ -12,8 +12,8 @@ export interface StrayState {
 const workspaces = 'env:/';
 
 /**
- * Finds stray states. A run with `TF_WORKSPACE` set could once create one, along with an unused second network and data volumes. `cluster` is null for a
- * whole environment.
+ * Finds the cluster's states in other Terraform workspaces. Earlier Moult versions created one if `TF_WORKSPACE` was set, along with an
+ * unused second network and data volumes. `cluster` is null for a whole environment.
  */
 export async function strayStates(
   s3: S3Client,
@@ -42,7 +42,8 @@ export async function strayLines(
   return Promise.all(
     strays.map(async (stray) => {
       const its = await readStackState(s3, { bucket: at.bucket, key: stray.key }).catch(() => null);
-      // Without its own state, the cluster imports or removes every resource with its tags.
+      // No resource is reported as unused if the cluster has no state of its own, because it then imports or removes every resource with
+      // its tags.
       const unused = state === null ? [] : [...(its?.ids ?? [])].filter((id) => !state.ids.has(id));
       return strayLine(`s3://${at.bucket}/${stray.key}`, stray.workspace, unused);
     }),

@@ -8,7 +8,7 @@ import { readObject } from '../session/read-object.js';
 export interface TerraformOwner {
   readonly holder: string;
   readonly processes: readonly Owner[];
-  /** The last lock of the state that one of Moult's terraforms was seen to hold; null when none was seen. */
+  /** The last state lock that a Terraform started by Moult was observed to hold; null if none was. */
   readonly lock: HeldLock | null;
 }
 
@@ -38,7 +38,7 @@ export async function noteOwner(
   await s3.send(new PutObjectCommand({ Bucket: at.bucket, Key: `${at.prefix}terraform.json`, Body }));
 }
 
-/** Reads the owner record. Null if it is missing or unparsable, which proves nothing. */
+/** Reads the record of the processes that work on a stack. Null if it is missing or unparsable, in which case no lock can be proved stale. */
 export async function readOwner(
   s3: S3Client,
   at: { readonly bucket: string; readonly prefix: string },

@@ -58,7 +58,7 @@ test('of two concurrent commands, one runs and the other is told the holder', as
   await working;
 });
 
-// Safety rule: taking `gated` out of with-cluster-lease.ts makes this test fail.
+// Safety rule: a process that has lost its lease sends no AWS request. Removing `gated` from with-cluster-lease.ts makes this test fail.
 test('the clients of a runner that has lost the lease send no more requests', async () => {
   const session = groundOf('ada');
   const working = withClusterLease(session, async (leased) => {
@@ -81,7 +81,8 @@ test('the clients of a runner that has lost the lease send no more requests', as
   await session.clients.s3.send(new GetObjectCommand({ Bucket, Key: 'before' }));
 });
 
-// Safety rule: taking `sshPools: undefined` out of with-cluster-lease.ts makes this test fail.
+// Safety rule: work under the lease must not use shared SSH sessions, which ignore the lease. Removing `sshPools: undefined` from
+// with-cluster-lease.ts makes this test fail.
 test('work under the lease has separate SSH sessions, which are not reopened once it is lost', async () => {
   await using sshPools = new SshPools();
   const session = { ...groundOf('ada'), sshPools };

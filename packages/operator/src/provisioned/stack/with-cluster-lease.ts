@@ -14,10 +14,10 @@ import type { Workspace } from './stack.js';
 
 /** A session that holds the cluster's lease. */
 export interface LeasedSession {
-  /** Its clients send nothing once the lease was lost. */
+  /** A session whose AWS clients send no request once the lease is lost. */
   readonly session: ClusterSession;
   readonly signals: TerraformSignals;
-  /** Rejects if the lease was lost. For work that bypasses the clients. */
+  /** Rejects if the lease was lost. Call it before work that does not use the AWS clients, such as SSH. */
   readonly still: () => Promise<void>;
 }
 
@@ -39,7 +39,8 @@ export async function withClusterLease<Value>(
   };
   return withLease(lease, who, ({ lost, still }) =>
     work({
-      // Safety rule: a shared SSH session would be reopened by clients that do not check the lease.
+      // Safety rule: the shared SSH sessions are not used under the lease, because they would be reopened by AWS clients that do not check
+      // it.
       session: { ...session, clients: gated(session.clients, still), sshPools: undefined },
       signals: {
         leave: AbortSignal.any([interrupts.first, lost]),

@@ -117,7 +117,7 @@ test("foreign settings on a stack's resources are kept, and reverted ones are li
   const sizes = (await grown.explained(await grown.plan())).changes.filter(
     ({ type }) => type === 'aws_ebs_volume',
   );
-  // Terraform lists the changes in any order.
+  // The changes are sorted, because Terraform lists them in any order.
   const told = sizes
     .flatMap(({ differences = [] }) => differences)
     .map(({ before, after }) => `${before} to ${after}`);
@@ -185,7 +185,7 @@ test('the digest of a stack covers every request of the provider, and detects ma
   for (const change of byHand) {
     const before = await digest();
     await change();
-    // EC2's reads are eventually consistent, for Terraform too.
+    // Polls until the digest changes, because EC2 reads are eventually consistent.
     await expect.poll(digest, { timeout: 20_000 }).not.toBe(before);
     expect(await digest()).not.toBeNull();
   }

@@ -16,7 +16,7 @@ afterAll(() => rm(folder, { recursive: true, force: true }));
 /** A script that prints one line and then hangs, like a Terraform whose endpoint never responds. */
 const hangs = (trap: string): string =>
   `[ "$1" = version ] && exit 1; trap '${trap}' INT; echo began >&2; while :; do sleep 0.05; done`;
-/** Exits on SIGINT, as Terraform does. */
+/** A hanging script that exits on SIGINT, as Terraform does. */
 const heeds = hangs('exit 1');
 const heedsNothing = hangs('');
 
@@ -74,7 +74,7 @@ test('a process that ignores the interrupt is killed, and onEnd reports it', asy
   expect(told).toEqual(['killed']);
 });
 
-// Safety rule: a lock that appears during a call that takes none is foreign, and must not be recorded as ours.
+// Safety rule: a state lock that appears during a command that takes none belongs to another process, and must not be recorded as Moult's.
 test('every call reports whether it takes the state lock', async () => {
   const told: string[] = [];
   const terraform = await terraformThat(`echo '{}'`, {
@@ -121,7 +121,7 @@ test('a command without JSON output fails with its text, and its time is counted
   expect(terraform.workedMs).toBeGreaterThan(0);
 });
 
-// Safety rule: the state that Moult reads is that of the default workspace.
+// Safety rule: Terraform must use the default workspace, because Moult reads that workspace's state from S3.
 test("the user's workspace, arguments and data folder do not reach Terraform", async () => {
   const theirs = {
     TF_WORKSPACE: 'staging',

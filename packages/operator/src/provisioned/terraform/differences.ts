@@ -8,7 +8,7 @@ export interface Difference {
   readonly after: string;
 }
 
-/** HashiCorp, "JSON output format": the part of a saved plan that says what changes. */
+/** The part of `terraform show -json` that lists a saved plan's changes (HashiCorp, "JSON output format"). */
 const planSchema = z.object({
   resource_changes: z
     .array(
@@ -41,7 +41,7 @@ function differencesOf(
 ): Difference[] {
   const marked = (value: unknown): readonly string[] =>
     leaves(value).flatMap(([path, is]) => (is === true ? [path] : []));
-  // Values that are known only after the apply follow from the others.
+  // Values that are known only after the apply are not shown, because they follow from the other changes.
   const unknown = marked(change.after_unknown);
   const secret = [...marked(change.before_sensitive), ...marked(change.after_sensitive)];
   const [before, after] = [new Map(leaves(change.before)), new Map(leaves(change.after))];
@@ -54,7 +54,7 @@ function differencesOf(
   });
 }
 
-/** User data is base64 in a launch template. */
+/** Decodes a launch template's user data from base64 for display. Other attributes are unchanged. */
 function readable(attribute: string, value: unknown): unknown {
   return attribute === 'user_data' && typeof value === 'string'
     ? Buffer.from(value, 'base64').toString('utf8')
@@ -74,7 +74,7 @@ function redactedDifference(was: unknown, is: unknown): Pick<Difference, 'before
   return { before: was === undefined ? none : 'a secret', after: is === undefined ? none : after };
 }
 
-/** Long enough for an ARN or a block, too short for a script. */
+/** The maximum displayed length of a value: enough for an ARN or a CIDR block, but not for a script. */
 const longest = 100;
 /** The number of common characters shown as context before the first difference. */
 const lead = 20;

@@ -10,8 +10,8 @@ export interface TerraformFinding {
 }
 
 /**
- * `MOULT_TERRAFORM` and `MOULT_TF_CLI_CONFIG_FILE`, which bootstrap writes, come first; then `terraform` from the PATH.
- * A `TF_CLI_CONFIG_FILE` that names no file only makes terraform complain, so it is left out.
+ * Locates Terraform and its CLI configuration. `MOULT_TERRAFORM` and `MOULT_TF_CLI_CONFIG_FILE` take precedence over `terraform` on the
+ * PATH. A configuration file that does not exist is omitted, because Terraform would complain about it.
  */
 export function findTerraform(environment: Readonly<Record<string, string | undefined>>): TerraformFinding {
   const named = ['MOULT_TF_CLI_CONFIG_FILE', 'TF_CLI_CONFIG_FILE'].map((name) =>
@@ -52,7 +52,7 @@ function jsonOf(text: string): unknown {
   }
 }
 
-/** Compares major and minor. Pure. */
+/** Whether a version is older than another, comparing only major and minor numbers. Pure. */
 function isOlder(version: string, than: string): boolean {
   const numbers = (text: string): number[] => text.split('.').map((part) => Number.parseInt(part, 10));
   const [[major = 0, minor = 0], [wantedMajor = 0, wantedMinor = 0]] = [numbers(version), numbers(than)];

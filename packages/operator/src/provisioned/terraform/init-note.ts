@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** Stored with the files of `terraform init`, so that it is removed with them. */
+/** The file with the digest of the last `terraform init`'s inputs. It is inside `.terraform`, so that it is removed with that folder. */
 const noteFile = '.terraform/moult-init';
 
 /** The files of `terraform init`: the selected providers and the backend settings. */
@@ -33,13 +33,13 @@ export class InitNote {
     if (digest !== null) await writeFile(join(this.#folder, noteFile), digest);
   }
 
-  /** Null where something is missing, and `init` is needed in any case. */
+  /** A digest of the inputs and results of `terraform init`. Null if a file is missing, in which case `init` must run. */
   async #digest(): Promise<string | null> {
     const [configuration, ...files] = await Promise.all(
       ['cdk.tf.json', ...made].map(async (name) => this.#read(name)),
     );
     if (configuration == null || files.includes(null)) return null;
-    // Backend and providers; everything else changes from plan to plan.
+    // Only the `terraform` block (backend and providers) affects `init`; the rest of the configuration changes from plan to plan.
     const { terraform } = JSON.parse(configuration) as { readonly terraform?: unknown };
     const parts = JSON.stringify([terraform, this.#told, files]);
     return createHash('sha256').update(parts).digest('hex');

@@ -25,19 +25,22 @@ export interface LoggedProcess {
 export type LoggedEnd =
   | { readonly kind: 'ended' }
   | { readonly kind: 'cancelled' }
-  /** The deadline passed, and it ended when it was interrupted or had to be killed. */
+  /** The process timed out, and then exited on SIGINT or had to be killed. */
   | { readonly kind: 'overdue'; readonly by: 'interrupt' | 'kill' }
-  /** Killed after the grace period or by another process. It is unknown what it saved. */
+  /** The process was killed, after the grace period or by another process. It is unknown whether it saved its state. */
   | { readonly kind: 'killed' }
   | { readonly kind: 'failed'; readonly because: string };
 
-/** On an interrupt, Terraform finishes the current call and saves its state. Calls last minutes at most, so after two it counts as hung. */
+/**
+ * How long (ms) Terraform may take to exit after SIGINT. It first finishes the current API call and saves its state; after two minutes it
+ * counts as hung.
+ */
 const defaultGraceMs = 120_000;
 
 /** Poll interval (ms) for the log file while the process runs. */
 const tailMs = 100;
 
-/** Part of util-linux: has the kernel interrupt a process when the one that started it dies. */
+/** The path of util-linux's `setpriv`, which makes the kernel send a child process a signal when its parent dies. */
 const setpriv = '/usr/bin/setpriv';
 
 /**
@@ -46,14 +49,14 @@ const setpriv = '/usr/bin/setpriv';
  * forwarded, because Terraform aborts on a second one.
  */
 export async function runLogged(what: LoggedProcess): Promise<LoggedEnd> {
-  // Imported lazily, because many commands start no program.
+  // execa is imported lazily, because many commands start no program.
   const { execa } = await import('execa');
   await mkdir(dirname(what.log), { recursive: true, mode: 0o700 });
   await using log = await open(what.log, 'a+', 0o600);
   const [binary, ...args]: readonly [string, ...string[]] = bound(what.command);
   const { size: start } = await log.stat();
   const deadline = AbortSignal.timeout(what.deadlineMs);
-  // Any file descriptor works, but execa's types only allow those up to 9.
+  // The cast is safe: execa accepts any file descriptor, but its types allow only those up to 9.
   const output = log.fd as 3;
   const running = execa(binary, args, {
     cwd: what.folder,
@@ -64,7 +67,8 @@ export async function runLogged(what: LoggedProcess): Promise<LoggedEnd> {
     stderr: output,
     detached: true,
     reject: false,
-    // One signal for both, and no separate `timeout`: Terraform aborts on a second interrupt.
+    // Cancellation and timeout share one signal, so that Terraform gets SIGINT only once. A second one would make it abort without saving
+    // its state.
     cancelSignal: AbortSignal.any([what.signal, deadline]),
     killSignal: 'SIGINT',
     forceKillAfterDelay: what.graceMs ?? defaultGraceMs,

@@ -43,7 +43,7 @@ export interface Diagnostic {
 const resource = z.object({ addr: z.string(), resource_type: z.string().default('') });
 const actions = ['create', 'read', 'update', 'replace', 'delete', 'import', 'move', 'noop'] as const;
 
-/** HashiCorp, "Terraform machine-readable UI": fields that are not used are left alone. */
+/** The schema of one line of Terraform's `-json` output (HashiCorp, "Terraform machine-readable UI"). Unused fields are ignored. */
 const line = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('planned_change'),
@@ -64,7 +64,7 @@ const line = z.discriminatedUnion('type', [
   }),
   z.object({
     type: z.literal('outputs'),
-    // Without an action these are values, as an apply prints them at its end.
+    // An output without an action is unchanged: that is how `apply` prints the final values.
     outputs: z.record(z.string(), z.object({ action: z.string().default('noop') })),
   }),
   z.object({

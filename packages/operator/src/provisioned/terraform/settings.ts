@@ -6,9 +6,9 @@ export interface TerraformSettings {
   readonly binary: string;
   /** Folder that holds the configuration. */
   readonly folder: string;
-  /** Everything terraform printed, whole, for the operator. */
+  /** The path of the log file that receives all of Terraform's output. */
   readonly log: string;
-  /** Added to the variables that Terraform inherits from this process. */
+  /** Environment variables for Terraform, in addition to those that it inherits from this process. */
   readonly env: Readonly<Record<string, string>>;
   /** `key=value` for `terraform init -backend-config`. */
   readonly backend: readonly string[];
@@ -30,8 +30,8 @@ export interface TerraformSettings {
 
 /** Each signal interrupts a running Terraform, which is awaited until it has saved its state. */
 export interface TerraformSignals {
-  /** For read-only commands, which are safe to interrupt at any time. */
+  /** Interrupts read-only commands, which are safe to stop at any time. */
   readonly leave: AbortSignal;
-  /** For an apply. A partial apply is hard to diagnose, so only a repeated interrupt stops it. */
+  /** Interrupts an apply. It fires only on the user's second interrupt, because a partial apply is hard to diagnose. */
   readonly stop: AbortSignal;
 }

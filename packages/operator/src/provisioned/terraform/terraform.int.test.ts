@@ -89,7 +89,7 @@ test('the stack of a cluster is created, described, found unchanged, guarded and
 
   expect((await create.plan()).changes).toEqual([]);
 
-  // Another block for the VPC would replace everything in it.
+  // Changing the VPC's CIDR block would make Terraform replace everything in it.
   const moved = terraform({ ...spec, cidr: '10.162.0.0/16' });
   await moved.init();
   const forbidden = forbiddenChanges((await moved.plan()).changes);

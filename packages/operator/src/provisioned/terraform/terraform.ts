@@ -39,7 +39,7 @@ export class TerraformFailed extends Error {
 /** A saved plan and what it would do. */
 export interface SavedPlan {
   readonly file: string;
-  /** Without reads and no-ops: empty means that nothing is to be done. */
+  /** The planned changes, without reads and no-ops. Empty if there is nothing to do. */
   readonly changes: readonly PlannedChange[];
   /** The outputs that would change, even if no resource does. */
   readonly outputs: readonly string[];
@@ -56,7 +56,7 @@ export class Terraform {
   readonly #settings: TerraformSettings;
   #calls = 0;
   #workedMs = 0;
-  /** Set if `init` was skipped because its inputs were unchanged, until a command shows that it was not needed. */
+  /** Runs the `init` that was skipped because its inputs were unchanged, in case the next command needs it. Cleared after that command. */
   #initialiseAgain: (() => Promise<void>) | undefined;
 
   constructor(settings: TerraformSettings) {
@@ -107,7 +107,7 @@ export class Terraform {
   /** Initialises the folder, and migrates the state to the configured backend. */
   async migrate(): Promise<void> {
     await bindAccount(this.#settings.folder, this.#settings.account ?? null);
-    // Terraform does not support JSON output here.
+    // Runs without `-json`, which `terraform init -migrate-state` does not support.
     const args = ['-no-color', '-input=false', '-migrate-state', '-force-copy', ...this.#backend()];
     await this.#fit(() => this.#plainly('init', ['init', ...args]));
   }
@@ -165,7 +165,7 @@ export class Terraform {
       await this.#initialised(() => this.#plainly('record', ['untaint', '-no-color', address]));
   }
 
-  /** Forgets resources without touching them. */
+  /** Removes resources from Terraform's state without deleting them in AWS. */
   async forget(addresses: readonly string[]): Promise<void> {
     if (addresses.length > 0) await this.#plainly('record', ['state', 'rm', '-no-color', ...addresses]);
   }
@@ -198,7 +198,7 @@ export class Terraform {
     return messages;
   }
 
-  /** Returns the reason for a failure, or null on success. Throws if Terraform was stopped. */
+  /** Runs one Terraform process. Returns the reason for a failure, or null on success. Throws if Terraform was stopped. */
   async #start(
     work: TerraformWork,
     args: readonly string[],
@@ -278,7 +278,10 @@ function isKilled(ended: LoggedEnd): boolean {
 const hasSaved = 'it has saved its state and released its lock';
 const keepsLock = 'its lock remains, and the next command removes it';
 
-/** Terraform merges files of this name into the configuration beside them, which stays as its release froze it. */
+/**
+ * The name of the override file that restricts the AWS account. Terraform merges it into the configuration, so the release's frozen
+ * configuration stays unchanged.
+ */
 const accountFile = 'account_override.tf.json';
 
 /** Restricts the AWS provider to one account, whichever credentials Terraform finds. Null allows any, as a local cloud requires. */

@@ -9,13 +9,13 @@ export interface AccessContext {
   readonly secrets: SecretStore;
   /** Operator-only secrets: signing keys, passwords, and the record of grants. */
   readonly operators: SecretStore;
-  /** Milliseconds since the epoch. */
+  /** The current time, in milliseconds since the epoch. */
   readonly now: number;
 }
 
 /** The access requested for an application. */
 export interface AccessWanted {
-  /** Lower-case letters, digits and dashes. */
+  /** The application's name: lower-case letters, digits and dashes. */
   readonly name: string;
   /** Prefix of the keys that the application may read and write. Null keeps its current prefix, or uses `NAME/` for a new application. */
   readonly prefix: string | null;
@@ -29,7 +29,7 @@ export interface AccessGrant {
   readonly name: string;
   /** A description of the application's permissions: `read and write keys that begin with billing/`. */
   readonly may: string;
-  /** Expiry (ISO 8601), or null if it does not expire. */
+  /** When the credentials expire (ISO 8601), or null if they do not. */
   readonly ends: string | null;
 }
 
@@ -37,7 +37,7 @@ export interface AccessGrant {
 export interface AccessIssued {
   readonly kind: 'issued';
   readonly grant: AccessGrant;
-  /** Contents by file name. */
+  /** The contents of the credential files, by file name. */
   readonly files: Readonly<Record<string, string>>;
   /** The endpoints for the application. */
   readonly addresses: readonly string[];
@@ -52,11 +52,11 @@ export interface AccessStep {
 /** The result of a revocation. `but` and `steps` describe any access that remains. */
 export interface AccessEnded {
   readonly kind: 'ended';
-  /** Set if only part of the access is revoked. */
+  /** A message that replaces the default one if only part of the access is revoked. */
   readonly says?: string;
   /** A sentence about access that continues for a while. */
   readonly but?: string;
-  /** The steps that revoke the rest, in order. */
+  /** The manual steps that revoke the remaining access, in order. */
   readonly steps?: readonly AccessStep[];
 }
 
@@ -71,7 +71,7 @@ export interface AccessRefused {
 export interface ApplicationAccess {
   /** Whether members require authentication. */
   isAsked(context: AccessContext): Promise<boolean>;
-  /** Issues new credentials. Earlier ones of the same name stay valid until they expire. */
+  /** Issues new credentials. Earlier credentials of the same application stay valid until they expire. */
   issue(context: AccessContext, wanted: AccessWanted): Promise<AccessIssued | AccessRefused>;
   /** Lists the applications that have access, without querying a member. */
   list(operators: SecretStore): Promise<readonly AccessGrant[]>;

@@ -3,11 +3,14 @@ import type { ClientSettings, RequestLimits } from './client.js';
 import type { ClusterConnection } from './connection.js';
 import type { Reason } from './reason.js';
 
-/** Identifies a server among the processes of a machine. Clients and agents have no database open. */
+/** Identifies the server process by its name and an open data file, which distinguishes it from clients and agents. */
 export interface ServerPattern {
-  /** Part of the process name, which Linux truncates to 15 characters. With the `openFile` `.`, the whole name. */
+  /** A substring of the process name, which Linux truncates to 15 characters. If `openFile` is `.`, it must be the whole name. */
   readonly process: string;
-  /** A glob, relative to the data directory, of a file that a server keeps open. `.`: the data directory is its working directory. */
+  /**
+   * A glob, relative to the data directory, of a file that the server keeps open. Use `.` if the data directory is the server's working
+   * directory instead.
+   */
   readonly openFile: string;
   /** Prefix of the server's environment variables, whose values may name files that it needs. */
   readonly environmentPrefix?: string;
@@ -18,7 +21,7 @@ export interface MemberApi {
   readonly scheme: 'http' | 'https';
   readonly host: string;
   readonly port: number;
-  /** The name in its certificate. Defaults to `host`. */
+  /** The host name to verify the member's certificate against. Defaults to `host`. */
   readonly name?: string;
 }
 
@@ -26,20 +29,20 @@ export interface MemberApi {
 export interface LoginVariables {
   readonly value: string;
   readonly file: string;
-  /** Names an SSM parameter. */
+  /** The variable that names an SSM parameter with the token or password. */
   readonly parameter: string;
-  /** Holds `NAME` or `NAME:PASSWORD`. Omit if the service uses tokens. */
+  /** The variable that holds the user, as `NAME` or `NAME:PASSWORD`. Omit if the service uses tokens. */
   readonly user?: string;
   /** The service's term for the credential: `token (ACL)`. */
   readonly term: string;
-  /** Shown when a member denies access. */
+  /** The advice to print when a member denies access. */
   readonly advice: string;
 }
 
 /** The state of the members. The leader has the role `leader`. */
 export interface ClusterHealth {
   readonly members: readonly { readonly name: string; readonly version: string; readonly role: string }[];
-  /** Sentences without a full stop. Any of them prevents the adoption. */
+  /** The cluster's health problems, as sentences without a full stop. Any of them prevents the adoption. */
   readonly problems: readonly string[];
 }
 
@@ -53,21 +56,21 @@ export interface CertificatePort {
 
 /** A command that damages an existing member if user data runs it again on a new root volume. */
 export interface UserDataHazard {
-  /** Matches one line. */
+  /** Matches a line of user data that runs the command. */
   readonly pattern: RegExp;
-  /** Completes a message that begins with "user data". */
+  /** The damage that the command does, phrased to complete a message that begins with "user data". */
   readonly says: string;
 }
 
 /**
- * The capability to upgrade clusters that Moult did not create. Every connection has the property `adopted`. When a member denies access,
- * reject with an error whose property `heard` is `no-rights`.
+ * The capability to upgrade clusters that Moult did not create. The connections passed to its methods always have `adopted` set. When a
+ * member denies access, a method must reject with an error whose property `heard` is `no-rights`.
  */
 export interface AdoptionSupport {
   readonly server: ServerPattern;
-  /** The API is searched on all ports of the server's unit: `usual` ones first, `others` never. */
+  /** Guides the search for the API among the ports that the server listens on: `usual` ports are tried first, and `others` are skipped. */
   readonly ports: { readonly usual: readonly number[]; readonly others: readonly number[] };
-  /** Resolves if the API responds. It is called without credentials. */
+  /** Resolves if the member's API responds. It is called without credentials. */
   ping(connection: ClusterConnection, node: string, limits: RequestLimits): Promise<unknown>;
   /** The member's own name, which becomes the name of its node. */
   memberName(connection: ClusterConnection, node: string): Promise<string>;
@@ -79,9 +82,9 @@ export interface AdoptionSupport {
   /** Further secrets for `connection.secrets()`, by name. Each is read from its environment variable, or from the file in `VARIABLE_FILE`. */
   readonly secrets?: Readonly<Record<string, string>>;
   /**
-   * Other servers that may run on a member's machine in a unit of their own, such as Sentinel. They stop after the member and start before it.
-   * A companion's database must be on the node's data volume. One with the `openFile` `.` has none: its state is in its configuration files
-   * and the member's, which are carried over to each new root volume. A machine without a `required` one is refused.
+   * Other servers that may run on a member's machine in their own systemd unit, such as Sentinel. They stop after the member and start
+   * before it. A companion's database must be on the node's data volume. A companion whose `openFile` is `.` has no database: its state is
+   * in configuration files, which are carried over to each new root volume. A machine that lacks a `required` companion is refused.
    */
   readonly companions?: readonly (ServerPattern & { readonly required?: true })[];
   /** Explains an error of `memberName` that has a known remedy. `configuration` lists the server's configuration files. */
@@ -99,7 +102,10 @@ export interface AdoptionSupport {
   /** The words of the command that removes a server from its cluster. A unit whose `ExecStop` contains them is refused. */
   readonly leaveCommand?: readonly string[];
   readonly userDataHazards?: readonly UserDataHazard[];
-  /** For `connect`, with the capability `client`: the variables that point the command line at the tunnels' `urls`. */
+  /**
+   * Returns the environment variables that point the service's CLI at the tunnels' `urls`. `connect` needs it, along with the capability
+   * `client`.
+   */
   clientVariables?(urls: readonly string[], api: MemberApi): ClientSettings['variables'];
   /** Replaces the definition's `rules` if the service's defaults differ from the settings in Moult's images. */
   rules?(seen: ServiceSeen, version: string): ServiceRules;

@@ -25,7 +25,7 @@ export interface LoadInput {
   readonly volume: string;
   /** The path of the service's snapshot on the node, or the read-only mount point of a volume snapshot. */
   readonly source: string;
-  /** The node that a volume snapshot was taken of. It may not exist in this cluster. */
+  /** For a volume snapshot: the node that it was taken from, which may not exist in this cluster. */
   readonly origin?: string;
 }
 
@@ -71,9 +71,15 @@ export type BackupSupport = (SnapshotMethod | VolumeMethod) & {
   requiresLogin(stores: BackupStores): Promise<boolean>;
   /** The secrets that `repairLogins` needs. They are stored with the backup, encrypted. */
   secrets(stores: BackupStores): Promise<ReadonlyMap<string, string>>;
-  /** Operator-only secrets without which restored data is inaccessible. An upgrade's copy is not restored once one of them has changed. */
+  /**
+   * The names of operator-only secrets that are needed to log in to restored data. A safety copy that an upgrade took cannot be restored
+   * once one of them has changed.
+   */
   readonly passwords?: readonly string[];
-  /** Operator-only secrets that a member on blank data would reject. They are deleted with the data, and `create` generates new ones. */
+  /**
+   * The names of operator-only secrets that a member without data would reject. They are deleted with the data, and `create` generates new
+   * ones.
+   */
   readonly issuedSecrets?: readonly string[];
   /** A sentence that is printed after a restore: what the operator still has to do. */
   readonly afterRestore?: string;

@@ -1,14 +1,14 @@
-/** Text, the path or the content of a secret file, or null if the variable must be unset. */
+/** The value of a client's environment variable: literal text, the path or content of a secret file, or null to unset the variable. */
 export type ClientValue = string | { readonly file: string; readonly as: 'path' | 'text' } | null;
 
-/** The environment in which the service's own command line reaches a cluster. */
+/** The environment variables and secret files with which the service's CLI reaches a cluster. */
 export interface ClientSettings {
   readonly variables: Readonly<Record<string, ClientValue>>;
   /** Contents of secret files by name. */
   readonly files: Readonly<Record<string, string>>;
 }
 
-/** The capability to connect the service's own command line through a tunnel. */
+/** The capability to connect the service's CLI to a cluster through a tunnel. */
 export interface ClientSupport {
   /** The client port on a member's loopback interface. */
   readonly port: number;
@@ -18,8 +18,8 @@ export interface ClientSupport {
    */
   readonly addresses: 'one' | 'leader' | 'each';
   /**
-   * `addresses` are the local ends of the tunnels. `secrets` includes the operator-only ones if members require authentication. `folder` is
-   * where the returned files will be.
+   * Returns the CLI's variables and files. `addresses` are the local ends of the tunnels. `secrets` includes the operator-only ones if
+   * members require authentication. `folder` is where the returned files will be written.
    */
   settings(
     addresses: readonly string[],
@@ -28,7 +28,7 @@ export interface ClientSupport {
   ): ClientSettings;
   /** Path of the web UI. Omit if the service has none. */
   readonly page?: string;
-  /** A command to try first. */
+  /** An example command that `connect` suggests to the user. */
   readonly example: string;
   /** The endpoint for applications on the network. Omit if only the service's own agents connect. */
   readonly served?: {

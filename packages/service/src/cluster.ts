@@ -8,7 +8,7 @@ export interface ClusterLayout {
     /** The IP address that stays with the node when its instance is replaced. */
     readonly serviceAddress: string;
   }[];
-  /** Absent if the cluster was never opened to clients. */
+  /** The security group of the cluster's clients; absent if the cluster was never opened to clients. */
   readonly clients?: { readonly securityGroupId: string };
 }
 
@@ -22,9 +22,9 @@ export interface SecretStore {
   replace(name: string, value: string): Promise<void>;
   /** The names of the existing secrets, sorted. */
   list(): Promise<readonly string[]>;
-  /** Rejects if one of the secrets does not exist. */
+  /** Reads the named secrets. Rejects if one of them does not exist. */
   read(names: readonly string[]): Promise<ReadonlyMap<string, string>>;
-  /** Ignores names that do not exist. */
+  /** Deletes the named secrets, ignoring those that do not exist. */
   delete(names: readonly string[]): Promise<void>;
   /** Deletes every secret of this folder. */
   deleteAll(): Promise<unknown>;

@@ -1,11 +1,14 @@
 import type { Reason } from './reason.js';
 
-/** 0 done, 1 usage or bug, 2 changes pending, 3 operator needed, 4 refused as unsafe, 130 interrupted. */
+/**
+ * A command's exit code: 0 success, 1 invalid input or a bug, 2 changes pending, 3 an operator must act, 4 refused as unsafe, 130
+ * interrupted.
+ */
 export type ExitCode = 0 | 1 | 2 | 3 | 4 | 130;
 
 const marker = Symbol.for('moult.CommandFailed');
 
-/** A command cannot continue. Has one sentence per problem, and the command to run next. */
+/** The error of a command that cannot continue. It has one sentence per problem, and the command to run next. */
 export class CommandFailed extends Error {
   override readonly name = 'CommandFailed';
   readonly exitCode: ExitCode;
@@ -15,7 +18,10 @@ export class CommandFailed extends Error {
   /** Stable codes for scripts and tests. Empty only if another program constructed the error without them. */
   readonly reasons: readonly Reason[];
 
-  /** The bundled `moult` and a service from another package load separate copies of this class. */
+  /**
+   * Makes `instanceof` work across copies of this class, because the bundled `moult` and a service from another package each load their
+   * own.
+   */
   static override [Symbol.hasInstance](value: unknown): boolean {
     if (this !== CommandFailed) return Function.prototype[Symbol.hasInstance].call(this, value);
     return value instanceof Error && marker in value;

@@ -12,10 +12,10 @@ export interface ClientTls {
 
 /** The API of one member of an adopted cluster. */
 export interface MemberEndpoint {
-  /** `host` is the name to verify the certificate against. Connect with `dial`. */
+  /** The API's address. `host` is only the name to verify the certificate against; connections must use `dial`. */
   readonly address: { readonly scheme: 'http' | 'https'; readonly host: string; readonly port: number };
   readonly dial: Dial;
-  /** Present if the scheme is `https`. */
+  /** The TLS certificates; present if the scheme is `https`. */
   readonly tls?: ClientTls;
 }
 
@@ -30,9 +30,9 @@ export interface AdoptedConnection {
 
 /** A script for `sh`, which runs as root on a node. */
 export interface NodeScript {
-  /** Sent on standard input, so it may contain secrets. */
+  /** The script's text. It is sent on standard input, so it may contain secrets. */
   readonly text: string;
-  /** `$1`, `$2` and so on. They show in the node's process list. */
+  /** The script's arguments (`$1`, `$2` and so on). They are visible in the node's process list. */
   readonly arguments?: readonly string[];
   readonly deadlineMs: number;
 }
@@ -49,14 +49,17 @@ export interface ClusterConnection {
   readonly nodes: readonly string[];
   /** Tunnels through SSH to a port on the loopback interface of the node's current instance. */
   forward(node: string, port: number): Promise<Dial>;
-  /** Rejects if the script did not exit, in which case it may still be running. Absent if the members do not run on machines of their own. */
+  /**
+   * Runs a script as root on a node. Rejects if the script did not exit, in which case it may still be running. Absent if the members do
+   * not run on machines of their own.
+   */
   readonly run?: (node: string, script: NodeScript) => Promise<ScriptResult>;
   /** The secrets that `Provisioning.operatorSecrets` names, read once. Never log or store them. */
   secrets(): Promise<ReadonlyMap<string, string>>;
-  /** Those of `Provisioning.operatorOnlySecrets` that exist, read once. Absent if members need no authentication. */
+  /** The existing secrets among `Provisioning.operatorOnlySecrets`, read once. Absent if members need no authentication. */
   operatorOnly?(): Promise<ReadonlyMap<string, string>>;
-  /** Present for an adopted cluster, which has no secrets in Moult's store. */
+  /** The members' endpoints and credentials, present only for an adopted cluster, which has no secrets in Moult's store. */
   readonly adopted?: AdoptedConnection;
-  /** Milliseconds since the epoch. */
+  /** Returns the current time, in milliseconds since the epoch. */
   readonly now: () => number;
 }

@@ -13,21 +13,27 @@ import type { Workload } from './workload.js';
 /** The input of a driver. */
 export interface DriverInput {
   readonly connection: ClusterConnection;
-  /** During a run, the rules that its plan was made with. */
+  /** The service's rules. During a run, they are the ones that its plan was made with. */
   readonly rules: ServiceRules;
   /** Folder for the service's own snapshots. */
   readonly snapshots: string;
 }
 
 /**
- * Everything that Moult knows about a service. The required members are enough to plan and run an upgrade. The others are capabilities: a
- * command that needs one refuses by naming it.
+ * Everything that Moult knows about a service. The required properties are enough to plan and run an upgrade. The optional ones are
+ * capabilities: a command that needs a missing one fails and names it.
  */
 export interface ServiceDefinition {
   readonly contractVersion: 1;
-  /** Lower-case letters, digits and dashes. It is the default cluster name, and the systemd unit of a provisioned node. */
+  /**
+   * The service's name, in lower-case letters, digits and dashes. It is also the default cluster name, and the systemd unit of a
+   * provisioned node.
+   */
   readonly name: string;
-  /** The rules for the members that were observed. `version` applies if no member responds; it is empty if unknown. */
+  /**
+   * Returns the upgrade rules for the observed members. `version` is the service version to assume if no member responds; it is empty if
+   * unknown.
+   */
   rules(seen: ServiceSeen, version: string): ServiceRules;
   driver(input: DriverInput): ServiceDriver;
 
@@ -37,7 +43,10 @@ export interface ServiceDefinition {
   readonly provisioning?: Provisioning;
   /** Lets Moult adopt clusters that it did not create. */
   readonly adoption?: AdoptionSupport;
-  /** For `renew-certificates`. `default` runs without an option; the stages of any other rotation begin with its name and a dash. */
+  /**
+   * The secret rotations of `renew-certificates`, by name. `default` runs if no option is given; the stage names of any other rotation
+   * begin with its name and a dash.
+   */
   readonly rotations?: Readonly<Record<string, Rotation>>;
   /** For `finalize`: the step after an upgrade that rules out a rollback. */
   readonly finalization?: Finalization;
@@ -45,12 +54,12 @@ export interface ServiceDefinition {
   readonly rebuild?: Rebuild;
   /** For `access`: issues credentials to applications. */
   readonly access?: ApplicationAccess;
-  /** For `backup` and `restore`. */
+  /** Lets Moult back up and restore the service's clusters. */
   readonly backup?: BackupSupport;
-  /** For `connect`: configures the service's own command line. */
+  /** For `connect`: configures the service's CLI. */
   readonly client?: ClientSupport;
-  /** For the write probe during a run and the smoke test after `create`, which are skipped without it. */
+  /** Opens a key-value client for the test writes during a run and after `create`. If omitted, those writes are skipped. */
   keyValue?(connection: ClusterConnection, node: string): Promise<KeyValueClient>;
-  /** For `rehearse`. Load it with a dynamic import, so that other commands do not load its client libraries. */
+  /** Returns the client workload for `rehearse`. Load it with a dynamic import, so that other commands do not load its client libraries. */
   workload?(): Promise<Workload>;
 }

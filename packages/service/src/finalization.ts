@@ -3,11 +3,11 @@ import type { ClusterConnection } from './connection.js';
 
 /** A change that completes an upgrade and rules out a rollback. */
 export interface PendingFinalization {
-  /** What the service is finalized to: `8.0`. It is recorded, and passed to `apply`. */
+  /** The version that the service is finalized to, such as `8.0`. It is recorded, and passed to {@link Finalization.apply}. */
   readonly target: string;
   /** Completes the message "Finalizing will …": `raise featureCompatibilityVersion from 7.0 to 8.0`. */
   readonly change: string;
-  /** A sentence about what is impossible afterwards. */
+  /** A sentence that says what is no longer possible after finalizing. */
   readonly consequence: string;
 }
 
@@ -15,7 +15,10 @@ export interface PendingFinalization {
 export interface Finalization {
   /** How long the command waits for the change (ms). Default: five minutes. */
   readonly deadlineMs?: number;
-  /** What remains to be done for the newest version that a member runs. Null once every member that responded is finalized. Pure. */
+  /**
+   * Returns the finalization that is pending for the newest version that a member runs; null once every responding member is finalized.
+   * Pure.
+   */
   pending(seen: ServiceSeen): PendingFinalization | null;
   /**
    * Makes the change; must be idempotent, and must complete a partly applied change. Called only while every member is healthy and runs the

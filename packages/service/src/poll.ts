@@ -8,22 +8,22 @@ export type PollResult<T> =
 
 /** How to wait. Durations in milliseconds. */
 export interface PollOptions {
-  /** A phrase that completes "waited for". */
+  /** The thing being waited for, as a phrase for the timeout message. */
   readonly what: string;
   readonly everyMs: number;
   readonly deadlineMs: number;
-  /** Total limit. If set, `deadlineMs` restarts whenever the reason for waiting changes. */
+  /** The overall time limit. If set, `deadlineMs` restarts whenever the reason for waiting changes. */
   readonly wholeMs?: number;
   readonly signal?: AbortSignal | undefined;
   /** Called with the reason after every unsuccessful attempt. */
   readonly tell?: ((seen: string) => void) | undefined;
   /** Whether an error ends the polling immediately. Default: none does. */
   readonly isFatal?: (error: unknown) => boolean;
-  /** 0 ≤ n < 1, for the jitter. Default: Math.random. */
+  /** Returns a random number (0 ≤ n < 1) for the jitter. Default: Math.random. */
   readonly random?: () => number;
-  /** Monotonic milliseconds: system sleep or a clock change must not shorten or extend a wait. */
+  /** Returns the current time (ms). It must be monotonic, so that system sleep or a clock change does not shorten or extend a wait. */
   readonly now?: () => number;
-  /** Sleeps by the same clock. Default: a timer that `signal` aborts. */
+  /** Sleeps by the clock of `now`. Default: a timer that `signal` aborts. */
   readonly sleep?: (ms: number) => Promise<void>;
 }
 

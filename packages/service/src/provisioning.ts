@@ -17,11 +17,11 @@ export interface ClientPort extends Port {
 
 /** The input for secrets that nodes may not read. */
 export interface OperatorSecretsInput {
-  /** Readable by operators only. */
+  /** The store for secrets that only operators may read. */
   readonly operators: SecretStore;
   /** `tokens`: a new cluster requires authentication. An existing cluster keeps its setting. */
   readonly access: 'tokens' | 'open';
-  /** `none`: no instance exists that uses the stored secrets. Default: `running`. */
+  /** Whether instances exist that use the stored secrets. Default: `running`. */
   readonly machines?: 'none' | 'running';
 }
 
@@ -34,7 +34,7 @@ export type SharedSecretAnswer =
 export interface SharedSecret {
   readonly name: string;
   ask(connection: ClusterConnection): Promise<SharedSecretAnswer>;
-  /** The command that prints it on a node. */
+  /** The command that prints the secret on a node, for an operator to run by hand. */
   readonly byHand: string;
 }
 
@@ -49,7 +49,7 @@ export interface Provisioning {
   readonly peerPorts: readonly Port[];
   /** Ports that applications connect to. Omit if the service has no network clients. */
   readonly clientPorts?: readonly ClientPort[];
-  /** The AWS APIs that an instance calls when it boots. Default: both. */
+  /** The AWS APIs that an instance calls when it boots. Default: EC2 and SSM. */
   readonly awsCalls?: readonly ('ec2' | 'ssm')[];
   /** Instance tags that the image reads. */
   instanceTags(cluster: ClusterLayout): Readonly<Record<string, string>>;
@@ -72,7 +72,10 @@ export interface Provisioning {
   readonly operatorSecrets: readonly string[];
   /** The operator-only secrets that the driver needs if members require authentication. */
   readonly operatorOnlySecrets?: readonly string[];
-  /** If the stored value is lost or wrong while members run, it is restored from them and never regenerated. */
+  /**
+   * A secret that all members share, such as a gossip key. If the stored value is lost or wrong while members run, it is restored from them
+   * and never regenerated.
+   */
   readonly sharedSecret?: SharedSecret;
   /** The features that the cluster uses and this definition's images lack. Rejects if the secret that records a feature is lost. */
   missingFeatures?(secrets: SecretStore, operators?: SecretStore): Promise<readonly SecurityFeature[]>;

@@ -22,7 +22,7 @@ export const reasonCodes = [
   'root-not-replaceable',
   'cluster-exists',
   'data-without-cluster',
-  // A run ended early: `RunEnd['kind']`, and details of it.
+  // Codes for a run that ended early: the values of `RunEnd['kind']`, and more specific causes.
   'halted',
   'paused',
   'approval-required',

@@ -3,7 +3,7 @@ import type { ClusterConnection } from './connection.js';
 
 /** The node whose member is rebuilt. Its old member is stopped, and a quorum of the others is healthy. */
 export interface RebuildContext {
-  /** Its `nodes` are only the other members that are expected to be healthy. */
+  /** A connection to the cluster whose `nodes` are only the other members that are expected to be healthy. */
   readonly connection: ClusterConnection;
   readonly node: ClusterLayout['nodes'][number];
 }
@@ -13,13 +13,13 @@ export interface RebuildContext {
  * service. It repeats all three after an error. Paths are relative to the data volume; a top-level directory belongs to the user of its name.
  */
 export interface Rebuild {
-  /** `all`: the service accepts a new member only while every other member is healthy. */
+  /** Which members must be healthy for the service to accept a new one: a `quorum`, or `all` others. */
   readonly needs: 'quorum' | 'all';
   /** Removes the node's member from the cluster, if it is in it. */
   remove(context: RebuildContext): Promise<void>;
-  /** Directories to empty. */
+  /** The directories on the data volume to empty. */
   readonly clear: readonly string[];
-  /** Empty files that make the image join the cluster instead of founding one. */
+  /** Empty marker files to create on the data volume, which make the member join the existing cluster instead of bootstrapping a new one. */
   readonly create: readonly string[];
   /** Small files without secrets to copy from a healthy node, if it has them. */
   readonly copy?: readonly string[];

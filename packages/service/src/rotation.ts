@@ -1,7 +1,7 @@
 import type { ClusterLayout, SecretStore } from './cluster.js';
 import type { ClusterConnection } from './connection.js';
 
-/** A transition between two stages of a rotation. Null is the state before and after it. */
+/** A transition between two stages of a rotation. `from` is null at the start of the rotation, and `to` is null at its end. */
 export interface RotationStep {
   readonly from: string | null;
   readonly to: string | null;
@@ -17,17 +17,17 @@ export interface RotationContext {
   readonly applications?: 'ready' | 'unknown';
   /** Formats another command for this cluster, for error messages. */
   readonly typed?: { other(command: string, args?: string): string };
-  /** Milliseconds since the epoch. */
+  /** The current time, in milliseconds since the epoch. */
   readonly now: number;
 }
 
 /** Rotates a running cluster's secrets in stages. Every node is replaced between two stages that change what nodes read. */
 export interface Rotation {
-  /** Lines to print before it begins, or null if there is nothing to do. */
+  /** Returns the lines to print before the rotation begins, or null if there is nothing to do. */
   plan?(secrets: SecretStore): Promise<readonly string[] | null>;
   /** Rejects if the step must not begin. Called before anything is written. */
   check?(secrets: SecretStore, step: RotationStep, context: RotationContext): Promise<void>;
-  /** The following stage. `back` leads to the secrets from before the rotation. */
+  /** Returns the stage after `stage`. The direction `back` leads to the secrets from before the rotation. */
   next(stage: string | null, direction: 'forward' | 'back'): string | null;
   /** Writes the secrets of a stage; must be idempotent. `changed`: every node has to be replaced before the next step. */
   write(secrets: SecretStore, step: RotationStep, context: RotationContext): Promise<'changed' | 'unchanged'>;

@@ -27,15 +27,18 @@ export interface KvTarget {
 
 /** One member's view of itself and its cluster, from its local state. */
 export interface QuorumAnswer {
-  /** A service without a leader omits `term`, `leader` and `lastIndex`, and has the role `replica`. */
+  /** The member's election term. A service without a leader omits `term`, `leader` and `lastIndex`, and has the role `replica`. */
   readonly term?: number;
-  /** The node that it follows as leader. */
+  /** The node that this member considers the leader. */
   readonly leader?: string | null;
   readonly role: 'voter' | 'learner' | 'replica';
-  /** If a separate store elects the leader: whether this node's member of that store has a leader. */
+  /**
+   * For a service whose leader is elected through a separate store, such as Patroni's etcd: whether that store's member on this node has a
+   * leader.
+   */
   readonly votes?: boolean;
   readonly lastIndex?: number;
-  /** The sorted ids of the members in its configuration; null if this answer lacks them. */
+  /** The sorted ids of the members that this member lists; null if the response does not include them. */
   readonly configuration: readonly string[] | null;
   /** The version that the member runs. */
   readonly version: string;
@@ -80,7 +83,10 @@ export interface WorkloadConnection extends ClusterConnection {
 export interface Replicas {
   /** How many nodes hold each key. */
   readonly factor: number;
-  /** The rehearsal's keys and values that this node itself holds. It must repair nothing, and rejects if it cannot tell. */
+  /**
+   * Reads the rehearsal's keys and values from this node's local data. It must not trigger a read repair, and rejects if the local data
+   * cannot be determined.
+   */
   readonly copyOf: (node: string, connection: WorkloadConnection) => Promise<ReadonlyMap<string, string>>;
 }
 
@@ -88,21 +94,24 @@ export interface Replicas {
 export interface Workload {
   /** The default limit on the time without an acknowledged write (ms). */
   readonly maxOutageMs: number;
-  /** Omit if a rehearsal's short default bake times are enough. */
+  /** The bake times that a rehearsal of this service needs. Omit if the short defaults are enough. */
   readonly bakes?: Bakes;
   /** The longest failover after the leader has died (ms). Default: 10 s. */
   readonly takeoverMs?: number;
-  /** Creates what clients need in a new cluster, such as a table and a user. With it, clients always connect as an application. */
+  /**
+   * Creates what clients need in a new cluster, such as a table and a user, and returns their credentials. If it is defined, clients always
+   * connect as an application.
+   */
   readonly prepare?: (connection: ClusterConnection) => Promise<ClientCredentials>;
   /**
-   * Required without a leader. Clients then write every key once and never call `cas`, and an operation must be `failed` only if too few
-   * replicas were up.
+   * Describes the replication; required for a service without a leader. Clients then write every key once and never call `cas`, and an
+   * operation must be `failed` only if too few replicas were up.
    */
   readonly replicas?: Replicas;
   /** Creates a client of one member. All its keys begin with `rehearsal/`. */
   readonly target: (node: string, connection: WorkloadConnection) => KvTarget;
   readonly quorumProbe: (node: string, connection: ClusterConnection) => QuorumProbe;
-  /** Rejects if the member does not respond. */
+  /** Queries a member's id and version. Rejects if the member does not respond. */
   readonly identify: (
     node: string,
     connection: ClusterConnection,

@@ -54,7 +54,7 @@ const replicaGates: readonly string[] = [
   'before it counts as back: it is the same member, on the planned version; all members see it up; no writes are pending for it; the sentinel key from before the upgrade is readable',
 ];
 
-/** Gates do not apply while a cluster is being created. */
+/** Describes the safety checks before and after each node. Empty for a cluster's creation, to which they do not apply. */
 function gateLines({ forms, moves, settings, service }: Plan): readonly string[] {
   if (forms === 'yes' || moves.length === 0) return [];
   const { passes, pollMs, bakeMs, canaryBakeMs, maxLag, deadlinesMs } = settings;

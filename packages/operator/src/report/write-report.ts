@@ -30,19 +30,22 @@ export interface ReportSource {
   observe(): Promise<Observation>;
 }
 
-/** A run, as far as one command took it. */
+/** A run and its observations, at the point where the current command ended. */
 export interface ReportedRun {
   readonly run: string;
   readonly plan: Plan;
   readonly journal: Pick<Journal, 'read'>;
-  /** Null if an earlier command began the run. */
+  /** The nodes before the run; null if an earlier command began it. */
   readonly before: Observation | null;
-  /** Null if the nodes were not observed since the run ended. */
+  /** The nodes after the run; null if they were not observed since it ended. */
   readonly after: Observation | null;
   readonly ended: CommandEnd;
 }
 
-/** Writes a run's report as JSON and as a page. Returns the line to print; never rejects, so that the command's own result stands. */
+/**
+ * Writes a run's report as JSON and HTML, and returns the line to print. It never rejects, so that a failed report does not change the
+ * command's result.
+ */
 export async function writeReport(source: ReportSource, run: ReportedRun): Promise<string> {
   const folder = join(source.folder, 'reports', run.run);
   const [file, page] = [join(folder, 'report.json'), join(folder, 'report.html')];
@@ -80,7 +83,7 @@ async function buildReport(
     entries: await journal.read(0),
     nodesBefore: start?.nodes ?? null,
     releaseBefore: start?.release ?? null,
-    // Without the report of its first part, the changes of a resumed run are unknown.
+    // A resumed run's Terraform changes are unknown if the report of its first part is missing.
     terraform: start?.terraform == null ? null : withAppliedChanges(start.terraform, source.applied),
     nodesAfter: seen === null ? null : nodesSeen(plan.nodes, seen),
     images: { from: start?.image ?? null, to: await describeImage(source.ec2, plan.image) },
@@ -88,7 +91,7 @@ async function buildReport(
   });
 }
 
-/** Only images that Moult built have tags with their digest and sources. */
+/** Describes an image for the report. Its digest and sources are known only if Moult built it, because they come from its tags. */
 async function describeImage(
   ec2: EC2Client,
   { id, name, version }: Pick<ImageFacts, 'id' | 'name' | 'version'>,

@@ -3,7 +3,7 @@ import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
 import { currentRun } from './current-run.js';
 import type { ManagedCluster } from './managed-cluster.js';
 
-/** Whether a check has paused a run and requested its rollback. An operator who has interrupted the command decides instead. */
+/** Whether a check has paused a run and requested its rollback. Always false after an interrupt, so that the operator decides. */
 export function isRollbackDue({ runner }: ManagedCluster, end: RunEnd): end is RunEnd & { kind: 'paused' } {
   return end.kind === 'paused' && end.check?.rollback === true && runner.interrupts.wish() === 'none';
 }
@@ -15,7 +15,8 @@ export async function rollBackAutomatically(
 ): Promise<ExitCode | null> {
   const { runner, records } = cluster;
   if (cluster.rollBack === undefined) return null;
-  // Safety rule: a rollback returns to an image, so it would complete this run, or undo the upgrade before it.
+  // Safety rule: a run that does not change the image is not rolled back, because returning to an image would either complete this run or
+  // undo the previous upgrade.
   if ((await currentRun(records)).pointer.record?.keepsImage === true) {
     runner.say('no automatic rollback: this run does not change the image');
     return null;

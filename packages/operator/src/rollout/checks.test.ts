@@ -9,7 +9,7 @@ import type { ManagedCluster } from './managed-cluster.js';
 import { planCluster } from './plan.js';
 import { upgradeCluster } from './upgrade.js';
 
-/** A simulated cluster. `read` is a command with a `checks` key, aimed at the new image. */
+/** Creates a simulated cluster. Its `read` opens it as a command would, with the given `checks` setting and the new image as the target. */
 async function cluster() {
   const world = await adoptedScenario('');
   const read = async (checks: unknown): Promise<ManagedCluster> => {

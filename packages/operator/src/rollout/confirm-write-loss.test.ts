@@ -5,7 +5,8 @@ import { startRun } from './run-rollout.js';
 
 const back = { cautions: ['Writes are lost.'], conversion: { way: 'back', from: '17.2' } } as const;
 
-// Safety rule: if Terraform must open SSH first, the plan is not known at the earlier confirmation prompt.
+// Safety rule: the run itself must ask for confirmation, because the earlier prompt is skipped if Terraform has to open SSH before a plan
+// can be made.
 test('a run that discards writes never begins without confirmation', async () => {
   const wanted = { planned: { plan: back } } as unknown as Parameters<typeof startRun>[1];
   await expect(startRun({} as ManagedCluster, wanted)).rejects.toThrow('The confirmation was declined');

@@ -18,7 +18,7 @@ async function accepted(): Promise<Entry> {
   return { seq: 0, id: 'one', at: 0, by: 'ada', fact: { kind: 'plan-accepted', plan } };
 }
 
-/** A pointer that is moved by compare-and-set, and a journal, both in memory. */
+/** An in-memory journal, and the pointer to the current run, which is updated by compare-and-set. */
 class Store {
   pointer: CurrentRun = { record: null, etag: null };
   readonly written: Entry[] = [];
@@ -102,7 +102,7 @@ test('every read sees the newest entries, and fetches no entry twice', async () 
     fact: { kind: 'runner-attached', epoch: 7 },
   };
   await journalOf(records, 'run-a').append(second);
-  // The first entry is corrupted, so reading it again would fail.
+  // Corrupts the first entry, so that the test fails if that entry is fetched again instead of taken from the cache.
   store.objects.set(`${place.prefix}journal/run-a/0000000000.json`, 'unreadable');
   const { entries, progress } = await currentRun(records);
   expect(entries).toEqual([first, second]);

@@ -41,7 +41,7 @@ export function journalOf({ s3, place }: RunRecords, run: string): S3Journal {
   return new S3Journal(s3, { bucket: place.bucket, prefix: `${place.prefix}journal/${run}/` });
 }
 
-/** Reads the pointer and the journal. Throws an Error that names the object if either is damaged. */
+/** Reads a cluster's current or last run: the pointer to it and its journal. Throws an Error that names the object if either is damaged. */
 export async function currentRun(records: RunRecords): Promise<RunSeen> {
   const pointer = await pointerOf(records).read();
   const entries = pointer.record === null ? [] : await entriesOf(records, pointer.record.run);
@@ -57,7 +57,7 @@ export async function entriesOf(records: RunRecords, run: string): Promise<reado
   return all;
 }
 
-/** A run under way: begun, and not finished. A pointer whose journal is empty never began. */
+/** Returns the run that has begun and not finished, or null. A run with an empty journal counts as never begun. */
 export function runUnderWay({ pointer, progress }: Pick<RunSeen, 'pointer' | 'progress'>): RunRecord | null {
   return progress.plan === null || progress.phase.kind === 'finished' ? null : pointer.record;
 }
@@ -73,7 +73,10 @@ export function runToResume({ pointer, progress }: Pick<RunSeen, 'pointer' | 'pr
   return { run, plan };
 }
 
-/** Whether the journal shows a run in progress that no process works on. One killed on another host counts as live until its lease expires. */
+/**
+ * Whether the journal shows a run in progress whose process has exited. A process that was killed on another host counts as alive until its
+ * lease expires.
+ */
 export async function isRunnerGone({ s3, place }: RunRecords, last: RunSeen): Promise<boolean> {
   const { kind } = last.progress.phase;
   if (runUnderWay(last) === null || (kind !== 'running' && kind !== 'aborting')) return false;
@@ -81,7 +84,7 @@ export async function isRunnerGone({ s3, place }: RunRecords, last: RunSeen): Pr
   return holder === null || hasDiedHere(holder, processHost(), processLives);
 }
 
-/** Names a new run. Its journal begins only if no other run has begun since `after` was read. */
+/** Creates the name and journal of a new run. The run begins only if no other has begun since `after` was read. */
 export function newRun(
   { holder, now, hints }: { readonly holder: string; readonly now: () => Date; readonly hints: CommandHints },
   records: RunRecords,
@@ -113,15 +116,15 @@ function pointedJournalAt(
   const pointer = pointerOf(records);
   const begin = async (): Promise<'begun' | 'taken'> => {
     if ((await pointer.begin(next, after)) === 'begun') return 'begun';
-    // The write may have succeeded with its response lost.
+    // Reads the pointer again, because this run's own write may have succeeded with its response lost.
     return (await pointer.read()).record?.run === next.run ? 'begun' : 'taken';
   };
   return onceBegun(journalOf(records, next.run), begin, status);
 }
 
 /**
- * Moves the pointer to this run before the journal's first entry is written. Of two runners that plan concurrently only one begins, and a runner whose
- * plan is stale does not. A retry of the first entry does not move the pointer again.
+ * Wraps a journal so that the cluster's current-run pointer moves to this run before the first entry is written. Of two commands that plan
+ * concurrently, only one begins its run. A retry of the first entry does not move the pointer again.
  */
 export function onceBegun(journal: Journal, begin: () => Promise<'begun' | 'taken'>, next: string): Journal {
   let hasBegun = false;

@@ -21,13 +21,16 @@ import { withWriteProbe } from './write-probe.js';
 export interface RunToExecute {
   readonly run: string;
   readonly plan: Plan;
-  /** The journal of a new run. Absent if the run has begun. */
+  /** The journal of a new run; absent when an existing run is resumed. */
   readonly journal?: Journal;
-  /** The run is being aborted, and a rollback follows at once. */
+  /** Set if the run is being aborted so that a rollback can follow at once. */
   readonly precedesRollback?: true;
 }
 
-/** The rules of a run. The service's traits stay as planned, whatever versions its members have reached since. */
+/**
+ * Returns the service rules for a run. The service's traits, such as leadership transfer, stay as planned, even after members have changed
+ * version.
+ */
 export function rulesForRun(
   service: Pick<ServiceDefinition, 'rules'>,
   plan: Pick<Plan, 'service' | 'serviceVersion'>,
@@ -43,7 +46,7 @@ export function executeRun(
 ): Promise<RunEnd> {
   const { plan } = what;
   return deployment.execute(what.run, plan, ({ ports, writer, initialize }) => {
-    // A cluster that is being formed has no quorum to protect, and accepts no writes.
+    // A creation can stop after any call, because a new cluster has no quorum to protect and accepts no writes yet.
     const safePoint = plan.forms === 'yes' ? 'after the current call' : 'when no node is out';
     const work = (): Promise<RunEnd> =>
       runner.interrupts.until(safePoint, () => runEngine(runner, ports, what));
@@ -54,7 +57,10 @@ export function executeRun(
   });
 }
 
-/** Safety rule: neither a mistake in the checks nor a notification delays a rollback. An upgrade that lacks its checks pauses between nodes. */
+/**
+ * Returns the configured checks for a run. Safety rule: neither an invalid configuration nor a `run-end` hook delays a rollback. An upgrade
+ * whose checks are missing pauses between nodes.
+ */
 function checksFor(runner: Runner, { precedesRollback }: RunToExecute): readonly Check[] {
   try {
     const checks = configuredChecks(runner.checks);

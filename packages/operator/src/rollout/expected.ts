@@ -6,7 +6,7 @@ import type { Plan } from '@moult/rolling-upgrade';
  */
 const machineMs = { swap: 15_000, replace: 45_000, 'replace-root-volume': 45_000 } as const;
 
-/** Only the first boot adds time, because later replacements boot while the previous node bakes. */
+/** The boot time of the first new instance (ms). Later instances add no time, because they boot during the previous node's bake time. */
 const firstBootMs = 25_000;
 
 /** The expected duration of a rollout without failures, in milliseconds. Pure. */

@@ -39,8 +39,8 @@ export function runningVersions({ members }: ServiceSeen): readonly string[] {
 }
 
 /**
- * Safety rule: the version cannot change during an unfinished finalization, because the change may have reached members that do not report it.
- * A rollout that keeps the version is allowed, since finalizing needs healthy members.
+ * Refuses to change the service version during an unfinished finalization. Safety rule: the finalization may have reached members that do
+ * not report it. A rollout that keeps the version is allowed, since finalizing needs healthy members.
  * @throws {CommandFailed} (4)
  */
 export function refuseVersionChange(

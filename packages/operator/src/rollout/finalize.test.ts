@@ -16,7 +16,7 @@ import { upgradeCluster } from './upgrade.js';
 const yes = (): Promise<boolean> => Promise.resolve(true);
 const unasked = (): Promise<boolean> => Promise.reject(new Error('no confirmation was expected'));
 
-/** A cluster whose finalization is pending, without the cost of a run. */
+/** Creates a cluster whose finalization is pending, without running an upgrade first. */
 async function pending(): Promise<FinalizableCluster & { readonly version: string }> {
   const world = await finalizableCluster();
   const version = world.service.format;
@@ -24,7 +24,7 @@ async function pending(): Promise<FinalizableCluster & { readonly version: strin
   return { ...world, version };
 }
 
-/** Leaves the journal as a process does that is killed after its first entry. */
+/** Writes the finalization journal of a process that was killed right after its first entry. */
 async function recordBegun(world: FinalizableCluster, version: string): Promise<void> {
   const { s3, place } = (await world.read()).records;
   const journal = new S3FinalizationJournal(s3, place);
@@ -44,7 +44,7 @@ async function statusOf(cluster: ManagedCluster): Promise<RunStatus['finalizatio
   return answers[0]?.finalization;
 }
 
-/** The cluster, aimed at an image of the simulation. */
+/** Opens the cluster with one of the simulation's images as the rollout target. */
 async function aimedAt(world: FinalizableCluster, image: '1' | '2'): Promise<ManagedCluster> {
   const { image: wanted, serviceVersion } = world.scenario.release(image);
   const target = adoptedTarget(world.session, { image: wanted, serviceVersion });
@@ -192,7 +192,7 @@ test.each(['before', 'after'])('a finalization that was killed %s the change is 
   const world = await pending();
   await recordBegun(world, world.version);
   if (when === 'after') world.service.format = world.version;
-  // A partly applied change may be reported as unsafe.
+  // The service may report a partly applied finalization as an unsafe setting, which must not block resuming it.
   world.service.unsafe = [arbiter];
   expect(await statusOf(await world.read())).toMatchObject({ state: 'unfinished', by: 'ada' });
   expect(await world.finalize()).toBe(0);

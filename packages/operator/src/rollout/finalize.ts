@@ -25,10 +25,10 @@ import { describeRun } from './next-action.js';
 /** The default time for the change to reach every member (ms). Afterwards the command stops, and can be run again. */
 const deadlineMs = 300_000;
 
-/** The time for one request (ms): less than a lease that was just renewed lasts. */
+/** The timeout of one request (ms), shorter than the lease so that the request ends while the lease is held. */
 const callMs = 30_000;
 
-/** The polling interval grows with the time waited, within these bounds (ms). The longest is less than a lease lasts. */
+/** The polling interval (ms) is a share of the time waited so far, within these bounds. The upper bound is shorter than the lease. */
 const pollMs = { least: 1_000, most: 15_000, share: 1 / 300 } as const;
 
 /** A cluster with open connections to its members. */
@@ -40,7 +40,7 @@ interface Finalizing extends Pick<ManagedCluster, 'records' | 'runner'> {
 /** The state of a cluster that may be finalized. */
 interface Assessment {
   readonly last: RunSeen;
-  /** The version of every member. */
+  /** The service version that every member runs. */
   readonly serviceVersion: string;
   readonly pending: PendingFinalization | null;
   /** The unfinished finalization of this version. */
@@ -114,7 +114,7 @@ async function assess(finalizing: Finalizing): Promise<Assessment> {
   const pending = finalization.pending(seen);
   const blockers = [
     ...memberBlockers(seen, members.connection.nodes, (await members.deployedVersion()) ?? serviceVersion),
-    // A partly applied finalization may itself be reported as unsafe.
+    // Unsafe settings block only a new finalization, because a partly applied one may itself be reported as unsafe.
     ...(pending === null || resumed !== null ? [] : unsafeSettings(seen)),
   ];
   if (blockers.length === 0)
@@ -136,7 +136,10 @@ function refuseUnfinishedRun({ runner }: Pick<Finalizing, 'runner'>, last: RunSe
   throw CommandFailed.of('under-way', 4, `${describeRun(run)} is under way.`, runner.hints.other('status'));
 }
 
-/** Safety rule: a service may accept the change without waiting for all members, which cuts off one that runs another version. */
+/**
+ * Lists the members that are unhealthy or run another version. Safety rule: a service may finalize without waiting for all members, which
+ * would cut off one that runs another version.
+ */
 function memberBlockers(seen: ServiceSeen, nodes: readonly string[], version: string): readonly Blocker[] {
   return nodes.flatMap((node): readonly Blocker[] => {
     const answer = seen.members.find((member) => member.node === node)?.answer;
@@ -172,7 +175,10 @@ function underLease(
   return withLease(lease, who, ({ still }) => work(still));
 }
 
-/** Safety rule: the cluster is assessed again, because the confirmation prompt may have been open for hours. */
+/**
+ * Performs the finalization under the lease. Safety rule: the cluster is checked again first, because the confirmation prompt may have been
+ * open for hours.
+ */
 async function carryOut(
   finalizing: Finalizing,
   shown: Assessment,
@@ -198,12 +204,13 @@ async function carryOut(
     await record({ ...obsolete, kind: 'abandoned', because: `the members run ${serviceVersion}` });
   if (target === undefined) return;
   if (resumed === null) await record({ kind: 'begun', target, serviceVersion });
-  // Safety rule: a run that was planned before the entry above existed must not begin once the lease is free.
+  // Safety rule: rewriting the current-run pointer invalidates any run that was planned before this finalization was recorded, so that it
+  // cannot begin once the lease is free.
   if ((await new S3CurrentRun(records.s3, records.place).fence(last.pointer, runner.holder)) === 'taken')
     throw changedMeanwhile('other-plan', 3, finalizing);
   const end = await applyAndVerify(finalizing, { target, serviceVersion }, still);
   if (end.kind === 'verified') return record({ kind: 'finished', target, serviceVersion });
-  // Only if no earlier request can have had an effect is a rollback still safe.
+  // A refused finalization is abandoned, which allows a rollback again, only if no earlier request can have had an effect.
   if (end.kind === 'refused' && resumed === null) {
     await record({ kind: 'abandoned', target, serviceVersion, because: end.because });
     throw CommandFailed.of('call-refused', 4, `The service refused to finalize: ${end.because}`);
@@ -221,7 +228,7 @@ function changedMeanwhile(reason: Reason, code: ExitCode, { runner }: Finalizing
   );
 }
 
-/** `refused`: the first request was refused, so nothing was changed. */
+/** The result of requesting the finalization. `refused` means that the first request was refused, so nothing was changed. */
 type End =
   | { readonly kind: 'verified' }
   | { readonly kind: 'refused' | 'unfinished'; readonly because: string };

@@ -23,7 +23,7 @@ export async function withInitialization(
   return end;
 }
 
-/** Null after a success, or else the last error. */
+/** Retries `attempt` until it succeeds or `over` aborts. Returns null after a success, or else the last error. */
 async function repeat(attempt: () => Promise<void>, over: AbortSignal): Promise<string | null> {
   for (;;) {
     const problem = await attempt().then(() => null, errorMessage);

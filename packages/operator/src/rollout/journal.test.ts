@@ -12,7 +12,7 @@ const entry = (seq: number, fact: Entry['fact']): Entry => ({
 const attached = (seq: number): Entry => entry(seq, { kind: 'runner-attached', epoch: 1 });
 const finished = (seq: number): Entry => entry(seq, { kind: 'finished', outcome: 'done', left: [] });
 
-/** Follows a journal that grows by one list of entries at every pause. */
+/** Runs `journal --follow` on a fake journal that gains the next list of entries at every poll. */
 async function follow(
   growth: readonly (readonly Entry[])[],
   { follow: isFollowed = true, json = false, stopsAfter = Infinity } = {},

@@ -13,7 +13,7 @@ const followMs = 1_000;
 
 /** The options of `journal`. */
 export interface JournalOptions {
-  /** Default: the current or last run. */
+  /** The name of the run to print. Default: the current or last run. */
   readonly run?: string;
   readonly follow?: true;
   readonly json?: true;
@@ -49,7 +49,7 @@ export async function journal(
       pause: () => sleep(followMs, undefined, { signal: first }).catch(() => undefined),
     },
   );
-  // Not with `--json`, whose lines are all entries of the run.
+  // The run's finalizations are appended only to the text output, because every line of `--json` must be a journal entry.
   if (json !== true)
     for (const entry of (await readFinalizations(records)).entries)
       if (entry.run === run) print(finalizationLine(entry));

@@ -7,22 +7,25 @@ export interface LocalSnapshot {
   readonly path: string;
   /** The hash of the plan whose run saved it. */
   readonly plan: string;
-  /** Milliseconds since the epoch. */
+  /** When the snapshot was saved, in milliseconds since the epoch. */
   readonly savedAt: number;
   readonly bytes: number;
-  /** `undated`: its run has not ended, or an earlier version of Moult saved it. `partial`: its download has not ended. */
+  /**
+   * The file's state. Its name gets a date when its run ends; `undated` means that the run is unfinished, or an earlier Moult version saved
+   * it. `partial` is an unfinished download.
+   */
   readonly kind: 'dated' | 'partial' | 'undated';
-  /** The name that the service's driver gave it: `PLAN-NODE.SUFFIX`. */
+  /** The file name that the service's driver chose: `PLAN-NODE.SUFFIX`. */
   readonly name: string;
 }
 
-/** Enough to keep the data from before an upgrade through its rollback and a repair. */
+/** The number of runs whose snapshots are kept: enough for the data from before an upgrade to survive its rollback and a repair. */
 const keptRuns = 3;
 
-/** As long as volume snapshots are kept. */
+/** How long local snapshots are kept (ms): two weeks, like volume snapshots. */
 export const keptMs: number = 14 * 86_400_000;
 
-/** A download that has written nothing for this long belongs to a killed command. */
+/** A partial download that has not grown for this long (ms) belongs to a killed command. */
 const abandonedMs = 3_600_000;
 
 const fileName = /^(\d{8}T\d{6}Z-)?(([0-9a-f]{64})-[\w.-]+\.\w+?(\.partial-\d+)?)$/;
@@ -73,8 +76,8 @@ export function describeLocalSnapshot({ path, bytes }: LocalSnapshot): string {
 }
 
 /**
- * Says where the snapshots are after a run. If the run has finished, it first dates them and deletes all but a few: a run that will be
- * resumed finds its snapshots by name. Never rejects, because the run's result does not depend on this.
+ * Prints where the local snapshots are after a run. If the run has finished, it first adds the date to their names and deletes all but a
+ * few; an unfinished run needs the original names to resume. Never rejects, because the run's result does not depend on this.
  */
 export async function settleLocalSnapshots(
   clusterFolder: string,
@@ -90,11 +93,14 @@ export async function settleLocalSnapshots(
   }
 }
 
-/** Safety rule: a run's first snapshot is kept, because only that one predates every new node. The newest loses the fewest writes. */
+/**
+ * Deletes old snapshots, and adds the date to the names of the rest. Safety rule: each recent run's first snapshot is kept, because only
+ * that one predates every new node. The newest is kept too, because it loses the fewest writes.
+ */
 async function pruneAndDate(clusterFolder: string): Promise<void> {
   const all = await listLocalSnapshots(clusterFolder);
   const complete = all.filter(({ kind }) => kind !== 'partial');
-  // Snapshots of one plan that are dated already belong to an earlier run.
+  // Finds the first snapshot of each run. One plan may have had two runs: its already dated snapshots belong to the earlier one.
   const firsts = complete.filter(
     ({ plan, kind }, at) => complete[at - 1]?.plan !== plan || complete[at - 1]?.kind !== kind,
   );

@@ -40,17 +40,20 @@ export interface ManagedCluster {
   check(request: RolloutRequest): Promise<Target | null>;
   /** Makes the changes that precede a run. If it returns another target than the checked one, the nodes are planned again. */
   prepare(checked: CheckedRollout | null): Promise<Target>;
-  /** The same cluster, aimed at the image from before the last upgrade. Rejects if there is none. */
+  /** Returns this cluster with the image from before the last upgrade as its target. Rejects if there is no such image. */
   previous(): Promise<ManagedCluster>;
   /** Reads the cluster again and rolls it back, unless that would discard writes. Absent if this command must not roll back. */
   readonly rollBack?: (() => Promise<ExitCode>) | undefined;
-  /** The nodes, for continuing an unfinished run. */
+  /** Returns the deployment on which an unfinished run continues. */
   resume(record: RunRecord): Promise<Deployment>;
   /** Rejects if aborting the unfinished run would leave a node without a way to recover. */
   checkAbort?(): Promise<void>;
   /** For `status`: prints the members. Returns the fields to add to the JSON result. */
   describe(): Promise<Described>;
-  /** Null if the service's upgrades need no finalization, or there is no cluster. Opens no connection. */
+  /**
+   * Returns the service's finalizer without opening a connection. Null if the service's upgrades need no finalization, or there is no
+   * cluster.
+   */
   finalizer(): Promise<Finalizer | null>;
 }
 
@@ -81,7 +84,7 @@ export interface Members {
   readonly clock: Clock;
   /** Observes every member. While one is unhealthy, it tries at most `maxObservations` times. Default: a few times. */
   observe(maxObservations?: number): Promise<ServiceSeen>;
-  /** Reads the version that a replacement node would run. Null if Moult launches no instances for the cluster. */
+  /** Reads the service version that a replacement node would run. Null for an adopted cluster, where Moult launches no instances. */
   deployedVersion(): Promise<string | null>;
 }
 
@@ -97,7 +100,7 @@ export interface Runner {
   readonly writeProbe: 'on' | 'off';
   /** Whether each run ends with a report. */
   readonly report: 'on' | 'off';
-  /** Absent if no checks are configured. */
+  /** The configured hooks, alarms, approval and maintenance windows; absent if there are none. */
   readonly checks?: CheckSetup;
   readonly onEvent?: ((event: RunEvent) => void) | undefined;
 }
@@ -105,11 +108,11 @@ export interface Runner {
 /** The input of a plan, apart from the target. */
 export interface RolloutRequest {
   readonly intent: Intent;
-  /** The run that the new one follows. If another begins meanwhile, the new one does not. */
+  /** The last run when the plan was made. If another run begins meanwhile, the new one is refused. */
   readonly last: RunSeen;
-  /** Further cautions for the plan, and so for the journal. */
+  /** Additional warnings to include in the plan, which the journal records. */
   readonly cautions?: readonly string[];
-  /** How often to observe at most while a member is unhealthy. Default: a few times. */
+  /** The maximum number of observations while a member is unhealthy. Default: a few. */
   readonly maxObservations?: number;
   /** The only nodes to replace. */
   readonly only?: Selection;
@@ -124,7 +127,7 @@ export type PlannedRollout = { readonly seen: Observation } & (
       readonly kind: 'nothing-to-do';
       readonly because: readonly string[];
       readonly cautions: readonly string[];
-      /** The refusals that would apply if there were something to do. They are among the cautions too. */
+      /** The refusals that would apply if any node needed replacing. They also appear in `cautions`. */
       readonly refusals: readonly Refusal[];
     }
 );
@@ -140,7 +143,7 @@ export interface Preview {
   readonly hasChanges: boolean;
   /** Fields for the JSON result. */
   readonly result: object;
-  /** Null if the nodes cannot be planned yet. */
+  /** The target for planning the nodes; null if they cannot be planned yet. */
   readonly target: Target | null;
 }
 
@@ -164,19 +167,19 @@ export interface Target {
 /** The connections of one run. */
 interface RunConnections {
   readonly ports: Ports;
-  /** Absent if the service lacks the capability `keyValue`. */
+  /** Opens a client for test writes on a node. Absent if the service lacks the capability `keyValue`. */
   readonly writer: ((node: string) => Promise<Pick<KeyValueClient, 'delete' | 'write'>>) | undefined;
-  /** Absent if the members of a new cluster join each other by themselves. */
+  /** Joins the members of a new cluster. Absent if they join each other by themselves. */
   readonly initialize?: (() => Promise<void>) | undefined;
 }
 
 /** The nodes that a run works on. */
 export interface Deployment {
-  /** Connects to the nodes for the duration of `work`, with whatever has to surround a run. */
+  /** Connects to the nodes for the duration of `work`, and does the setup and cleanup around a run, such as suspending Auto Scaling. */
   execute(run: string, plan: Plan, work: (connections: RunConnections) => Promise<RunEnd>): Promise<RunEnd>;
-  /** After a completed run: its target, and the infrastructure changes still pending (null without Terraform). */
+  /** Plans again after a completed run. Returns the run's target and the Terraform changes that are still pending (null without Terraform). */
   recheck(plan: Plan): Promise<{ readonly target: Target; readonly pending: readonly string[] | null }>;
-  /** The last steps after a completed run. */
+  /** Performs the final steps after a completed run, such as enabling authentication or pruning snapshots. */
   finish(plan: Plan, last: RunSeen): Promise<void>;
   readonly report: ReportSource;
 }

@@ -10,7 +10,7 @@ export function observerOf(
   service: ServiceDefinition,
   connection: ClusterConnection,
 ): Pick<ServiceDriver, 'look'> {
-  // An observation applies no rules and saves no snapshot, so placeholders serve.
+  // A driver that only observes gets placeholder rules and a placeholder snapshot folder, because observing uses neither.
   return (
     service.observer?.(connection) ??
     service.driver({ connection, rules: service.rules(noMembersSeen, ''), snapshots: tmpdir() })
@@ -21,7 +21,7 @@ export function observerOf(
 export interface ClusterValues {
   /** Writes through the first member that accepts all values. Rejects with the first member's error if none does. */
   write(values: ReadonlyMap<string, string>): Promise<void>;
-  /** `KEY on NODE` for each value that a member's own copy lacks. */
+  /** Returns `KEY on NODE` for each value that is missing from a member's local data. */
   missing(values: ReadonlyMap<string, string>): Promise<readonly string[]>;
 }
 

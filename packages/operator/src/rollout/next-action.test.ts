@@ -45,7 +45,7 @@ const v2 = (command: string): string => `ENV=prod npx nx run infra-v2:${command}
 const v1 = (command: string): string => `ENV=prod npx nx run infra-v1:${command}`;
 const because = '-- --because "…"';
 
-/** An action, or the next command of a refusal. */
+/** The expected result: the name of an action, or for a refusal the command that it suggests. */
 type Expected = string | readonly [next: string | undefined];
 
 const table: readonly (readonly [ActionCommand, Situation, Expected])[] = [

@@ -41,7 +41,7 @@ export type ActionCommand = keyof Actions;
 
 /** The release and the environment of a command. */
 export interface CommandContext extends RecoveryContext {
-  /** Name of the release before, if there is one. */
+  /** The name of the previous release, if there is one. */
   readonly previous: string | undefined;
   /** Whether the last run records an image for a rollback to return to. */
   readonly hasRollbackImage?: boolean;
@@ -124,7 +124,7 @@ function upgrade(situation: Known, context: CommandContext): Actions['upgrade'] 
   return isOurs ? { kind: 'resume', record: situation.record } : underWay(situation.record, context);
 }
 
-/** A repair may follow any run that has ended, whatever the nodes run. */
+/** Decides the action of `replace`. It is allowed after any run that has ended, whichever release the nodes run. */
 function replace(situation: Known, context: CommandContext): Actions['replace'] | RefusedAction {
   if (!isOngoing(situation)) {
     const because = `There is no cluster in ${context.environment} to repair.`;
@@ -172,13 +172,13 @@ function rollback(situation: Known, context: CommandContext): Actions['rollback'
     );
   }
   if (isOngoing(situation)) return rollbackDuring(situation, context);
-  // An unfinished creation has no previous release.
+  // An aborted creation cannot be rolled back, because the cluster ran no earlier release.
   if (situation.kind === 'aborted-incomplete' && isMaking(situation.record))
     return leftOut(situation, context);
   return { kind: 'roll' };
 }
 
-/** The refusal of a rollback that has nowhere to go. */
+/** The refusal of a rollback when there is no previous release or image to return to. */
 export function firstRelease(release: string): RefusedAction {
   return refused(
     'first-release',
@@ -195,7 +195,7 @@ function rollbackDuring(situation: OngoingRun, context: CommandContext): Actions
   }
   const isOurs = record.release === context.release && record.intent !== 'create';
   if (!isOurs) return underWay(record, context);
-  // A live runner is paused at a safe point, never overtaken.
+  // A run whose process is still alive must be paused first, so that it stops at a safe point.
   if (situation.kind === 'under-way' && situation.runnerGone !== true) {
     return refused(
       'under-way',
@@ -225,7 +225,7 @@ function control(
 ): Actions['resume'] | RefusedAction {
   if (!isOngoing(situation)) return noRun(kind, context);
   const { record } = situation;
-  // The run goes to a release that this command does not hold.
+  // Refuses if the run targets a release other than this command's or the previous one, and suggests that release's command.
   if (record.release !== context.release && record.release !== context.previous) {
     return refused(
       'under-way',
@@ -233,12 +233,13 @@ function control(
       context.typed.by(record.release, kind, reasonPlaceholder),
     );
   }
-  // A run whose runner died is not paused, and an abort cannot be revoked, so there is nothing to record.
+  // Nothing is written to the journal if the run is already aborting, which cannot be revoked, or if a resumed run was never paused because
+  // its process died.
   const isRecorded = situation.kind === 'aborting' || (kind === 'resume' && situation.kind === 'under-way');
   return { kind: isRecorded ? 'resume' : 'record-and-resume', record: situation.record };
 }
 
-/** No instance exists, and no run is under way. */
+/** Whether the cluster has no instances and no run in progress. */
 function isBare(
   situation: Known,
 ): situation is Extract<Known, { readonly kind: 'nothing-yet' | 'stack-unfinished' | 'no-machines' }> {
@@ -263,7 +264,7 @@ function underWay(record: RunRecord, context: CommandContext): RefusedAction {
   return refused('under-way', `${describeRun(record)} is under way.`, continueCommand(record, context));
 }
 
-/** The nodes that an aborted run left out are restored first. */
+/** The refusal while an aborted run has left nodes out of service. It suggests the command that restores them. */
 function leftOut(
   { record, left }: Extract<Known, { readonly kind: 'aborted-incomplete' }>,
   context: CommandContext,
@@ -275,7 +276,7 @@ function leftOut(
 /** The command that continues a run. */
 function continueCommand({ intent, release }: RunRecord, { previous, typed }: CommandContext): string {
   if (intent === 'rollback') {
-    // A rollback targets the previous release, but is run as a command of the release that it leaves.
+    // A rollback targets the previous release, but is run as a command of the newer release that it rolls back from.
     return previous === release ? typed.other('rollback') : typed.by(release, 'resume', reasonPlaceholder);
   }
   return typed.by(release, intent === 'heal' ? 'create' : intent === 'scale' ? 'upgrade' : intent);

@@ -13,7 +13,7 @@ beforeEach(async () => {
   looks = 0;
 });
 
-/** The same cluster, whose members are unreachable for the first `shut` observations. */
+/** Fake ports for a cluster whose members are unreachable for the first `shut` observations. */
 function portsOpenAfter(shut: number, observation: Observation = seen): LookPorts {
   return {
     clock: { now: () => 0, sleep: () => Promise.resolve() },

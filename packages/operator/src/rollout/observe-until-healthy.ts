@@ -1,8 +1,8 @@
 import { gather, type LookPorts, type Observation, type Release } from '@moult/rolling-upgrade';
 
 /**
- * Four observations take about ten seconds on a busy host, where an SSH login can outlast one observation and a briefly starved member reports itself
- * unhealthy. With fewer, plans would be refused for healthy clusters.
+ * How often a cluster is observed before a member counts as unhealthy. On a busy host, an SSH login can outlast one observation and a
+ * member may briefly report itself unhealthy; with fewer than four (about ten seconds), plans for healthy clusters would be refused.
  */
 const defaultObservations = 4;
 

@@ -79,7 +79,10 @@ export async function checkRollout(
   return target === null ? null : { target, planned: await planRollout(target, request) };
 }
 
-/** The default bake time grows to the service's minimum. Any other value is left to be refused. */
+/**
+ * Raises the default bake time to the service's minimum. A bake time that the user set is unchanged, so the planner refuses it if it is too
+ * short.
+ */
 function withDefaultBake({ release, rules }: Pick<PlanRequest, 'release' | 'rules'>): Release {
   const { settings } = release;
   if (settings.bakeMs !== defaultSettings.bakeMs) return release;

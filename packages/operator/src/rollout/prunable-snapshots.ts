@@ -1,6 +1,6 @@
 import type { KeptSnapshot } from '@moult/aws';
 
-/** The expired snapshots. Those of an unfinished plan are kept, because a run may be stopped for longer than they last. Pure. */
+/** Returns the expired snapshots, except those of an unfinished run, which may stay paused beyond their expiry. Pure. */
 export function prunableSnapshots(
   snapshots: readonly KeptSnapshot[],
   now: number,

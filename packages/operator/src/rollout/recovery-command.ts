@@ -24,6 +24,6 @@ export function recoveryCommand(
   // A rollback within one release records its own target, so running it again continues it.
   if (intent !== 'rollback' || from !== undefined) return typed.by(release, 'rollback');
   if (finishRollback !== undefined) return finishRollback(release);
-  // A rollback to the previous release is a command of the release that it leaves.
+  // A rollback to the previous release is run as a command of the newer release that it rolls back from.
   return context.release === release ? typed.by(release, 'upgrade') : typed.other('rollback');
 }

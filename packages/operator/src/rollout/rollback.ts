@@ -23,7 +23,7 @@ export async function rollBackCluster(
   const back = await cluster.previous();
   if (action.kind === 'roll') return rollOut(back, { intent: 'rollback', last }, confirm);
   const { record, abort } = action;
-  // This opens SSH to the nodes, which the checks need.
+  // Prepares the stopped run's deployment first, because that opens SSH to the nodes, which the checks below need.
   const deployment = await cluster.resume(record);
   if (abort === 'to-record') await cluster.checkAbort?.();
   await checkBeforeAbort(back, confirm);
@@ -37,7 +37,7 @@ export async function rollBackCluster(
 /** Refusals that an abort can remove: it brings the current node back and restores the service's settings. */
 const curedByAbort: readonly Reason[] = ['unhealthy-beyond-tolerance', 'zone-lost', 'unsafe-setting'];
 
-/** Safety rule: a refused rollback leaves the stopped run as it is, so that it can still be resumed. */
+/** Checks that the rollback is possible before the stopped run is aborted. Safety rule: a refused rollback leaves that run resumable. */
 async function checkBeforeAbort(back: ManagedCluster, confirm: Confirm): Promise<void> {
   const checked = await checkRollout(back, { intent: 'rollback', last: back.last }).catch(
     (error: unknown) => {

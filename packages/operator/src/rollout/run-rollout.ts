@@ -19,9 +19,9 @@ import { verifyConverged } from './verify-converged.js';
 interface NewRollout {
   readonly target: Target;
   readonly planned: Extract<PlannedRollout, { readonly kind: 'planned' }>;
-  /** If another run has begun since this one was read, the new run does not. */
+  /** The last run when the plan was made. If another run has begun since, the new one is refused. */
   readonly last: RunSeen;
-  /** Without it, a plan that discards writes is refused. */
+  /** The confirmation prompt for a plan that discards writes. If omitted, such a plan is refused. */
   readonly confirm?: Confirm | undefined;
 }
 

@@ -31,7 +31,7 @@ const at = (phase: Phase): Pick<SituationFacts, 'pointer' | 'progress'> => ({
   progress: { ...begun, phase },
 });
 const nobody = { pointer: { record: null, etag: null }, progress: nothingYet };
-/** The pointer was moved, and the first entry of the journal never came. */
+/** A run that was registered as current, but whose first journal entry was never written. */
 const neverBegan = { pointer: { record, etag: 'x' }, progress: nothingYet };
 const halt = { subject: 'consul-1', step: 'prove' } as Halt;
 const over = (outcome: 'done' | 'aborted', ...left: string[]): Phase => ({ kind: 'finished', outcome, left });

@@ -11,7 +11,7 @@ export interface SituationFacts extends LastRun {
     readonly description: { readonly release: string } | null;
     readonly ids: ReadonlySet<string>;
   } | null;
-  /** `release` is undefined if the instance has no such tag. */
+  /** The cluster's instances, each with its release tag, if it has one. */
   readonly instances: readonly { readonly id: string; readonly release: string | undefined }[];
   readonly runnerGone?: boolean;
 }
@@ -33,7 +33,10 @@ export type Situation =
   | { readonly kind: 'stack-lost'; readonly instances: readonly string[]; readonly record: RunRecord | null }
   /** The stack exists without instances. */
   | { readonly kind: 'no-machines' }
-  /** No run is under way. `releases` launched the instances; Terraform was last applied for `applied`. */
+  /**
+   * The cluster exists and no run is in progress. `releases` are those that the instances were launched with; `applied` is the one that
+   * Terraform last applied.
+   */
   | { readonly kind: 'created'; readonly applied: string; readonly releases: readonly string[] }
   /** The last run was aborted with nodes out of the quorum. */
   | { readonly kind: 'aborted-incomplete'; readonly record: RunRecord; readonly left: readonly string[] }
@@ -54,7 +57,7 @@ export function situationOf(facts: SituationFacts): Situation {
     return { kind: state === null || state.ids.size === 0 ? 'nothing-yet' : 'stack-unfinished' };
   }
   if (record === null && instances.length === 0) return { kind: 'no-machines' };
-  // The instances' tags count, because Terraform may be ahead of them.
+  // The running releases come from the instances' tags, because Terraform may already have applied a newer one.
   const applied = state.description.release;
   const releases = [...new Set(instances.map(({ release }) => release ?? applied))].sort();
   return runSituation(facts, runnerGone) ?? { kind: 'created', applied, releases };

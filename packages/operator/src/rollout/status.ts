@@ -15,7 +15,7 @@ export interface RunStatus {
   readonly run: RunSeen['pointer']['record'];
   readonly phase: Progress['phase'] | null;
   readonly runner: Progress['runner'];
-  /** Absent if the service's upgrades need no finalization. */
+  /** The state of the last upgrade's finalization; absent if the service needs none. */
   readonly finalization?: FinalizationStatus;
 }
 
@@ -42,7 +42,10 @@ export async function clusterStatus<Details extends Described>(
   return 0;
 }
 
-/** The last lines of a status: what is wrong with the nodes now, and the next command. An unfinished run has printed its own. Pure. */
+/**
+ * Returns the last lines of `status`: the nodes' problems and the next command. Empty during an unfinished run, whose own status has the
+ * next command. Pure.
+ */
 export function repairLines(
   situation: Situation,
   context: Parameters<typeof situationLines>[1],
@@ -117,7 +120,7 @@ function goneRunnerLines(
 export function runLines(seen: RunSeen, typed: CommandHints): readonly string[] {
   const { progress, pointer } = seen;
   const { record } = pointer;
-  // A pointer whose journal is empty names a run that never began.
+  // A run with an empty journal never began, so it counts as no run.
   if (record === null || progress.plan === null) return ['no run is on record here'];
   const what = `${record.intent} to ${record.release}, begun ${record.since} by ${record.by}`;
   if (runUnderWay(seen) === null) {

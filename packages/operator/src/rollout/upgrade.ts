@@ -24,7 +24,7 @@ export async function rollOut(
   confirm?: Confirm,
 ): Promise<ExitCode> {
   const { say, hints } = cluster.runner;
-  // A finalization that begins after this read fences the run pointer in `request.last`.
+  // One read is enough: a finalization that begins later rewrites the current-run pointer, which prevents this run from beginning.
   const finalizations = await readFinalizations(cluster.records);
   const checked = await checkRollout(cluster, request);
   refuseVersionChange(finalizations, checked?.planned, hints);

@@ -4,7 +4,10 @@ import type { RunSeen } from './current-run.js';
 import type { Deployment, Runner } from './managed-cluster.js';
 import { planRollout } from './plan-rollout.js';
 
-/** Every member was healthy when the run ended. One that is not a moment later gets at least half a minute. */
+/**
+ * How often the final check observes a member that has become unhealthy since the run ended, which gives it at least half a minute to
+ * recover.
+ */
 const maxObservations = 30;
 
 /**
@@ -39,7 +42,7 @@ export async function verifyConverged(
   );
 }
 
-/** Exit code 4 would say that nothing was changed. */
+/** Converts a refusal (exit code 4) by the final check into exit code 3, because 4 would claim that nothing was changed. */
 function asNotConverged(error: unknown): never {
   if (!(error instanceof CommandFailed) || error.exitCode !== 4) throw error;
   const sentences = ['The run has finished, but the final check failed.', ...error.sentences];

@@ -3,9 +3,9 @@ import { WriteTrial, type WritingClient } from '@moult/member-probe';
 import type { KeyValueClient } from '@moult/service';
 import { lineOnChange, writesSummaryLine, type WritesSaid } from './writes-line.js';
 
-/** Two writes per second detect a gap of half a second, and add negligible load (ms). */
+/** The interval between test writes (ms). Two writes per second detect a gap of half a second, and add negligible load. */
 const everyMs = 500;
-/** A slower write counts as failed (ms). */
+/** The timeout of a test write (ms). A slower one counts as failed. */
 const deadlineMs = 1_000;
 const key = 'moult/watch/upgrade';
 
@@ -49,7 +49,7 @@ async function writeUntil(over: AbortSignal, trial: WriteTrial, say: (line: stri
   try {
     while (!over.aborted) {
       const next = performance.now() + everyMs;
-      // Rejects only when the work has ended; failed writes are counted instead.
+      // `once` rejects only when it is aborted because the work has ended. It counts failed writes instead of throwing.
       await trial.once(deadlineMs, over).catch(() => undefined);
       await sleep(Math.max(0, next - performance.now()), undefined, { signal: over }).catch(() => undefined);
     }

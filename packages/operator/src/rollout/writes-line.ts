@@ -4,7 +4,7 @@ import { secondsText } from '@moult/rolling-upgrade';
 /** The write availability that was last reported. */
 export type WritesSaid = 'nothing' | 'taken' | 'not-taken';
 
-/** A gap in acknowledged writes is reported above this (ms), which exceeds the delay that one failing member causes. */
+/** A gap between acknowledged writes is reported if it is longer than this (ms). One failing member causes a shorter delay. */
 const reportedGapMs = 2_500;
 
 /** A line for when the cluster stops or resumes accepting writes. Pure. */

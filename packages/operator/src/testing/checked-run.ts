@@ -10,7 +10,7 @@ export class CheckedRun {
   #plan: Plan | null = null;
   #running: RunningCheck | null = null;
 
-  /** Runs one runner. The first one plans the upgrade with its checks. */
+  /** Runs the upgrade until it ends or pauses, as one command would. The first call also plans the upgrade with these checks. */
   async run(checks: readonly Check[]): Promise<Ended> {
     const { scenario } = this;
     const plan = (this.#plan ??= await this.#planned(checks));

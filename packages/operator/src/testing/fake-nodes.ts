@@ -69,7 +69,7 @@ export function fakeNodes({ lost, isFull = false, release = description.release 
   };
 }
 
-/** Replaces every SSH pool until the current test ends, because a leased session opens its own. */
+/** Fakes every SSH pool until the current test ends. It patches the prototype, because a session under the lease creates its own pool. */
 function fakeSsh(answer: (instance: string, command: string, script: string) => object): void {
   const open = (instance: string) =>
     Promise.resolve({

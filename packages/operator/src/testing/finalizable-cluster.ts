@@ -15,9 +15,9 @@ import { adoptable } from './adopted-account.js';
 interface TestService {
   /** The version that the data is finalized to. */
   format: string;
-  /** The target of every request. */
+  /** The target version of every finalization request so far. */
   readonly requests: string[];
-  /** Handles a request. Default: it is carried out. */
+  /** Handles a finalization request. By default, the request succeeds. */
   onRequest: (target: string) => Promise<Outcome>;
   deadlineMs: number;
   /** Overrides in the answer of `kv-2`. */

@@ -8,7 +8,7 @@ export class MemoryScalingGroup {
   readonly cloud: CloudAccess;
   healthCheckType = 'EC2';
   graceSeconds = 0;
-  /** The status of its latest instance refresh; `denied` refuses the call. */
+  /** The status of the group's latest instance refresh; `denied` makes the API call fail with AccessDenied. */
   refresh = 'Successful';
   isDeleted = false;
   readonly #name: string;

@@ -5,7 +5,7 @@ import { account, description, testSession } from './test-session.js';
 
 /** An AWS request that is not a read. */
 interface RecordedWrite {
-  /** Without the suffix `Command`, such as `DeleteVolume`. */
+  /** The API action, without the suffix `Command`, such as `DeleteVolume`. */
   readonly name: string;
   readonly input: unknown;
 }

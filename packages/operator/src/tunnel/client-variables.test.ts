@@ -29,7 +29,7 @@ test('with authentication, etcdctl gets the operator user, whose password is in 
   const people = new Map([...root, ['operator-password', 'keys alone']]);
   for (const [known, user, password] of [
     [people, 'operator', 'keys alone'],
-    // A cluster from before the operator user existed.
+    // The second case is an older cluster that has only the root user.
     [root, 'root', 'everything'],
   ] as const) {
     const settings = etcdDefinition.client?.settings(members, known);
@@ -67,7 +67,7 @@ test('with ACLs, consul gets the read-only token from a file', () => {
   expect(programVariables(settings, '/tmp/x')).toMatchObject({ CONSUL_HTTP_TOKEN: 'read everything' });
 });
 
-// Safety rule: printed text stays in a terminal's scrollback, and in any file that it is redirected to.
+// Safety rule: a password is never printed, because it would stay in the terminal's scrollback and in any redirected output.
 test('a password that only a variable can hold is read by the shell from its file', () => {
   const variables = { ETCDCTL_PASSWORD: { file: 'password', as: 'text' } } as const;
   const settings = { variables, files: { password: 'secret' } };

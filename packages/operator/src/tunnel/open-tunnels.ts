@@ -19,7 +19,7 @@ export async function openTunnels(
   let said = '';
   const failed = (error: unknown): void => {
     const line = errorMessage(error);
-    // A client that knows all members fails over by itself.
+    // No error is printed if the client has a port for each member, because it fails over by itself.
     if (addresses === 'each' || line === said) return;
     said = line;
     say(line);
@@ -37,7 +37,7 @@ export async function openTunnels(
 
 /** A forwarded loopback port. */
 interface Listener extends AsyncDisposable {
-  /** `127.0.0.1:PORT`. */
+  /** The local address, as `127.0.0.1:PORT`. */
   readonly address: string;
 }
 
@@ -74,7 +74,8 @@ async function join(socket: Socket, dial: Dial): Promise<void> {
   }
   socket.pipe(member).pipe(socket);
   socket.once('close', () => member.destroy());
-  // After a clean close, data may still be on its way to the client.
+  // The client's socket is destroyed only if the member's side broke off, because after a clean close data may still be on its way to the
+  // client.
   member.once('close', () => {
     if (!socket.writableEnded) socket.destroy();
   });

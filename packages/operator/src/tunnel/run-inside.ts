@@ -12,7 +12,7 @@ export async function runInside(
 ): Promise<number> {
   const child = spawn(program, args, { stdio: 'inherit', env: environment });
   const pass = (signal: NodeJS.Signals): void => void child.kill(signal);
-  // The terminal sends Ctrl-C to the child directly.
+  // On a terminal, SIGINT is not forwarded, because the terminal already sends Ctrl-C to the child.
   const passed = process.stdin.isTTY
     ? (['SIGTERM', 'SIGHUP'] as const)
     : (['SIGINT', 'SIGTERM', 'SIGHUP'] as const);

@@ -15,7 +15,7 @@ export interface SecretFiles extends AsyncDisposable {
 export async function secretFiles(
   textsIn: (folder: string) => Readonly<Record<string, string>>,
 ): Promise<SecretFiles> {
-  // Created with mode 0700 (mkdtemp(3)).
+  // mkdtemp(3) creates the folder with mode 0700, so only its owner can open it.
   const folder = await mkdtemp(join(tmpdir(), 'moult-connect-'));
   const remove = (): void => rmSync(folder, { recursive: true, force: true });
   process.once('exit', remove);

@@ -23,7 +23,7 @@ export interface TunnelTarget {
 
 /** The options of `connect`. */
 export interface ConnectRequest {
-  /** A program and its arguments. If empty, the tunnel stays open until `stop` aborts. */
+  /** The program to run, and its arguments. If empty, the tunnel stays open until `stop` aborts. */
   readonly command: readonly string[];
   /** `shown` opens the service's web UI in the browser. */
   readonly page: 'shown' | 'left';
@@ -58,7 +58,7 @@ export async function withTunnel(
   }
   if (command.length > 0) {
     const variables = programVariables(settings, files.folder);
-    // Awaited: the tunnel closes when this returns.
+    // `return await` is required, because the tunnel closes when this function returns.
     return await runInside(command, { ...environment, ...variables });
   }
   if (page === 'shown') say('connected until Ctrl-C');

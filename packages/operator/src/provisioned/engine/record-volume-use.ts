@@ -3,7 +3,7 @@ import { errorMessage, type Outcome, type Plan, type Ports } from '@moult/rollin
 
 /**
  * Wraps a run's ports to tag each data volume with the image that uses it, for later repairs. A rebuilt node's volume is tagged only after
- * its old data is gone, because until then a volume restored from a snapshot must remain recognisable by its missing tag.
+ * its old data is gone, because until then a volume restored from a snapshot must remain recognisable by its copied tag.
  */
 export function withVolumeUse(ports: Ports, ec2: Clients['ec2Reads'], plan: Plan): Ports {
   const { belongings, rebuildMember } = ports;

@@ -43,7 +43,7 @@ interface TargetStack extends RunStack {
   readonly strategy: StrategyName;
   /** Set if Terraform is about to be applied. */
   readonly isUnapplied?: true;
-  /** An observation that was just made. Default: the nodes are observed anew. */
+  /** A fresh observation of the nodes to reuse. By default, they are observed again. */
   readonly observed?: Observation | null;
   /** Further warnings for the plan. */
   readonly cautions?: readonly string[];
@@ -101,7 +101,8 @@ export function stackDeployment(session: ClusterSession, stack: RunStack): Deplo
   const { description, before, changes = [] } = stack;
   return {
     execute: async (run, plan, work) => {
-      // While the run was stopped, the address of a node without an instance may have been released.
+      // A resumed run claims the service addresses again, because that of a node without an instance may have been released while the run
+      // was stopped.
       if (stack.isResumed === true)
         await holdServiceAddresses(session.clients.ec2Reads, description, session.typed);
       const { service } = release;
@@ -136,7 +137,7 @@ export function stackDeployment(session: ClusterSession, stack: RunStack): Deplo
       };
     },
     finish: async ({ intent, restart, excused, moves }) => {
-      // A volume that had no instance could not be grown before the run.
+      // Grows file systems again after the run, because a volume that had no instance could not be grown before.
       await growFileSystems(session, description, moves);
       if (intent !== 'create' && intent !== 'heal') return finishUpgrade(session, description);
       const isPartial = restart === 'members' || excused !== undefined;
@@ -181,6 +182,6 @@ export async function observeStack(
     ...(instanceType === undefined ? {} : { instanceType }),
     ...(network === undefined ? {} : { network }),
   };
-  // Awaited, because the connections close when the function returns.
+  // `return await` is required, because the SSH connections close when this function returns.
   return await observeCluster(session.clients, opened.eyes, release, maxObservations);
 }

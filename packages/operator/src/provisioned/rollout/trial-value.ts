@@ -3,7 +3,7 @@ import type { Clock } from '@moult/rolling-upgrade';
 import { lastAnswer } from '../../program/last-answer.js';
 import type { ClusterValues } from '../../rollout/members.js';
 
-/** Timeout (ms) for the members. On a busy host an SSH login takes seconds, and an election delays a write until it ends. */
+/** How long (ms) a test write or read is retried. On a busy host an SSH login takes seconds, and an election delays a write until it ends. */
 const limitMs = 45_000;
 
 /** Maximum delay between attempts (ms). */

@@ -118,7 +118,7 @@ function subnetsFor(
   const all = known.map((id) => id ?? others.shift());
   const ids = all.flatMap((id) => id ?? []);
   if (ids.length === 3 && others.length === 0 && config.cidr === undefined) return ids;
-  // Without data a volume may go anywhere in its zone.
+  // Volumes without data do not tie a node to its previous subnet, so the requested subnets are accepted.
   if (kept.hold === 'nothing' && asked !== undefined) return asked;
   const where = known.flatMap((id) => id ?? []).join(', ');
   throw CommandFailed.of(

@@ -4,7 +4,7 @@ import { CommandFailed } from '@moult/service';
 /** EC2's description of an instance type. `unknown` if the lookup failed. */
 export interface TypeSeen {
   readonly type: InstanceTypeFound | null | 'unknown';
-  /** Zones of the region that have it. */
+  /** The availability zones that offer the instance type. */
   readonly zones: readonly string[] | 'unknown';
 }
 
@@ -40,7 +40,7 @@ export function instanceTypeLookup(
 /** The requirements for a cluster's instances. */
 export interface InstanceTypeRequest {
   readonly name: string;
-  /** Null: the first three that are available and have the type. */
+  /** The requested zones; null for the first three that are available and offer the instance type. */
   readonly zones: readonly string[] | null;
   /** The image's architecture. Null if unknown. */
   readonly architecture: string | null;

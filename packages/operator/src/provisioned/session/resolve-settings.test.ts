@@ -116,7 +116,7 @@ test.each<[string, Partial<Config>, string]>([
   ]);
 });
 
-// Safety rule: kept volumes would lose their protection, and a sweep would delete them.
+// Safety rule: with an expiry time, kept volumes would lose their deletion protection, and `sweep` would delete them.
 test('--expires is refused for kept data, even without a cluster', () => {
   const asked = { ...config, expires: '2027-01-01T00:00:00Z' };
   expect(resolveSettings(asked, { ...standing, has: null }).refusals).toEqual([

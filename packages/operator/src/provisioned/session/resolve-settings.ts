@@ -20,12 +20,12 @@ export interface ResolvedSettings {
   readonly keyPair: string;
   readonly dataVolumeGiB: number;
   readonly strategy: 'swap' | 'replace';
-  /** Null: to be chosen, because there is no cluster yet. */
+  /** The cluster's availability zones; null if there is no cluster yet and they have to be chosen. */
   readonly zones: readonly string[] | null;
   readonly operator: { readonly cidr: string | null; readonly from: 'given' | 'seen' };
-  /** Absent if clients were never allowed, so that only members may connect. */
+  /** The allowed clients and their ports. Absent if clients were never allowed, so that only members may connect. */
   readonly clients?: ClusterClients;
-  /** Null: the image of the release, found by name and version. */
+  /** The explicitly chosen AMI; null to find the release's image by name and version. */
   readonly imageId: string | null;
 }
 
@@ -107,11 +107,11 @@ function operatorOf(asked: Config, { has, seenFrom }: ExistingCluster): Resolved
   const was = has?.choices;
   if (!followsOperator(asked, has))
     return { cidr: asked.operatorCidr ?? was?.operatorCidr ?? null, from: 'given' };
-  // If detection fails, the previous block keeps its access.
+  // If this machine's address cannot be detected, SSH stays open to the previous CIDR block.
   return { cidr: seenFrom ?? was?.operatorCidr ?? null, from: 'seen' };
 }
 
-/** An explicit image id applies only to the release that it was given for. */
+/** Returns the explicitly chosen image id, or null. An id from an earlier command is kept only while the release stays the same. */
 function imageOf(asked: Config, { has, release }: ExistingCluster): string | null {
   if (asked.imageId !== undefined) return asked.imageId === 'by-name' ? null : asked.imageId;
   return has?.choices?.imageFrom === 'id' && has.release === release ? has.imageId : null;
@@ -144,7 +144,8 @@ function refusalsOf(asked: Config, settled: ResolvedSettings, standing: Existing
     ...malformed('cidr', asked.cidr),
     ...malformed('operatorCidr', asked.operatorCidr === 'auto' ? undefined : asked.operatorCidr),
     ...(has === null ? [] : shapeRefusals(asked, settled, has)),
-    // Existing resources decide, even data alone: a flag cannot make a permanent environment throwaway.
+    // Refuses an `--expires` that differs from the tags of existing resources, even kept volumes, so that a flag cannot make a permanent
+    // environment throwaway.
     ...(asked.expires !== undefined && asked.expires !== expires
       ? [
           `This environment ${expires === null ? 'is permanent' : `expires at ${expires}`}, which ${sources.expires.flag} does not change.`,

@@ -20,7 +20,7 @@ const instance = { InstanceId: 'i-1', State: { Name: 'running' }, Tags: tags() }
 function account(
   shown: Readonly<Record<string, object>>,
   roles: { readonly role: boolean; readonly profile: boolean } = { role: false, profile: false },
-  /** Region in the role's own policy; without one it has no policy. */
+  /** The region that the IAM role's inline policy names. If omitted, the role has no policy. */
   region?: string,
 ): { readonly session: ClusterSession; readonly changed: string[]; readonly said: string[] } {
   const [changed, said]: [string[], string[]] = [[], []];
@@ -76,7 +76,7 @@ const state = (...known: (readonly [id: string, address: string])[]): StackState
   resources: [],
 });
 
-// Safety rule: the resources of a lost state are in use, so none may be removed.
+// Safety rule: if Terraform's state was lost, the resources that it no longer lists are still in use, so none may be removed.
 test('if an instance runs in a network that is not in the state, the state was lost, and nothing is removed', async () => {
   const { session, changed } = account({
     DescribeVpcs: { Vpcs: [vpc] },
@@ -126,7 +126,7 @@ test.each<[string, { role: boolean; profile: boolean }, StackState | null, reado
   expect(changed).toEqual(changes);
 });
 
-// Safety rule: instances in the other region read their secrets through that role.
+// Safety rule: IAM is global, and instances of the same cluster name in another region read their secrets through their own role.
 test('the role of the same cluster in another region is left alone', async () => {
   const { session, changed, said } = account({}, { role: true, profile: true }, 'eu-central-1');
   await clearOrphans(session, null);

@@ -81,7 +81,7 @@ async function writtenState(): Promise<object> {
   return JSON.parse((await Body?.transformToString()) ?? '') as object;
 }
 
-// Safety rule: each comparison in `plannedChanges` has a case here.
+// Safety rule: a cached plan is reused only if nothing has changed. Each input that `plannedChanges` compares has a case here.
 test.each<readonly [string, () => Promise<void> | void]>([
   ['a resource has changed', () => void (answers['DescribeVpcsCommand'] = { Vpcs: ['changed'] })],
   ['another release is planned', () => void (spec = { ...spec, release: 'infra-v2' })],

@@ -11,11 +11,11 @@ export interface Explanation {
 export interface LockHolder {
   readonly id: string;
   readonly who: string;
-  /** As printed by Terraform, UTC. */
+  /** When the lock was taken, in UTC, as Terraform prints it. */
   readonly since: string;
 }
 
-/** The holder of the state lock when that is what a diagnostic is about. */
+/** Parses the holder of the state lock from a Terraform diagnostic; undefined if the diagnostic is about something else. */
 export function lockHolder({ summary, detail }: Diagnostic): LockHolder | undefined {
   if (!/state lock/i.test(summary)) return undefined;
   const field = (name: string): string | undefined =>

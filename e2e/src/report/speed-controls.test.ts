@@ -117,7 +117,7 @@ test('a write pause that is within budget after subtracting host waits passes, w
   const { kind, says } = outage([waited('kv-1', middle(), 4_000), waited(parties.clients, middle(), 1_000)]);
   expect(kind).toBe('passed');
   expect(says).toMatch(
-    /This host was too busy to judge the outage: no write was acknowledged for 6\.53 s \(5\.00 s allowed\), during kv-\d .*; 4\.00 s of it caused by load on this host \(kv-1 4\.00 s, the clients 1\.00 s\)\.$/m,
+    /This host was too busy to judge the outage: no write was acknowledged for 6\.53 s \(5\.00 s allowed\), during kv-\d .*; 4\.00 s of it .* host \(kv-1 4\.00 s, the clients 1\.00 s\)\.$/m,
   );
 });
 

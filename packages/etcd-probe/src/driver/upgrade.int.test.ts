@@ -92,7 +92,7 @@ describe('an upgrade of a real cluster from 3.4.23 to 3.5.16, member by member',
     );
     // Expect etcd's own error message, because the member could be unreachable for any reason.
     await follower.replace('3.4.23', /invalid downgrade; server version is lower than determined cluster/);
-    const state = await until('the end of the old program', async () => {
+    const state = await until('the old process to exit', async () => {
       const { State } = await (await follower.engine()).inspect();
       return State.Running ? null : State;
     });

@@ -23,7 +23,7 @@ export interface PollOptions {
   readonly random?: () => number;
   /** Returns the current time (ms). It must be monotonic, so that system sleep or a clock change does not shorten or extend a wait. */
   readonly now?: () => number;
-  /** Sleeps by the clock of `now`. Default: a timer that `signal` aborts. */
+  /** Waits `ms`, on the same clock as `now`. Default: a timer that `signal` aborts. */
   readonly sleep?: (ms: number) => Promise<void>;
 }
 

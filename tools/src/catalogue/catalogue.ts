@@ -62,7 +62,7 @@ export interface Project extends z.infer<typeof declarationSchema> {
   readonly command: string | undefined;
   readonly summary: string;
   readonly dependencies: readonly string[];
-  /** The specifiers of its editions of image recipes, such as `@moult/kv-images/shared-1`. */
+  /** The import paths of the package's numbered image recipes, such as `@moult/kv-images/shared-1`. */
   readonly editions: readonly string[];
 }
 

@@ -1,5 +1,6 @@
 import { tagKeys } from '../ec2/tags.js';
 import type { PolicyDocument, Statement } from '../permissions/policy-document.js';
+import { alarmAction } from '../permissions/environment-actions.js';
 import { adoptedReadActions } from './actions.js';
 import { adoptedEnvironment, type AdoptedSite } from './site.js';
 import { trialStatements } from './trial-policy.js';
@@ -40,7 +41,7 @@ export function adoptedPolicy(scope: AdoptedScope): PolicyDocument {
   const statements: readonly Omit<Statement, 'Effect'>[] = [
     {
       Sid: 'Look',
-      Action: [...adoptedReadActions, ...(scope.readsAlarms === true ? ['cloudwatch:DescribeAlarms'] : [])],
+      Action: [...adoptedReadActions, ...(scope.readsAlarms === true ? [alarmAction.action] : [])],
       Resource: ['*'],
     },
     {

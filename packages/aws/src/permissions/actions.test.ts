@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { adoptedCommands } from '../adopted/actions.js';
 import { neededActions } from './actions.js';
-import { environmentActions, retagActions } from './environment-actions.js';
+import { alarmAction, environmentActions, retagActions } from './environment-actions.js';
 
 const sources = join(import.meta.dirname, '..');
 
@@ -22,7 +22,7 @@ function commandsInSources(whose: 'adopted' | 'own'): ReadonlySet<string> {
 }
 
 test('the list of needed actions is that of the commands in the sources, no more and no less', () => {
-  const all = [...neededActions, ...environmentActions, ...retagActions];
+  const all = [...neededActions, ...environmentActions, ...retagActions, alarmAction];
   const listed = new Set(all.flatMap(({ commands }) => commands));
   expect([...listed].sort()).toEqual([...commandsInSources('own')].sort());
   expect(Object.keys(adoptedCommands).sort()).toEqual([...commandsInSources('adopted')].sort());
@@ -34,7 +34,7 @@ test('no action is a wildcard, and each is listed once', () => {
   expect(new Set(actions).size).toBe(actions.length);
   const around = environmentActions.map(({ action }) => action);
   expect(
-    around.filter((action) => !/^(cloudwatch|ec2|iam|s3|servicequotas|ssm|sts):[A-Za-z0-9]+$/.test(action)),
+    around.filter((action) => !/^(ec2|iam|s3|servicequotas|ssm|sts):[A-Za-z0-9]+$/.test(action)),
   ).toEqual([]);
   expect(new Set(around).size).toBe(around.length);
 });

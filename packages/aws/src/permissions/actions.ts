@@ -29,8 +29,6 @@ export type Limit =
    * limit.
    */
   | 'asked where allowed'
-  /** Granted only if upgrades check CloudWatch alarms; see `PolicyScope.readsAlarms`. */
-  | 'with alarm checks'
   /** The action is not granted to an operator: this package calls it, but never for a permanent cluster on AWS. */
   | 'not for an operator';
 

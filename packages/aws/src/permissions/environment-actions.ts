@@ -5,7 +5,6 @@ import type { NeededAction } from './actions.js';
  * list with the sources.
  */
 export const environmentActions: readonly NeededAction[] = [
-  { action: 'cloudwatch:DescribeAlarms', commands: ['paginateDescribeAlarms'], on: 'with alarm checks' },
   // This package creates volumes only from the cluster's own snapshots. It calls CreateVpc only as a dry run, because Terraform creates the
   // VPC.
   { action: 'ec2:CreateVolume', commands: ['CreateVolumeCommand'], on: 'made inside its own' },
@@ -141,6 +140,13 @@ export const environmentActions: readonly NeededAction[] = [
   { action: 'ssm:GetParameters', commands: ['GetParametersCommand'], on: 'secrets of the cluster' },
   { action: 'sts:GetCallerIdentity', commands: ['GetCallerIdentityCommand'], on: 'any' },
 ];
+
+/** The further action for upgrades that check CloudWatch alarms. */
+export const alarmAction: NeededAction = {
+  action: 'cloudwatch:DescribeAlarms',
+  commands: ['paginateDescribeAlarms'],
+  on: 'any',
+};
 
 /** The further actions for changing the tags of a defined cluster. */
 export const retagActions: readonly NeededAction[] = [

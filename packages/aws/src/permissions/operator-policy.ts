@@ -1,6 +1,6 @@
 import { tagKeys } from '../ec2/tags.js';
 import { type Limit, neededActions } from './actions.js';
-import { environmentActions, retagActions } from './environment-actions.js';
+import { alarmAction, environmentActions, retagActions } from './environment-actions.js';
 import { parameterFolders } from '../ssm/parameter-folders.js';
 import { type CreatingActions, creatingActions } from './creating-actions.js';
 import {
@@ -55,7 +55,7 @@ export function operatorPolicy(scope: PolicyScope): PolicyDocument {
       [
         ...actionsOn(scope, 'any'),
         ...(isReserving(scope) ? [reservationActions.delete] : []),
-        ...(scope.readsAlarms === true ? ['cloudwatch:DescribeAlarms'] : []),
+        ...(scope.readsAlarms === true ? [alarmAction.action] : []),
       ],
       ['*'],
     ),

@@ -49,7 +49,7 @@ test('values are read by name in batches, and missing ones are named', async () 
   expect([...values].sort()).toEqual(names.map((name) => [name, `value of ${name}`]).sort());
   expect(await secrets.read([])).toEqual(new Map());
   await expect(secrets.read(['key-1', 'other'])).rejects.toThrow(
-    /\/moult\/read\/consul (?!.*key-1).*\bother\b/,
+    /\/moult\/read\/consul: (?!.*key-1).*\bother\b/,
   );
 });
 

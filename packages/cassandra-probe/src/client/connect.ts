@@ -26,7 +26,7 @@ const defaultLogin: Login = { username: 'cassandra', password: 'cassandra' };
 
 const cached = clientCache<CqlMember>();
 
-/** The client of a node's member. In an adopted cluster, the operator's login replaces each of Moult's roles. */
+/** Returns the CQL client for a node. In an adopted cluster, it uses the operator's login for every role. */
 export function memberOf(
   connection: ClusterConnection,
   node: string,

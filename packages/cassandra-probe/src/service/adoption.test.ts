@@ -28,7 +28,7 @@ test('a healthy ring has no problem', () => {
 
 test.each<[string, Partial<MemberAnswer>, Partial<ServiceSeen>]>([
   ['normal service', { healthy: false }, {}],
-  ['b does not see c', { sees: ['a', 'b'] }, {}],
+  ['b does not report c', { sees: ['a', 'b'] }, {}],
   ['member d', { voters: [...nodes, 'd'] }, {}],
   ['a repair', {}, { waitsFor: ['a repair'] }],
   ['keyspace carts', {}, { groups: [{ name: 'keyspace carts', members: ['a', 'b'], needs: 2 }] }],

@@ -113,7 +113,7 @@ it('a learner that never started does not affect the voters’ health', () => {
   const seen = seenWith((facts) => ({ ...facts, members: [...facts.members, late] }));
   expect(judge(seen)).toMatchObject({ kind: 'healthy', healthyVoters: 3, failureTolerance: 1 });
   expect(judge(seen).notes).toEqual([
-    `ff (https://10.0.0.4:2380) ${isLearner}; promote it or remove it before an upgrade, or before another is added`,
+    `ff (https://10.0.0.4:2380) ${isLearner}; promote or remove it before you upgrade or add another member`,
   ]);
   expect(judge(seenWith())).not.toHaveProperty('notes');
 });

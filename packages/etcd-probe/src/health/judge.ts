@@ -60,7 +60,7 @@ function notesOf(seen: ClusterSeen): readonly string[] {
     .filter(({ id }) => !answered.has(id))
     .map(
       (one) =>
-        `${nameOf(one)} (${addressOf(one)}) is a learner and has no vote; promote it or remove it before an upgrade, or before another is added`,
+        `${nameOf(one)} (${addressOf(one)}) is a learner and has no vote; promote or remove it before you upgrade or add another member`,
     );
 }
 

@@ -13,7 +13,7 @@ export const peerImagesPath = '/_local-cloud/images';
 export interface ImageRequest {
   readonly imageId: string;
   readonly account: string;
-  /** Set for a copy: the name under which the source keeps the files until the copy has adopted them. */
+  /** Set when the image is being copied: the name under which the source cloud keeps its files for the destination cloud. */
   readonly keepAs?: string | undefined;
 }
 

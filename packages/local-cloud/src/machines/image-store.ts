@@ -8,7 +8,7 @@ import type { ImageHost } from './port.js';
 
 /** The images of one cloud, under their EC2 ids. */
 export interface ImageStore extends ImageHost {
-  /** The engine's name of an image; throws when it was never registered here. */
+  /** Returns the Docker tag of an image. Throws if this cloud has not registered the image. */
   tagOf(imageId: string): string;
   freeze(imageId: string, instanceId: string): Promise<void>;
 }

@@ -37,7 +37,7 @@ async function reportOf({ session }: AdoptedScenario, intent = 'upgrade'): Promi
 }
 
 const finalCheck = ({ checks }: RunReport) =>
-  checks.find(({ name }) => name.includes('nothing is left to do'))?.held;
+  checks.find(({ name }) => name.includes('no pending changes'))?.held;
 
 test('an upgrade of an adopted cluster ends with the convergence check and a report', async () => {
   const world = await adoptedScenario('');

@@ -89,7 +89,9 @@ export async function abandonRestore(session: ClusterSession): Promise<ExitCode>
     await record(leased.session, entry, 'abandoned');
     await new SourceVolumes(leased.session.clients.ec2, clusterId(session)).removeAll();
   });
-  session.say('The restore is abandoned. Members may be stopped or hold different data until the next one.');
+  session.say(
+    'The restore is abandoned. Until you restore again, members may be stopped or hold different data.',
+  );
   return 0;
 }
 

@@ -34,7 +34,7 @@ export interface RehearsalRecord {
 export interface RehearsedChange {
   readonly from: ResolvedCluster | null;
   readonly to: ResolvedCluster;
-  /** An image check counts only for the adopted cluster that it used: `ACCOUNT/REGION/NAME`. */
+  /** The adopted cluster, as `ACCOUNT/REGION/NAME`. An image check is valid only for that cluster. */
   readonly adopted?: string | undefined;
 }
 

@@ -14,7 +14,7 @@ export function unsafeSettings(seen: ClusterSeen, { leader }: Consensus): readon
 
 function paused({ patroni }: MemberFacts): readonly UnsafeSetting[] {
   const because =
-    'a paused Patroni leaves PostgreSQL running when it is stopped, and the volume in use; patronictl resume first';
+    'Patroni is paused, so stopping it would leave PostgreSQL running; run patronictl resume first';
   return patroni.paused ? [{ node: patroni.name, setting: 'pause', value: 'true', because }] : [];
 }
 

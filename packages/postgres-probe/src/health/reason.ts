@@ -8,7 +8,7 @@ import {
   type Words,
 } from '@moult/member-probe';
 
-/** Why a member does not count as healthy, with what decided it. */
+/** Why a member is unhealthy, with the values that show it. */
 export type MemberReason =
   | CommonMemberReason
   | { readonly kind: 'other-system'; readonly id: string; readonly most: string }

@@ -200,7 +200,7 @@ function started(check: Check, event: CheckEvent): RunningCheck {
       try {
         running?.cancel();
       } catch {
-        // The run no longer depends on this execution.
+        // Ignore a failed cancellation, because the run no longer needs this check's result.
       }
     },
   };

@@ -16,7 +16,7 @@ const steps = async (scenario: Scenario): Promise<readonly string[]> =>
     fact.kind === 'step-passed' && fact.subject.startsWith('cluster.') ? [fact.step] : [],
   );
 
-/** Whether the abandoned data was snapshotted on a member that switched after the leader had stopped. */
+/** Classifies the last cluster-level volume snapshot: `at rest` if it was taken of a follower right after its `convert-data` call. */
 async function snapshotOfLeftData(scenario: Scenario): Promise<'at rest' | 'none' | 'too early'> {
   const effects = (await scenario.world.journal.read(0)).flatMap(({ fact }) =>
     fact.kind === 'effect-intended' && fact.subject.startsWith('cluster.') ? [fact.effect] : [],

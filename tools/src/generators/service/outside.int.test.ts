@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
@@ -17,7 +18,9 @@ beforeAll(async () => {
     if (name.startsWith('@moult/')) continue;
     const link = join(folder, 'node_modules', name);
     await mkdir(dirname(link), { recursive: true });
-    await symlink(join(root, 'node_modules', name), link);
+    // npm installs some dependencies below the package instead of the root.
+    const nested = packed.map((one) => join(root, 'packages', one, 'node_modules', name)).find(existsSync);
+    await symlink(nested ?? join(root, 'node_modules', name), link);
   }
   const compilerOptions = {
     strict: true,

@@ -68,7 +68,7 @@ interface SweepRequest {
   readonly answer: (found: readonly SweptEnvironment[]) => void;
 }
 
-/** Removes expired throwaway environments and expired volume snapshots and local snapshots of upgrades. */
+/** Removes expired throwaway environments, volume snapshots, and service snapshots saved on this machine. */
 export async function sweepAll(parts: SessionOptions, { dryRun, answer }: SweepRequest): Promise<ExitCode> {
   await using session = await openAccountSession(parts);
   const { clients, stateBucket, interrupts, say } = session;

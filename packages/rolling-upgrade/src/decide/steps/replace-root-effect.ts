@@ -34,7 +34,7 @@ export function fallbackReady(here: NodeSite): Verdict {
   return isNeeded && plannedSnapshotState(here) === 'pending'
     ? notYet(
         'state-kept',
-        `the old root volume was rejected, and ${here.move.was?.snapshot ?? ''} is pending`,
+        `EC2 rejected the old root volume; waiting for its snapshot ${here.move.was?.snapshot ?? ''}`,
       )
     : holds('state-kept', 'no snapshot is awaited');
 }

@@ -42,7 +42,7 @@ describe('the command, against a real cluster', () => {
   it('check reports a healthy cluster in one sentence with exit code 0', async () => {
     const { code, out, err } = await command('check', ...addresses);
     expect({ code, err }).toEqual({ code: 0, err: '' });
-    expect(out).toMatch(/^Healthy: consul-\d .* 3 voters.* term \d+.* 1 .*\n$/);
+    expect(out).toMatch(/^Healthy: .* consul-\d .* term \d+.* 3 voters.* 1 .*\n$/);
   });
 
   it('check of only some members is unhealthy, because the others are unknown', async () => {

@@ -42,7 +42,7 @@ describe('a real cluster', () => {
   it('is checked by the command, over TLS and with a password from a file', async () => {
     const well = await command('check', ...access);
     expect(well).toMatchObject({ code: 0, err: '' });
-    expect(well.out).toMatch(/^Healthy: pg-\d .* 3 voters.* term \d+.* 1 .*\n$/);
+    expect(well.out).toMatch(/^Healthy: .* pg-\d .* term \d+.* 3 voters.* 1 .*\n$/);
     const nobody = await command('check', ...access.filter((_, at) => !/password/.test(access[at] ?? '')));
     expect(nobody).toMatchObject({ code: 1, out: '' });
     expect(nobody.err).toContain('password');

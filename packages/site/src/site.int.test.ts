@@ -1,4 +1,4 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -38,7 +38,11 @@ test('the manual builds, and its menu and search work from disk', async () => {
 });
 
 test('a broken link fails the build', async () => {
-  const broken = join(folder, 'broken.md');
+  // TypeDoc needs a common parent folder of all pages, so the page must be inside the repository. Git ignores `.moult`.
+  await mkdir(join(root, '.moult'), { recursive: true });
+  const ignored = await mkdtemp(join(root, '.moult', 'site-test-'));
+  onTestFinished(() => rm(ignored, { recursive: true }));
+  const broken = join(ignored, 'broken.md');
   await writeFile(broken, '# Broken\n\n[link](missing.md)\n');
   const more = [...files, relative(root, broken)];
   await expect(buildSite({ root, site, files: more, packages })).rejects.toThrow('TypeDoc reported');

@@ -114,12 +114,12 @@ export class TeamFolder implements AsyncDisposable {
 export async function firstSteps(team: TeamFolder): Promise<void> {
   await team.moult('init etcd --name orders --service-version 3.5.16');
   expect(await team.typeCheck()).toEqual({ code: 0, said: '' });
-  await team.edit('nodes: 3', 'nodes: 4');
-  expect((await team.typeCheck()).said).toContain("Type '4' is not assignable");
+  await team.edit('nodes: 3', "nodes: 'three'");
+  expect((await team.typeCheck()).said).toContain("Type 'string' is not assignable");
   await team.write('motd', 'orders: ask the payments team\n');
   await team.edit("version: '3.5.16'", "version: '3.5.16', settings: { 'quota-backend-bytes': 536870912 }");
   await team.edit(
-    'nodes: 4,',
+    "nodes: 'three',",
     `image: { files: [{ from: 'motd', to: '/etc/motd' }] },
   tags: { team: 'payments' },
   volume: { sizeGiB: 1 },`,

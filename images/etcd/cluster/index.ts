@@ -68,12 +68,18 @@ export const arm64: Arm64Packages = {
   'etcd-server 3.5.30-2': 'c9f0208925c51d44ba026367930c67a1fd2bef12d162e8b99d249f42242f7100',
 };
 
+const noAuthentication = {
+  key: 'authentication',
+  message: 'must be false for etcd 3.4, which cannot be upgraded with authentication. Or use 3.5 or later',
+};
+
 /** The image recipe for etcd clusters. */
 export const images: ServiceImages = {
   defaultVersion,
-  problems: ({ version, settings }) => [
+  problems: ({ version, settings, authentication }) => [
     ...versionProblems(version, { from: '3.4', to: '3.7', example: defaultVersion }),
     ...settingProblems(settings, reserved),
+    ...(authentication === true && version.startsWith('3.4.') ? [noAuthentication] : []),
   ],
   image: (request) => {
     const { version } = request;

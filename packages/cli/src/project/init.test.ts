@@ -83,3 +83,13 @@ test('only a service without a leader may have another size than 3 or 5', async 
   await expect(define(cassandra, 49)).rejects.toThrow(/nodes: must be a whole number from 3 to 48/);
   await expect(define({ name: 'etcd', version: '3.5.30' }, 4)).rejects.toThrow(/nodes: must be 3 or 5/);
 });
+
+test('etcd 3.4 is refused unless authentication is off', async () => {
+  const folder = await emptyFolder();
+  const cluster = { name: 'shop', service: { name: 'etcd', version: '3.4.23' }, environments: {} };
+  await expect(definedCluster(invocation(folder), cluster, null)).rejects.toThrow(
+    /authentication: must be false/,
+  );
+  const open = await definedCluster(invocation(folder), { ...cluster, authentication: false }, null);
+  expect(open.definition.authentication).toBe(false);
+});

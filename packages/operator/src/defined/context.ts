@@ -102,7 +102,7 @@ async function checkedImages(
   entry: ServiceEntry,
   { definition, environment }: ClusterTarget,
 ): Promise<ServiceImages> {
-  const { name, service, image } = definition;
+  const { name, service, image, authentication } = definition;
   if (entry.images === undefined)
     throw invalidDefinition(name, [
       { key: 'service.name', message: 'has no image recipe, so its clusters can only be adopted' },
@@ -112,7 +112,7 @@ async function checkedImages(
   const size = hasLeader(traits) ? quorumSizeProblem(definition.nodes) : null;
   const problems = [
     ...(size === null ? [] : [{ key: 'nodes', message: size }]),
-    ...images.problems({ ...service, architecture: image.architecture, base: image.base }),
+    ...images.problems({ ...service, architecture: image.architecture, base: image.base, authentication }),
   ];
   if (problems.length === 0) return images;
   throw invalidDefinition(environment === null ? name : `${name} in ${environment}`, problems);

@@ -3,7 +3,7 @@ import { unitTests } from '../../vitest.shared.mjs';
 
 const unit = unitTests(import.meta.dirname);
 
-/** Larger sweeps with numbers printed; `SEED=n` repeats one upgrade. */
+/** The long-running test campaigns, which print their measurements. `SEED=n` repeats one upgrade. */
 const campaign: ViteUserConfig = {
   ...unit,
   test: { ...unit.test, include: ['src/**/*.campaign.ts'], reporters: ['default'] },

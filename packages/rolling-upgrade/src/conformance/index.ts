@@ -7,5 +7,5 @@ import type { Row } from './subject.js';
 export { type RootsSubject, rootsConformance } from './roots.js';
 export type { Row, Subject } from './subject.js';
 
-/** The conformance checks for a service driver. Declare one test per row, in any test runner. */
+/** The conformance checks for a service driver. Declare one test per check, in any test runner. */
 export const driverConformance: readonly Row[] = [...seeing, ...acting, ...enduring, ...replicating];

@@ -21,7 +21,7 @@ export interface RootsSubject {
   readonly settleMs: number;
 }
 
-/** The conformance checks for an implementation of the optional `Roots` port. Declare one test per row. */
+/** The conformance checks for an implementation of the optional `Roots` port. Declare one test per check. */
 export const rootsConformance: readonly Row<RootsSubject>[] = [
   {
     name: 'replacing a root volume from an image keeps the instance, and leaves the old volume detached',

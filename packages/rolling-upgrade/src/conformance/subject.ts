@@ -1,6 +1,6 @@
 import type { ServiceDriver } from '../perform/service-driver.js';
 
-/** A running cluster with the driver under test. All members are up and healthy when a row begins. */
+/** A running cluster with the driver under test. All members are up and healthy when a conformance check begins. */
 export interface Subject {
   readonly driver: ServiceDriver;
   readonly nodes: readonly string[];

@@ -15,7 +15,7 @@ import {
 import { type NodeSite, nodeSite, type Situation } from './site.js';
 import { advanceStreak } from './streak.js';
 
-/** A machine that does not respond this soon (ms) after the replacement may still be booting, with its member about to serve. */
+/** For this long (ms) after a root volume replacement, an unreachable instance may still be booting, and its member about to serve. */
 const bootMs = 60_000;
 
 /** A member that serves gets this long (ms) to become healthy before an abort stops waiting for it. */
@@ -46,7 +46,7 @@ export function abortToOldRoot(situation: Situation, watch: Watch): Decided | nu
   return isKnownDown(here) ? back : rollbackIfUnreachable(here, watch);
 }
 
-/** One failed query does not show that a member is down. */
+/** Rolls the node back only if its member stays unreachable, because one failed query does not show that it is down. */
 function rollbackIfUnreachable(here: NodeSite, watch: Watch): Decided | null {
   const { subject, observation, plan } = here;
   const { settings } = plan;
@@ -62,7 +62,7 @@ function rollbackIfUnreachable(here: NodeSite, watch: Watch): Decided | null {
   return { decision: { kind: 'wait', waits }, watch: { [silenceKey]: streak } };
 }
 
-/** Whether an abort leaves this node to a rollback plan: it has served on its new root volume, and is still not healthy. */
+/** Whether an abort skips this node, so that only a rollback plan can fix it: it has served on its new root volume, but is still unhealthy. */
 export function isLeftToRollback(here: NodeSite): boolean {
   const { progress, subject, observation, plan } = here;
   const { prove } = subjectOf(progress, subject).steps;

@@ -64,7 +64,7 @@ export function active(situation: Situation, wish: StopWish): readonly Active[] 
   if (phase.kind === 'aborting') return whileAborting(situation);
   const settling = phase.kind === 'paused' || wish === 'safe-point';
   if (settling && isSafePoint(situation)) return [];
-  // A guard that was found disabled is enabled again before anything else, including the recovery of a node.
+  // If the guard against automatic member removal was found disabled, enable it before anything else, even the recovery of a node.
   if (!hasPassed(progress, opening, 'set-guard')) return [clusterEnd(situation, opening)];
   // Before stopping, finish the nodes that are down.
   const out = movesOf(situation).filter((move) => subjectOf(progress, move.node).stage === 'out');
@@ -95,7 +95,7 @@ export function startedExcept(situation: Situation, halted: readonly Subject[]):
     .flatMap((move) => whole(situation, move));
 }
 
-/** The current wave, which is one node in a plan without waves, and the launches of the next one. */
+/** The steps of the current wave (a single node in a plan without waves), plus the early instance launches for the next wave. */
 function nextWave(situation: Situation, left: readonly Move[]): readonly Active[] {
   const { plan, progress } = situation;
   const current = nextMove(situation, left);

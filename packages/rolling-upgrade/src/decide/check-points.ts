@@ -39,7 +39,7 @@ export function appliesTo(check: PlannedCheck, { at, node }: Occasion, situation
   const wave = own === undefined ? [] : waveOf(moves, own);
   if (wave.at(-1)?.node !== node || !wave.every((move) => replaced.includes(move))) return false;
   if (check.nodes === 'first' && replaced.length > wave.length) return false;
-  // The result of an earlier node is in the journal, so only the last node is excluded here.
+  // Skip the check only after the last node, unless a data conversion follows. Results for earlier nodes are already in the journal.
   return replaced.length < moves.length || conversion?.way === 'forth';
 }
 
@@ -51,7 +51,7 @@ export function needsChecks(
 ): boolean {
   const { progress } = situation;
   if (lacking.length === 0 || progress.phase.kind !== 'running') return false;
-  // Once part of a wave is down, its remaining nodes have no check point of their own.
+  // Checks do not run between the nodes of a wave, so pause before stopping any node that is still up.
   if (decision.kind === 'act' && decision.step === 'take-down')
     return subjectOf(progress, decision.subject).stage === 'before';
   const isOwed = (check: PlannedCheck, occasion: Occasion): boolean =>
@@ -65,8 +65,8 @@ export function needsChecks(
 }
 
 /**
- * Whether a decision can be deferred for checks. Bookkeeping and real failures cannot. An expired deadline can, because a check may have
- * used up the time.
+ * Whether a decision can be deferred until checks have run. Passing or repeating a step, stopping, and halting on a failure cannot. A halt
+ * on an expired deadline can, because a check may have used up the time.
  */
 function canWait(decision: Decision): boolean {
   if (decision.kind === 'halt') return haltCause(decision.halt) === 'deadline-exceeded';

@@ -29,7 +29,7 @@ export function isOverdue(
   return waitedMs > deadlineMs && observation.at - progress.attachedAt > leastMs;
 }
 
-/** When the step's call was answered; for an unanswered call, when the runner that repeats it attached. 0 if the step only waits. */
+/** When the step's call returned. If it has not, when the runner that retries it took over the run. 0 if the step makes no call. */
 function calledAt(state: StepState, { attachedAt }: Progress): number {
   if (state.kind === 'intended') return Math.max(state.answeredAt ?? 0, attachedAt);
   return state.kind === 'acted' ? (state.answeredAt ?? 0) : 0;

@@ -34,7 +34,7 @@ export function decideStep(situation: Situation, { subject, step }: Active, watc
 /** An observation taken before a call cannot confirm the call's result, even if it looks like success. */
 const tooEarly: Verdict = notYet('a-later-look', 'waiting for an observation after the call');
 
-/** If an observation did not cover a node's instances, their absence does not prove that none can write. */
+/** An observation that did not query a node's instances cannot prove that none of them is still writing. */
 const notShown: Verdict = notYet('a-later-look', 'waiting for an observation that covers this node');
 
 interface Underway {

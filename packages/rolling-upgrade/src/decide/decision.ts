@@ -12,9 +12,9 @@ export type Decision =
       readonly step: StepName;
       readonly attempt: number;
       readonly effect: Effect;
-      /** `again`: the journal already holds this intention without an outcome, so it is not recorded twice. */
+      /** `again`: the journal already records this call as intended, without an outcome, so it is not recorded twice. */
       readonly intention: 'new' | 'again';
-      /** Whether a new intention is carried out immediately, or only after one more observation. */
+      /** Whether a newly journaled call is made immediately, or only after one more observation. */
       readonly acts: 'on-this-look' | 'on-a-fresh-look';
     }
   | {
@@ -53,7 +53,10 @@ export interface Streak {
   readonly last: number;
 }
 
-/** The current streaks, by node. They are not journaled: nothing is observed while the runner is down, so counting restarts with it. */
+/**
+ * The consecutive successful observations of each node. They are not journaled: nothing is observed while the runner is down, so counting
+ * restarts with it.
+ */
 export type Watch = Readonly<Record<Subject, Streak>>;
 
 /** A decision, and the updated streaks to pass to the next call. */

@@ -22,7 +22,7 @@ export function downgradeRefusal(here: NodeSite): string | null {
   return `${to} may not read what ${from} has written: ${ruling?.because ?? 'no downgrade rules were given'}`;
 }
 
-/** The version on the new root, if it may have written to the data. A member can serve and crash between two observations. */
+/** The service version on the new root volume, if it may have written to the data. A member can serve and crash between two observations. */
 function versionThatWrote(here: NodeSite): string | null {
   const { progress, subject, plan, observation } = here;
   const start = subjectOf(progress, subject).steps['start-service'];
@@ -32,7 +32,7 @@ function versionThatWrote(here: NodeSite): string | null {
   return answerOf(observation, subject, plan.settings.freshMs)?.version ?? plan.serviceVersion;
 }
 
-/** An unreachable instance is treated as one that never booted. */
+/** Whether the service on the new root volume may have written to the data. An unreachable instance is treated as never booted. */
 function mayHaveWritten(here: NodeSite): boolean {
   const guest = rootGuest(here);
   if (guest === null) return false;

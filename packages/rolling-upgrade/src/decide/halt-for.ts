@@ -62,7 +62,7 @@ function abortWithout(node: string): NextCommand {
   };
 }
 
-/** A message suffix that says what an abort does to the guard. Empty if the run did not change it. */
+/** A message suffix that says whether an abort re-enables automatic member removal. Empty if the run did not disable it. */
 function guardAfterAbort(situation: Situation, step: StepName): string {
   if (guardFound(situation.progress) === null) return '';
   const out = nodesOut(situation);

@@ -28,19 +28,19 @@ export function rootGuest(here: NodeSite): Extract<GuestSeen['answer'], { kind: 
   return guest === null || root === null || guest.root !== root ? null : guest;
 }
 
-/** The cause, if the service has started without its data on the node's new root; otherwise null. */
+/** The reported cause, if the service has started without its data on the node's new root volume; otherwise null. */
 export function emptyStartOf(here: NodeSite): string | null {
   const { root, stage } = subjectOf(here.progress, here.subject);
-  // An old root may hold such files from long before this run.
+  // Ignore the old root volume, where the service may have run without its data volume long before this run.
   const isNewRoot = root?.course === 'forth' && root.now !== null;
-  // An earlier version of Moult may have accepted the node despite an empty start, and its member has served since.
+  // Ignore a node that has passed its health gates: an earlier version of Moult may have accepted it, and its member has served since.
   return isNewRoot && stage === 'out' ? (rootGuest(here)?.emptyStart ?? null) : null;
 }
 
 /** Whether the node's original member is serving, as opposed to one that started empty under its name. */
 export function memberServes(here: NodeSite): boolean {
   const { observation, plan, move, node } = here;
-  // An empty etcd member has the same id as the real one.
+  // Check the mount, because an etcd member that started without its data reports the same id as the original member.
   if (rootGuest(here)?.volume.kind === 'unmounted') return false;
   const answer = answerOf(observation, node.name, plan.settings.freshMs);
   if (answer === null) return false;

@@ -27,12 +27,12 @@ export function keyOf(subject: Subject, step: StepName): string {
   return `${subject} ${step}`;
 }
 
-/** A situation, plus the node or cluster phase that is being decided. */
+/** The context of a decision: the run's state, and the node or cluster phase that the decision concerns. */
 export interface Site extends Situation {
   readonly subject: Subject;
 }
 
-/** A situation, plus the node that is being decided and its planned move. */
+/** The context of a decision about one node: the run's state, the node, and its planned replacement. */
 export interface NodeSite extends Site {
   readonly move: Move;
   readonly node: NodeSpec;
@@ -54,7 +54,7 @@ export interface Step<Here> {
   readonly act: (here: Here) => Effect | null;
   readonly after: readonly Gate<Here>[];
   /**
-   * `on-this-look`: the intention is recorded, then the call is made. `on-a-fresh-look`: the cluster is observed again in between, so that
+   * `on-this-look`: the call is journaled as intended, and then made. `on-a-fresh-look`: the cluster is observed again in between, so that
    * only the lease check separates the last observation from the call. Used for calls that stop a voter or cannot be undone.
    */
   readonly acts: 'on-this-look' | 'on-a-fresh-look';
@@ -86,7 +86,7 @@ export function nodeSite(situation: Situation, move: Move): NodeSite {
   };
 }
 
-/** The plan's moves, plus an unplanned one for each node that lost its instance during the data conversion. */
+/** The plan's node replacements, plus an unplanned one for each node that lost its instance during the data conversion. */
 export function movesOf({ plan, progress }: Pick<Situation, 'plan' | 'progress'>): readonly Move[] {
   const planned = new Set(plan.moves.map(({ node }) => node));
   const lost = plan.nodes.filter(
@@ -95,13 +95,13 @@ export function movesOf({ plan, progress }: Pick<Situation, 'plan' | 'progress'>
   return [...plan.moves, ...lost.map(({ name }) => moveOf(plan, name))];
 }
 
-/** A node's planned move. For a node outside the plan, a move that restores it unchanged. */
+/** A node's planned replacement. For a node outside the plan, a default entry that restores the node unchanged. */
 export function moveOf(plan: Plan, node: string): Move {
   const back: Move = { node, place: 'follower', because: '', from: null, change: 'return', canary: false };
   return plan.moves.find((move) => move.node === node) ?? back;
 }
 
-/** The moves among `moves` that are carried out together with `move`, including itself. */
+/** The node replacements in `moves` that belong to the same wave as `move`, including `move` itself. */
 export function waveOf(moves: readonly Move[], move: Move): readonly Move[] {
   return move.wave === undefined ? [move] : moves.filter(({ wave }) => wave === move.wave);
 }
@@ -156,7 +156,7 @@ export function othersOf(here: NodeSite): readonly InstanceSeen[] {
   return oldInstances(here).filter((one) => one.state !== 'shutting-down');
 }
 
-/** Moves that are not finished, in the plan's order. */
+/** The node replacements that are not finished, in the plan's order. */
 export function unfinished(situation: Situation): readonly Move[] {
   return movesOf(situation).filter((move) => !hasPassed(situation.progress, move.node, 'retire-old'));
 }
@@ -186,7 +186,7 @@ export function excused({ plan, progress }: Situation): ReadonlySet<string> {
   return new Set([...[...waiting, ...inWave].map((move) => move.node), ...(plan.excused ?? [])]);
 }
 
-/** The subject under which a repeated step is recorded: the opening phase for `set-guard`, otherwise the current one. */
+/** The journal subject under which a repeated step is recorded: the opening phase for `set-guard`, otherwise the current node or phase. */
 export function ownerOf(step: StepName, here: Subject): Subject {
   return step === 'set-guard' ? opening : here;
 }

@@ -74,7 +74,7 @@ export const aheadUntil = 'save-snapshot';
 
 /** The cluster-wide steps before the first node. */
 export function openingSteps({ conversion }: Plan): readonly Step<Site>[] {
-  // The guard comes last, because repeating a step also repeats all steps recorded after it.
+  // `set-guard` comes last, because repeating a step also repeats all steps recorded after it.
   return conversion?.way === 'back' ? [restoreData, snapshotLeft, setGuard] : [setGuard];
 }
 

@@ -12,7 +12,7 @@ type Transition<Kind extends Fact['kind']> = (
   entry: Entry,
 ) => Progress;
 
-/** How each kind of fact changes the progress, and when it is valid. */
+/** For each kind of journal event, the function that validates it and applies it to the run's progress. */
 const transitions: { readonly [Kind in Fact['kind']]: Transition<Kind> } = {
   'plan-accepted': (progress, { plan }, entry) => {
     // Only the exact plan that was approved may run, even if the journal was edited manually.
@@ -38,7 +38,7 @@ const transitions: { readonly [Kind in Fact['kind']]: Transition<Kind> } = {
   finished: nextPhase,
 };
 
-/** Facts that only the attached runner may record. The others come from an operator, or attach a runner. */
+/** Journal events that only the current runner may record. The others come from an operator, or start a run or a runner. */
 const byRunner: ReadonlySet<Fact['kind']> = new Set<Fact['kind']>([
   'step-started',
   'effect-intended',

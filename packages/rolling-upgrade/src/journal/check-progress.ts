@@ -48,7 +48,7 @@ function withState(progress: Progress, check: CheckId, state: CheckState): Progr
   return { ...progress, checks: { ...progress.checks, [checkKey(check)]: state } };
 }
 
-/** Drops the results at these points. A pause and its resumption are kept until the check has seen them. */
+/** Discards the check results at these points. A pause or resume is kept until the check that caused the pause has run again. */
 function without(progress: Progress, points: readonly CheckPoint[]): Progress {
   if (progress.checks === undefined) return progress;
   const kept = Object.entries(progress.checks).filter(

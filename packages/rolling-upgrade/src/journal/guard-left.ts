@@ -5,8 +5,8 @@ import { hasPassed, type Progress, subjectOf } from './progress.js';
 type Settings = Readonly<Record<string, string>>;
 
 /**
- * The service's settings from before the guard was enabled, which the run must restore at its end. If an aborted run left the guard on,
- * these are the settings that run found. Null if nothing was changed.
+ * The service's settings from before automatic member removal was disabled, which the run must restore at its end. If an aborted run left
+ * removal disabled, these are the settings that run found. Null if nothing was changed.
  */
 export function guardFound(progress: Progress): Settings | null {
   const { steps, first } = subjectOf(progress, opening);
@@ -18,8 +18,9 @@ export function guardFound(progress: Progress): Settings | null {
 }
 
 /**
- * The settings that an aborted run leaves for the next plan to restore; null if there are none. The guard stays on while a node is down,
- * because the service would otherwise remove that member. It also stays on if restoring the settings failed. Pure.
+ * The settings that an aborted run leaves for the next plan to restore; null if there are none. Automatic member removal stays disabled
+ * while a node is down, because the service would otherwise remove that member. It also stays disabled if restoring the settings failed.
+ * Pure.
  */
 export function guardLeft(progress: Progress): Settings | null {
   const { phase } = progress;

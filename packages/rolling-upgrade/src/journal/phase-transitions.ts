@@ -4,7 +4,7 @@ import type { Phase, Progress, SubjectProgress } from './progress.js';
 
 type PhaseFact = Extract<Fact, { readonly kind: 'halted' | 'paused' | 'resumed' | 'aborted' | 'finished' }>;
 
-/** The phases in which each of these facts is valid. */
+/** The run phases in which each phase-changing journal event is valid. */
 const legal: Readonly<Record<PhaseFact['kind'], readonly Phase['kind'][]>> = {
   halted: ['running', 'paused', 'aborting'],
   paused: ['running', 'paused'],
@@ -13,7 +13,7 @@ const legal: Readonly<Record<PhaseFact['kind'], readonly Phase['kind'][]>> = {
   finished: ['running', 'aborting'],
 };
 
-/** The phase after one of these facts. Only `resumed` restarts deadlines and attempt limits: the operator has fixed the cause. */
+/** Applies a phase-changing journal event. Only `resumed` restarts deadlines and attempt limits: the operator has fixed the cause. */
 export function nextPhase(progress: Progress, fact: PhaseFact, entry: Entry): Progress {
   const from = progress.phase;
   if (!legal[fact.kind].includes(from.kind)) throw new IllegalFact(entry, `the run is ${from.kind}`);

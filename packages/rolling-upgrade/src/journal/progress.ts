@@ -59,9 +59,9 @@ export interface Progress {
   /** When the plan was accepted. It distinguishes two runs of an identical plan. */
   readonly acceptedAt: number;
   readonly phase: Phase;
-  /** The runner that attached last. No other runner may continue. */
+  /** The runner that most recently started or took over the run. No other runner may continue. */
   readonly runner: { readonly by: string; readonly epoch: number } | null;
-  /** When a runner last attached, or the phase last changed. */
+  /** When a runner last started or took over the run, or the phase last changed. */
   readonly attachedAt: number;
   /** When an operator or a check last let the run continue, which restarts the deadlines. Omitted if that never happened. */
   readonly resumedAt?: number;

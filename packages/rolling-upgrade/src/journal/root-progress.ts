@@ -20,9 +20,9 @@ export interface RootProgress {
   readonly mute?: string;
   /** Present once reattaching the old volume was tried. Later attempts use its snapshot. */
   readonly triedVolume?: true;
-  /** Present once the cloud has rejected the kept volume that a rollback plan returns to. */
+  /** Present once the cloud has refused to reattach the old root volume that a rollback plan names. */
   readonly plannedVolumeRejected?: true;
-  /** The root volumes that were replaced. They are kept until the node is proven. */
+  /** The root volumes that were replaced. They are kept until the node has passed its health gates. */
   readonly replaced: readonly string[];
 }
 
@@ -32,7 +32,7 @@ interface Acted {
   readonly result: Result;
 }
 
-/** Applies a step's fact to the root volume progress. Always undefined for strategies that replace instances. Pure. */
+/** Applies a step's journal event to the root volume progress. Always undefined for strategies that replace instances. Pure. */
 export function rootAfter(
   root: RootProgress | undefined,
   fact: Fact,

@@ -72,7 +72,7 @@ export function stepReopened(progress: Progress, fact: FactOf<'step-reopened'>, 
   });
 }
 
-/** An abort after a halt normally leaves the halted node alone. Once that node returns to its old root, the abort waits for it. */
+/** An abort after a halt normally skips the halted node. Once that node is being rolled back to its old root volume, the abort waits for it. */
 function phaseAfterReopening({ phase }: Progress, step: StepName): Progress['phase'] {
   return phase.kind === 'aborting' && step === 'replace-root' ? { ...phase, after: null } : phase;
 }

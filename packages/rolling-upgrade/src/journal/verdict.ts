@@ -37,7 +37,7 @@ export const verdictSchema: z.ZodType<Verdict> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('reopen'), ...common, from: z.enum(stepNames) }),
 ]);
 
-/** A gate, or the call or step that was refused. */
+/** The origin of a verdict: a gate, or the call or step that was refused. */
 type VerdictSource = GateName | Effect['kind'] | StepName;
 
 /** A verdict that the condition is met. */

@@ -23,9 +23,12 @@ export interface PlannedCheck {
   readonly at: readonly CheckPoint[];
   /** A description for the printed plan. */
   readonly says: string;
-  /** Limits `after-node` to the first node, or to every node that more work follows. A wave counts as one node. Default: every node. */
+  /**
+   * Limits `after-node` to the first node, or to every node that is followed by another node or a data conversion. A wave counts as one
+   * node. Default: every node.
+   */
   readonly nodes?: 'first' | 'between';
-  /** Whether a result may request a rollback. Default: it may not. */
+  /** Whether the check may request a rollback. Default: false. */
   readonly rollback?: true;
 }
 
@@ -33,7 +36,7 @@ export interface PlannedCheck {
 export interface CheckId {
   readonly name: string;
   readonly at: CheckPoint;
-  /** Absent at the points that concern the whole cluster. */
+  /** The node that is checked. Omitted for check points that concern the whole cluster. */
   readonly node?: string;
 }
 

@@ -67,9 +67,9 @@ export interface VolumeSeen {
   readonly history: 'blank' | 'initialised';
   /** Present while the volume belongs to a cluster whose first creation has not finished. */
   readonly founding?: true;
-  /** Present if it was made from a snapshot, and no run has used it since. */
+  /** Present if the volume was created from a snapshot, and no run has used it since. */
   readonly restored?: true;
-  /** The service version of the last instance that it was attached to, if known. */
+  /** The service version of the last instance that the volume was attached to, if known. */
   readonly version?: string;
 }
 
@@ -139,7 +139,7 @@ export interface GuestSeen {
 export interface ServiceCrash {
   /** `failed`: systemd has given up, or the service is in a restart loop. `restarting`: it may still recover. */
   readonly kind: 'failed' | 'restarting';
-  /** The last lines of its log. */
+  /** The last lines of the service's log. */
   readonly log: string;
 }
 
@@ -163,7 +163,7 @@ export interface ServiceSeen {
   readonly unsafe: readonly UnsafeSetting[];
   /** Which nodes hold the same data. A service without a leader must report them; while it cannot, no node is taken down. */
   readonly groups?: readonly ReplicaGroup[];
-  /** Cluster-wide activity that must end before a node is taken down or counts as back, a phrase each: `a repair runs on kv-2`. */
+  /** Cluster-wide operations that must finish before a node is stopped or counts as healthy again, such as `a repair runs on kv-2`. */
   readonly waitsFor?: readonly string[];
   /** Warnings about settings that do not block a rolling upgrade, one sentence each. */
   readonly cautions?: readonly string[];
@@ -172,8 +172,8 @@ export interface ServiceSeen {
   /** The longest election timeout (ms) configured on any member; omitted if no member reports one. */
   readonly electionTimeoutMs?: number;
   /**
-   * How long a member may be out and still catch up from the others' logs, by the member with the shortest log. `remedy` is a sentence
-   * without a full stop. Absent if a member can always catch up.
+   * How long a member may be down and still catch up from the others' logs, limited by the member with the shortest log. `remedy` is a
+   * sentence without a full stop. Omitted if a member can always catch up.
    */
   readonly catchUp?: {
     readonly node: string;
@@ -219,14 +219,14 @@ export interface MemberAnswer {
   readonly leader?: string | null;
   /** The cluster's members as this one knows them, by node name, one entry per peer (a duplicate shows up twice). */
   readonly voters: readonly string[];
-  /** The members that this one considers up and in normal service, including itself. Required without a leader. */
+  /** The members that this one considers up and in normal service, including itself. Required for a leaderless service. */
   readonly sees?: readonly string[];
-  /** Why this member has not caught up yet, a phrase each: `kv-2 holds hints for it`. Required without a leader. */
+  /** The reasons why this member has not caught up yet, such as `kv-2 holds hints for it`. Required for a leaderless service. */
   readonly waitsFor?: readonly string[];
   readonly appliedIndex?: number;
-  /** Whether this member's own copy has the sentinel that was written before the replacement. */
+  /** Whether this member's own copy of the data has the marker key that was written before the replacement. */
   readonly sentinel: 'readable' | 'missing' | 'unread';
-  /** The hash of the plan that wrote this member's sentinel, if the driver cannot tell by itself whether the key is the latest. */
+  /** The hash of the plan that wrote this member's marker key, if the driver cannot tell by itself whether the key is the latest. */
   readonly sentinelOf?: string;
   /** A digest of the replicated data at a revision that all members have. Equal digests mean equal data. */
   readonly digest?: string;

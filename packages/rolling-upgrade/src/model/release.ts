@@ -50,7 +50,7 @@ export interface Release {
   readonly settings: Settings;
 }
 
-/** A node is named after its member, whose name may be a host name. */
+/** Node names allow dots and underscores, because a node is named after its member, whose name may be a host name. */
 const name = z
   .string()
   .regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/, 'must be letters, digits, dots, dashes and underscores');

@@ -32,7 +32,7 @@ const deadlinesMs: Settings['deadlinesMs'] = {
   'test-replacement': 5 * minute,
   'save-snapshot': 5 * minute,
   'hand-over': 2 * minute,
-  // Includes waiting for the other members to be healthy, during which the node is still up.
+  // Includes waiting for the other members to be healthy, during which the node to be stopped is still up.
   'take-down': 10 * minute,
   // About three times the 90 s after which the EBS CSI driver considers an attachment stuck.
   'detach-volume': 5 * minute,

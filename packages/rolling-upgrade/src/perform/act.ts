@@ -37,8 +37,8 @@ interface What {
 }
 
 /**
- * Checks that this runner still holds the lease, then makes the call. The journal alone cannot fence the cloud: a runner that was suspended
- * after its append would otherwise act on state that another runner has changed.
+ * Checks that this runner still holds the lease, then makes the call. The journal alone cannot block a stale runner's cloud calls: a runner
+ * that was suspended after its append would otherwise act on state that another runner has changed.
  */
 export async function act(ports: Ports, held: Held, what: What): Promise<Acted> {
   const { plan, decision } = what;

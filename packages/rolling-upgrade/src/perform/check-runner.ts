@@ -11,7 +11,7 @@ import type { Check, CheckEvent, CheckResult, RunningCheck } from './check.js';
 import type { RunEnd } from './events.js';
 import type { Clock } from './ports.js';
 
-/** The next step of the checks: record a fact, poll again later, or let the run go ahead. */
+/** The next action for the user-defined checks: record a journal event, poll again later, or let the run continue. */
 export type CheckStep = Fact | 'wait' | 'clear';
 
 type Context = Pick<CheckEvent, 'end' | 'plan' | 'progress'>;
@@ -26,7 +26,7 @@ interface Execution {
   readonly key: string;
   readonly running: RunningCheck;
   readonly startedAt: number;
-  /** Kept until it is recorded in the journal. */
+  /** The check's result, held here until it is recorded in the journal. */
   result: CheckResult | null;
 }
 
@@ -42,7 +42,7 @@ export class CheckRunner {
   readonly #clock: Clock;
   /** When each check last finished, by key. */
   readonly #finishedAt = new Map<string, number>();
-  /** The keys that have passed in a row without a change. They expire together, or slow checks would keep expiring each other. */
+  /** The checks that have passed in the current round. Their results expire together, or one would expire while the next slow check runs. */
   readonly #round = new Set<string>();
   readonly #skipped = new Set<string>();
   #execution: Execution | null = null;
@@ -52,7 +52,7 @@ export class CheckRunner {
     this.#clock = clock;
   }
 
-  /** Advances the checks that precede a decision. */
+  /** Starts or polls the checks that must pass before `decision` is carried out. */
   before(situation: Situation, decision: Decision): CheckStep {
     const { plan, progress } = situation;
     if (this.#checks.length === 0 && plan.checks === undefined) return 'clear';
@@ -63,7 +63,7 @@ export class CheckRunner {
       return { kind: 'paused', because: `the plan requires checks that are not configured here: ${names}` };
     }
     const occasions = occasionsBefore(situation, decision);
-    // Bookkeeping does not cancel a check that is running.
+    // Recording that a step has passed or must be repeated does not cancel a running check.
     if (occasions.length === 0 && (decision.kind === 'pass' || decision.kind === 'reopen')) return 'clear';
     const due = occasions.flatMap((occasion) => this.#dueOn(occasion, situation));
     const end = decision.kind === 'finish' ? { end: { ...decision, kind: 'finished' as const } } : {};
@@ -71,7 +71,7 @@ export class CheckRunner {
     return step === 'wait' && occasions[0]?.at === 'bake' ? 'clear' : step;
   }
 
-  /** Advances the notifications of a run that has stopped and needs an operator. */
+  /** Starts or polls the notifications of a run that has stopped and needs an operator. */
   afterStop(progress: Progress, end: RunEnd): CheckStep {
     const { plan } = progress;
     if (plan === null) return 'clear';
@@ -84,7 +84,7 @@ export class CheckRunner {
     return this.#advance(due, { plan, progress, end });
   }
 
-  /** Whether a halt or pause in the journal has not been notified yet. */
+  /** Whether the journal has a halt or pause whose notification has not been sent yet. */
   owesNotification(progress: Progress): boolean {
     return this.#checks.some(
       ({ name, at }) =>
@@ -92,7 +92,7 @@ export class CheckRunner {
     );
   }
 
-  /** Moves on from a finished notification whose result cannot be journaled. */
+  /** Skips a finished notification whose result cannot be journaled. */
   skip(): void {
     if (this.#execution !== null) this.#skipped.add(this.#execution.key);
     this.cancel();
@@ -104,7 +104,10 @@ export class CheckRunner {
     this.#execution = null;
   }
 
-  /** The plan decides which checks apply. The notification of the end needs no entry there, so that repairs and rollbacks have it too. */
+  /**
+   * The checks that are due at a point, according to the plan. `run-end` notifications need no entry in the plan, so that repairs and
+   * rollbacks send them too.
+   */
   #dueOn(occasion: Occasion, situation: Situation): readonly Due[] {
     const planned = occasion.at === 'run-end' ? this.#checks : (situation.plan.checks ?? []);
     return planned
@@ -146,7 +149,7 @@ export class CheckRunner {
     return this.#round.has(checkKey(id)) || this.#sinceFinished(id) < check.freshMs;
   }
 
-  /** Starts the check if it is time, and returns its result if it has one. */
+  /** Starts the check if it is due, and returns its result, or null if there is none yet. */
   #poll({ id, check }: Due, context: Context): CheckResult | null {
     const state = checkStateOf(context.progress, id);
     const now = this.#clock.now();
@@ -184,7 +187,10 @@ export class CheckRunner {
   }
 }
 
-/** Safety rule: an exception in a check is its failure. In the run's loop, it would stop the work on a node that is out. */
+/**
+ * Safety rule: an exception in a check counts as a failed check. If it reached the run's loop, it would stop the recovery of a node that is
+ * down.
+ */
 function started(check: Check, event: CheckEvent): RunningCheck {
   let running: RunningCheck | undefined;
   return {
@@ -206,7 +212,7 @@ function started(check: Check, event: CheckEvent): RunningCheck {
   };
 }
 
-/** A rollback needs the plan's permission, and a node that the run has changed. */
+/** Whether to honor a check's rollback request: the plan must allow it, and the run must have changed at least one node. */
 function wantsRollback({ name }: CheckId, result: CheckResult, { plan, progress }: Context): boolean {
   const isAllowed = plan.checks?.some((one) => one.name === name && one.rollback === true) === true;
   const hasChanged = plan.moves.some(({ node }) => (progress.subjects[node]?.stage ?? 'before') !== 'before');

@@ -6,7 +6,7 @@ import type { RunEnd } from './events.js';
 /** The input of a check. */
 export interface CheckEvent {
   readonly at: CheckPoint;
-  /** Absent at the points that concern the whole cluster. */
+  /** The node that is checked. Omitted for check points that concern the whole cluster. */
   readonly node?: string;
   readonly plan: Plan;
   readonly progress: Progress;
@@ -43,7 +43,7 @@ export interface Check extends PlannedCheck {
   readonly retryMs: number;
   /** The run pauses if the check has answered `wait` for this long. */
   readonly waitMs: number;
-  /** A pass expires after this time until the node is taken down, and during its bake time. Default: it does not expire. */
+  /** How long a passing result stays valid, both before the node is stopped and during its bake time. Default: it does not expire. */
   readonly freshMs?: number;
   start(event: CheckEvent): RunningCheck;
 }

@@ -22,7 +22,7 @@ export type RunEvent =
     }
   | { readonly kind: 'blind'; readonly at: number; readonly because: string };
 
-/** How a run ended. Only `finished` needs nothing more. */
+/** How a run ended. Every outcome except `finished` needs further action. */
 export type RunEnd =
   | { readonly kind: 'finished'; readonly outcome: 'done' | 'aborted'; readonly left: readonly string[] }
   | { readonly kind: 'halted'; readonly halt: Halt }

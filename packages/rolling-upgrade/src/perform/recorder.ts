@@ -5,8 +5,8 @@ import { nothingYet, type Progress } from '../journal/progress.js';
 import type { Clock, Ports } from './ports.js';
 
 /**
- * The result of recording a fact. `recorded`: it is durable. `moved`: another entry came first, such as an operator's request, so decide
- * again. `overtaken`: another runner has attached, and this one must stop.
+ * The result of appending a journal event. `recorded`: it is durable. `moved`: another entry came first, such as an operator's request, so
+ * decide again. `overtaken`: another runner has taken over, and this one must stop.
  */
 export type Recorded =
   | { readonly kind: 'recorded'; readonly entry: Entry }

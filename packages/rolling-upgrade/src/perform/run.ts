@@ -126,7 +126,7 @@ class Run {
         blind += 1;
         // Retrying cannot fix an inconsistent journal.
         if (cause instanceof IllegalFact) throw cause;
-        // A failed observation breaks every streak of consecutive passes.
+        // A failed observation resets every count of consecutive successful observations.
         this.#watch = {};
         const because = errorMessage(cause);
         if (blind > maxFailedObservations) return { kind: 'blind', because };
@@ -174,7 +174,7 @@ class Run {
 
   async *#wait(waits: readonly Wait[], situation: Situation): AsyncGenerator<RunEvent, 'again'> {
     this.#turns.yielded.clear();
-    // The result of a call is observed without delay.
+    // After a call, observe again immediately instead of sleeping.
     if ((situation.called?.size ?? 0) > 0) return 'again';
     yield { kind: 'waiting', at: situation.observation.at, waits };
     await this.#pause(situation);
@@ -207,7 +207,7 @@ class Run {
       if (intended.kind === 'overtaken') return { kind: 'overtaken', by: intended.by };
       if (intended.kind === 'moved') return 'again';
       yield { kind: 'recorded', entry: intended.entry };
-      // The next observation finds an intention without an outcome and acts on it, exactly as a resumed run would.
+      // The next cycle finds the call journaled without an outcome and makes it, exactly as a resumed run would.
       if (decision.acts === 'on-a-fresh-look') return 'again';
     }
     const { stop } = this.#request;
@@ -239,7 +239,7 @@ class Run {
     return this.#beforeRepeating(subject, observation);
   }
 
-  /** A call has to be repeated: the other nodes of a wave go first, and a single node waits. */
+  /** Before a call is retried, lets the other nodes of the wave proceed. Outside a wave, sleeps for one polling interval. */
   async #beforeRepeating(subject: string, observation: Observation): Promise<'again' | 'goes-on'> {
     if (this.#turns.giveWay(this.#plan(), subject)) return 'goes-on';
     await this.#pause({ plan: this.#plan(), progress: this.#recorder.progress, observation });

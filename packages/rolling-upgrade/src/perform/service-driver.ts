@@ -23,9 +23,9 @@ export interface ServiceDriver {
   transferLeadership(from: string, to: string, call: Call): Promise<Outcome>;
 
   /**
-   * Writes the sentinel (which names the plan), then saves and verifies the service's own snapshot. The result has `inspected` (`yes`, or
+   * Writes the marker key (which names the plan), then saves and verifies the service's own snapshot. The result has `inspected` (`yes`, or
    * the problem) and `index`. A repeated call for the same plan and node may reuse the snapshot. With the trait `snapshot: 'volume'`, it
-   * only writes the sentinel and returns `index`.
+   * only writes the marker key and returns `index`.
    */
   saveSnapshot(plan: string, node: string, call: Call): Promise<Outcome>;
 

@@ -80,7 +80,7 @@ function tooManyAtOnce({ release: { settings, strategy }, rules }: Request): rea
   const asked = settings.maxUnavailable;
   if (asked <= 1) return [];
   if (hasLeader(rules.traits)) return [{ kind: 'too-many-at-once', asked, allowed: 1 }];
-  // An abort returns only one node to its old root volume.
+  // Root volumes cannot be replaced in waves, because an abort rolls only one node back to its old root volume.
   return strategy === 'replace-root-volume'
     ? [{ kind: 'too-many-at-once', asked, allowed: 1, strategy }]
     : [];

@@ -5,12 +5,12 @@ import type { NodeSpec } from '../model/release.js';
 /** How a node has lost the data of its member. */
 export type DataLoss = 'volume-missing' | 'volume-blank' | 'volume-restored' | 'directory-empty';
 
-/** Whether all volumes belong to a first creation that has not finished. A volume that has replaced a lost one never does. */
+/** Whether all volumes are tagged as part of a cluster whose initial creation has not finished. A replacement for a lost volume never is. */
 export function isFounding(nodes: readonly NodeSpec[], { cloud }: Observation): boolean {
   return nodes.every(({ volume }) => byId(cloud.volumes).get(volume)?.founding === true);
 }
 
-/** How a node has lost its data. Null if it has not, or if only a started member could tell. */
+/** How a node has lost its data. Null if it has not, or if that cannot be determined without starting its member. */
 export function dataLossOf(
   node: NodeSpec,
   nodes: readonly NodeSpec[],

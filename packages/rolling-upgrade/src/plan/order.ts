@@ -6,7 +6,7 @@ import { hasLeader, healthyMember } from './traits.js';
 
 const rank: Record<Place, number> = { unhealthy: 0, absent: 1, follower: 2, replica: 2, leader: 3 };
 
-/** The planner's decision for one node: a move (without its canary flag), or the reason for skipping it. */
+/** The planner's decision for one node: its replacement (without the canary flag), or the reason for skipping it. */
 export type Fate =
   | { readonly kind: 'move'; readonly move: Omit<Move, 'canary'> }
   | { readonly kind: 'skip'; readonly node: string; readonly because: string };
@@ -37,13 +37,13 @@ export function planNode(state: NodeState, release: Release, traits: ServiceTrai
   return move('follower', `${reason}; losing a follower costs no election`);
 }
 
-/** The move for a node of a destroyed cluster that is re-created. It does not count as unhealthy, so no health gate exempts it. */
+/** Plans a node of a destroyed cluster that is re-created. The node does not count as unhealthy, so no health gate exempts it. */
 export function planReturn({ spec }: NodeState): Fate {
   const because = 'its data exists, but it has no instance';
   return { kind: 'move', move: { node: spec.name, place: 'absent', because, from: null, change: 'return' } };
 }
 
-/** Orders the moves: unhealthy nodes, new nodes, followers, and the leader last. Ties are broken by name. */
+/** Orders the node replacements: unhealthy nodes, new nodes, followers, and the leader last. Ties are broken by name. */
 export function inOrder(moves: readonly Omit<Move, 'canary'>[]): readonly Move[] {
   return [...moves]
     .sort((a, b) => rank[a.place] - rank[b.place] || (a.node < b.node ? -1 : 1))

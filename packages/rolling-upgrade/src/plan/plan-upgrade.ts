@@ -40,9 +40,9 @@ export type Planned =
   | {
       readonly kind: 'nothing-to-do';
       readonly skipped: Plan['skipped'];
-      /** Warnings about problems that the next upgrade would meet. */
+      /** Warnings about problems that would affect the next upgrade. */
       readonly cautions?: readonly string[];
-      /** The unsafe settings that would refuse a plan if there were anything to do. They are also listed in `cautions`. */
+      /** The unsafe settings that would block the plan if any node had to be replaced. They are also listed in `cautions`. */
       readonly refusals?: readonly Refusal[];
     }
   | { readonly kind: 'refused'; readonly refusals: readonly Refusal[] };
@@ -62,7 +62,7 @@ export function planUpgrade(request: PlanRequest): Planned {
   const cautions = cautionsOf(request, states);
   const isWhole = request.only === undefined && shape.restart === undefined;
   const conversion = isWhole ? conversionOf(request, states) : null;
-  // A guard that an abort left on still has to be restored, even if every node is up to date.
+  // If an abort left automatic member removal disabled, a plan is needed to restore it, even if every node is up to date.
   const isIdle = moves.length === 0 && conversion === null && request.guardLeft == null;
   // Unsafe settings matter only if nodes are replaced. After a conversion, for example, the archive may still need to be reconfigured.
   if (refusals.some(({ kind }) => !isIdle || kind !== 'unsafe-setting')) return { kind: 'refused', refusals };
@@ -178,7 +178,7 @@ function withPreviousState(move: Move, request: PlanRequest, states: readonly No
   const state = states.find(({ spec }) => spec.name === move.node);
   if (state === undefined) return move;
   if (request.release.strategy === 'replace-root-volume') return { ...move, was: nodeBefore(state, request) };
-  // Without a leader, no member list would show that another member has taken the node's place.
+  // A leaderless service has no member list that would reveal a different member in the node's place, so record the member id.
   if (hasLeader(request.rules.traits) || state.member === null || move.rebuild === true) return move;
   return { ...move, was: { image: state.instance?.image ?? null, member: state.member } };
 }

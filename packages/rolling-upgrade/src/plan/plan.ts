@@ -15,12 +15,12 @@ import { type Settings, settingsSchema } from '../model/settings.js';
 /** The operation that the operator requested. All use the same planner, and differ only in their validations. */
 export type Intent = 'create' | 'upgrade' | 'heal' | 'scale' | 'rollback';
 
-/** A node's state when the plan was made, which decides its turn. `replica`: a healthy member of a service without a leader. */
+/** A node's state at planning time, which determines its position in the order. `replica`: a healthy member of a leaderless service. */
 export type Place = 'absent' | 'unhealthy' | 'follower' | 'leader' | 'replica';
 
 /** A node's state at planning time, used to verify that the same member returns. */
 export interface NodeBefore {
-  /** The image of its root volume; null if unknown. */
+  /** The image of the node's root volume; null if unknown. */
   readonly image: string | null;
   /** The member's id and version. Omitted if the member was unreachable. */
   readonly member?: string;
@@ -41,13 +41,13 @@ export interface Move {
   readonly change: 'join' | 'return';
   /** Whether this is the first node to change. It gets a longer bake time, because it shows whether the image works. */
   readonly canary: boolean;
-  /** Moves with the same number are carried out together. Absent if nodes are replaced one at a time. */
+  /** Nodes with the same wave number are replaced together. Omitted if nodes are replaced one at a time. */
   readonly wave?: number;
   /** The node's state at planning time. Present only if its root volume is replaced, or if the service has no leader. */
   readonly was?: NodeBefore;
-  /** Its member was down when a repair was planned. While it stays down, the gates that protect a running member do not apply. */
+  /** Present if the member was down when a repair was planned. While it stays down, the gates that protect a running member do not apply. */
   readonly down?: true;
-  /** Its data is discarded, and it joins as a new member. */
+  /** Present if the node's data is discarded, so that it joins as a new member. */
   readonly rebuild?: true;
 }
 
@@ -59,9 +59,9 @@ export interface ServiceTraits {
    * leader, and the driver reports replica groups.
    */
   readonly leadership: 'transfer' | 'election' | 'none';
-  /** Required with a leader. */
+  /** The election timeout (ms). Required if the service has a leader. */
   readonly electionTimeoutMs?: number;
-  /** The shortest time (ms) in which a returned member's problems are sure to show. Default: two election timeouts. */
+  /** The minimum bake time (ms), after which problems of a restarted member are sure to be visible. Default: two election timeouts. */
   readonly minBakeMs?: number;
   /** `own` (default): the service takes its own snapshots. `volume`: it does not, and a snapshot of the idle volume serves as the backup. */
   readonly snapshot?: 'own' | 'volume';
@@ -102,7 +102,7 @@ export interface Plan {
   readonly nodes: readonly NodeSpec[];
   /** `yes`: no cluster exists yet, so there is no quorum to protect and all nodes start in parallel. */
   readonly forms: 'yes' | 'no';
-  /** Present with `forms` if other members may be running. `creation`: the nodes found the cluster. `members`: they rejoin it. */
+  /** Present with `forms: 'yes'` if other members may be running. `creation`: the nodes bootstrap the cluster. `members`: they rejoin it. */
   readonly restart?: 'creation' | 'members';
   /** Unhealthy nodes that the plan does not replace. Health gates ignore them. */
   readonly excused?: readonly string[];

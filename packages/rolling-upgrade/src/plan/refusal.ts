@@ -33,13 +33,13 @@ export type Refusal =
       readonly kind: 'too-many-at-once';
       readonly asked: number;
       readonly allowed: number;
-      /** Present if the limit is the strategy's, not the service's. */
+      /** Present if the strategy imposes the limit, rather than the service. */
       readonly strategy?: string;
     }
   | (GroupTally & {
       readonly kind: 'replica-group';
       readonly node: string;
-      /** The other members that are unhealthy, or that a peer sees down. */
+      /** The other members that are unhealthy, or that a peer reports as down. */
       readonly unavailable: readonly string[];
     })
   | {

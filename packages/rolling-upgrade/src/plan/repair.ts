@@ -8,10 +8,10 @@ import type { Refusal } from './refusal.js';
 import type { NodeState } from './situation.js';
 import { hasLeader } from './traits.js';
 
-/** Limits a plan to named nodes. They get a new instance whatever they run, and no other node does. */
+/** Limits a plan to named nodes. Each gets a new instance, even if it is up to date, and no other node does. */
 export interface Selection {
   readonly nodes: readonly string[];
-  /** Whether their members are rebuilt from the others although their data seems to be there. */
+  /** Whether to discard these nodes' data and copy it from the other members, even if it appears intact. */
   readonly rebuild: boolean;
 }
 
@@ -58,15 +58,15 @@ export function planSelectedNode(request: RepairRequest, state: NodeState, trait
   };
 }
 
-/** A plan that replaces only instances whose members are down. It takes nothing down, so the rules against that do not apply. */
+/** A plan that replaces only instances whose members are down. It stops no running member, so the checks that protect those do not apply. */
 export interface Restart {
   readonly kind: NonNullable<Plan['restart']>;
   readonly fates: readonly Fate[];
-  /** The nodes that it leaves alone, and that will not recover by themselves. */
+  /** The nodes that the plan does not replace, and that will not recover by themselves. */
   readonly excused: readonly string[];
 }
 
-/** The refusals that protect running members, or that concern nodes which a restart leaves alone. */
+/** The refusals that do not apply to a {@link Restart}, because they protect running members or concern nodes that it does not replace. */
 const liftedByRestart: ReadonlySet<Refusal['kind']> = new Set<Refusal['kind']>([
   'unhealthy-beyond-tolerance',
   'zone-lost',
@@ -79,12 +79,15 @@ const liftedByRestart: ReadonlySet<Refusal['kind']> = new Set<Refusal['kind']>([
   'data-without-cluster',
 ]);
 
-/** The refusals that remain for a restart. */
+/** The refusals that still apply to a plan that replaces only nodes that are down. */
 export function despiteRestart(refusals: readonly Refusal[]): readonly Refusal[] {
   return refusals.filter(({ kind }) => !liftedByRestart.has(kind));
 }
 
-/** The restart that takes the place of an ordinary repair with these refusals. Null if none is needed, or none would restore the quorum. */
+/**
+ * Plans to replace only the nodes that are down, if an ordinary repair is refused or the initial creation is unfinished. Null if that is
+ * not needed, or would not restore the quorum.
+ */
 export function restartOf(request: RepairRequest, refusals: readonly Refusal[]): Restart | null {
   const { release, observation, states } = request;
   if (!mayRestart(request)) return null;
@@ -110,7 +113,10 @@ function canRestart({ only }: RepairRequest, state: NodeState, founding: boolean
   return founding || state.history === 'initialised';
 }
 
-/** A member that runs but lacks a quorum recovers with the others. One that is down or unreachable does not. */
+/**
+ * Whether a node will not recover by itself. A member that runs but lacks a quorum recovers with the others; one that is down or
+ * unreachable does not.
+ */
 function staysOut({ isDown, isUnreachable, lost }: NodeState): boolean {
   return isDown || isUnreachable || lost !== null;
 }

@@ -16,14 +16,14 @@ export interface NodeState {
   readonly health: 'healthy' | 'unhealthy' | 'absent';
   readonly role: 'leader' | 'follower' | 'unknown';
   readonly version: string | null;
-  /** The id that its member reports, or null. */
+  /** The id that the node's member reports, or null. */
   readonly member: string | null;
   /** The instance's root volume and image. Present only under `replace-root-volume`. */
   readonly root?: RootState;
   readonly history: 'blank' | 'initialised' | 'missing';
-  /** Whether its member is known not to run. */
+  /** Whether the node's member is known not to be running. */
   readonly isDown: boolean;
-  /** Whether neither its member nor its running instance responds. */
+  /** Whether neither the node's member nor its running instance responds. */
   readonly isUnreachable: boolean;
   readonly lost: DataLoss | null;
 }

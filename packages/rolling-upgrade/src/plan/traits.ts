@@ -15,7 +15,7 @@ export function healthyMember(traits: Pick<ServiceTraits, 'leadership'>): string
   return hasLeader(traits) ? 'a healthy voter' : 'a healthy member';
 }
 
-/** Whether the service has declared that its members cannot report this evidence. */
+/** Whether the service has declared that its members cannot report this field (digest, member id or marker key). */
 export function isUnproved(
   { unproved = [] }: Pick<ServiceTraits, 'unproved'>,
   evidence: NonNullable<ServiceTraits['unproved']>[number],

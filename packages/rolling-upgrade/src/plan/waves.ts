@@ -5,8 +5,8 @@ import type { Release } from '../model/release.js';
 import type { Move } from './plan.js';
 
 /**
- * Orders the moves into waves: unhealthy and new nodes and the canary one by one, then the rest of the canary's zone, then the other zones.
- * A wave stays within one zone, `maxUnavailable` and what the replica groups allow.
+ * Groups the node replacements into waves: unhealthy and new nodes and the canary one by one, then the rest of the canary's zone, then the
+ * other zones. A wave covers one zone, has at most `maxUnavailable` nodes, and leaves every replica group enough members.
  */
 export function inWaves(
   moves: readonly Move[],

@@ -12,7 +12,7 @@ import {
 const notifier: Script = { name: 'chat', at: ['run-halt'] };
 const pausing: Script = { at: ['before-node'], answer: () => fail };
 
-/** An upgrade that will halt with its canary out. */
+/** An upgrade that will halt while its first node is down. */
 async function halting(scripts: readonly Script[]): Promise<CheckedCluster> {
   const cluster = await checkedUpgrade(scripts);
   await cluster.runUntil(isFact('step-passed kv-1 take-down'));

@@ -22,7 +22,7 @@ const everywhere: Script = { at: [...hookPoints, 'bake', 'before-conversion'] };
 const first: Script = { name: 'first', at: ['after-node'], nodes: 'first' };
 const between: Script = { name: 'between', at: ['after-node'], nodes: 'between' };
 
-/** The results of the check `hook`, between the facts that delimit downtime. */
+/** The results of the check `hook`, interleaved with the journal events at which a node goes down and is healthy again. */
 function timeline(facts: readonly Fact[]): readonly string[] {
   const lines = facts.flatMap((fact) => {
     if (fact.kind === 'checked') return fact.check.name === 'hook' ? [pointOf(fact.check)] : [];

@@ -13,7 +13,7 @@ import { aftermath, Scenario, type Setup } from '../simulator/index.js';
 import { quick } from '../simulator/profile.js';
 import type { Writable } from '../test-support/at-step.js';
 
-/** A detach slow enough that everything that may overlap with it does. */
+/** A scenario whose detach is slow enough for every step that may run in parallel with it to do so. */
 function slowDetach(setup: Partial<Setup> = {}): Scenario {
   const profile = { ...quick, attachMs: 4_000 };
   return new Scenario({ seed: 5, nodes: 3, profile, settings: { launchAhead: 'none' }, ...setup });

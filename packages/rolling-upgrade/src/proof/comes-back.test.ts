@@ -3,7 +3,7 @@ import { gather } from '../perform/gather.js';
 import { planUpgrade } from '../plan/plan-upgrade.js';
 import { Scenario } from '../simulator/index.js';
 
-/** The other two rejoin each other, and the first node is left alone. */
+/** The expected plan: the second and third nodes rejoin the cluster, and the first node is skipped. */
 const withoutFirst = {
   kind: 'planned',
   plan: { restart: 'members', excused: ['kv-1'], moves: [{ node: 'kv-2' }, { node: 'kv-3' }] },

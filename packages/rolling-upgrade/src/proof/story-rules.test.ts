@@ -240,7 +240,7 @@ describe('a run', () => {
     expect(await scenario.runOnce(plan)).toMatchObject({ kind: 'halted' });
     await scenario.ask('abort', 'the canary is sick');
     expect(await scenario.runToEnd(plan)).toMatchObject({ kind: 'finished', left: ['kv-1'] });
-    // The member stays down long enough for autopilot to remove it if the guard were off.
+    // The member stays down long enough for autopilot to remove it, unless automatic removal is still disabled.
     scenario.world.lose('kv-1');
     scenario.world.time.pass(60_000);
     expect(service.voters).toEqual(['kv-1', 'kv-2', 'kv-3']);

@@ -20,7 +20,7 @@ function rootOf({ world }: Scenario): string | undefined {
   return world.cloud.machines.get('i-001')?.root?.id;
 }
 
-/** Runs a plan, or the run in the journal, and stops at once after a fact about this step. */
+/** Runs a plan, or resumes the run in the journal, and stops immediately after a journal event for this step. */
 async function stopAt(
   scenario: Scenario,
   step: StepName,
@@ -34,7 +34,7 @@ async function stopAt(
   });
 }
 
-/** The first node has served on its new root for a while, and no runner has seen it. */
+/** A scenario whose first node has served on its new root volume for a while, without any runner observing it. */
 async function servedUnseen(rules?: ServiceRules): Promise<Scenario> {
   const scenario = threeNodes(rules);
   await stopAt(scenario, 'test-replacement');

@@ -5,7 +5,7 @@ export interface Root {
   readonly id: string;
   readonly image: string;
   readonly files: readonly string[];
-  /** The service has run with its data directory on this volume. */
+  /** Present if the service has run with its data directory on this root volume instead of the data volume. */
   readonly startedEmpty?: true;
 }
 
@@ -31,7 +31,7 @@ export interface Machine {
   lost: boolean;
   /** Rebooting, and therefore unreachable. */
   booting: boolean;
-  /** Its member has written to the data volume since the root was attached. */
+  /** Whether the instance's member has written to the data volume since the root volume was attached. */
   wroteData?: boolean;
 }
 
@@ -46,7 +46,7 @@ export interface Disk {
   applied: number;
   /** The values of the volume's tags, other than `history`. */
   marks?: Pick<VolumeSeen, 'founding' | 'restored' | 'version'>;
-  /** `empty`: the member's files are gone. `stale`: they lack what it has acknowledged. */
+  /** `empty`: the member's files are gone. `stale`: they lack writes that the member has acknowledged. */
   damage?: 'empty' | 'stale' | undefined;
 }
 

@@ -8,7 +8,7 @@ export interface Profile {
   /** The maximum staleness of cloud reads. */
   readonly staleMs: number;
   readonly electionMs: number;
-  /** Autopilot removes a member that is down for this long while the guard is off. */
+  /** Autopilot removes a member that is down for this long, unless automatic removal is disabled. */
   readonly pruneMs: number;
   readonly stabilizationMs: number;
 }

@@ -24,7 +24,7 @@ export class SeenTable<Row> {
     for (const past of this.#past.values()) {
       const last = past.at(-1);
       if (last === undefined) continue;
-      // A row that has not changed recently needs no random moment.
+      // A row that has not changed within `staleMs` cannot be stale, so no random read time is drawn.
       const at = last.at <= now - this.#staleMs ? now : now - random() * this.#staleMs;
       const seen = last.at <= at ? last : past.findLast((one) => one.at <= at);
       if (seen !== undefined && seen.row !== null) rows.push(seen.row);

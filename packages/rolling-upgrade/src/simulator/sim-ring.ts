@@ -6,7 +6,7 @@ import type { SimCloud } from './sim-cloud.js';
 import type { SimService } from './sim-service.js';
 import type { Timeline } from './timeline.js';
 
-/** Peers see a returned member up after this long, and have delivered the writes that it missed after twice as long (ms). */
+/** Peers report a restarted member as up after this long (ms), and have delivered the writes that it missed after twice as long. */
 const gossipMs = 1_000;
 
 /** A service without a leader. Each node's part of a keyspace is replicated to the nodes that follow it. */

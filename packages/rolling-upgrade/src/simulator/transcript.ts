@@ -51,7 +51,7 @@ type Phrases = {
 const asked = (fact: { readonly kind: string; readonly because: string }, by: string): string =>
   `${fact.kind} by ${by}: ${fact.because}`;
 
-/** The transcript's text for each kind of fact. Facts that only precede another have none. */
+/** The transcript's text for each kind of journal event. Events that only announce a later one are not printed. */
 const phrases: Phrases = {
   'plan-accepted': ({ plan }) =>
     `plan accepted: ${plan.intent} to ${plan.release}, ${plan.moves.map((move) => move.node).join(', ')}`,

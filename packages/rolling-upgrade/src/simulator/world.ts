@@ -27,15 +27,15 @@ export class World {
   readonly cloud: SimCloud;
   readonly roots: SimRoots;
   readonly service: SimService;
-  /** Present if the service has no leader. It then reports the status of the members that `service` runs. */
+  /** Present if the service has no leader. The members still run in `service`, but their status is reported through this ring. */
   readonly ring: SimRing | null;
   /** Images that do not mount the data volume, so that the service starts on an empty directory. */
   readonly forgetful: Set<string> = new Set<string>();
   /** Images that neither mount the data volume nor start the service without it. */
   readonly waitsForMount: Set<string> = new Set<string>();
-  /** Whether a guest that stops its service confirms the clean unmount. */
+  /** Whether an instance that stops its service confirms the clean unmount. */
   confirmsUnmount = true;
-  /** How long the service takes to end (ms). Meanwhile its member looks healthy, and the call has to be repeated. */
+  /** How long the service takes to shut down (ms). Meanwhile its member looks healthy, and the stop call has to be repeated. */
   drainMs = 0;
   readonly #drainsUntil = new Map<string, number>();
   readonly sampler: Sampler;
@@ -84,7 +84,7 @@ export class World {
         this.#comeUp(machine);
       },
     });
-    // A ring never drops an absent member.
+    // A leaderless service never removes an absent member.
     const pruneMs = kind === 'ring' ? Infinity : profile.pruneMs;
     this.service = new SimService(nodes, this.cloud, { ...parts, profile: { ...profile, pruneMs } });
     this.ring = kind === 'ring' ? new SimRing(nodes, this.service, this.cloud, this.time) : null;

@@ -59,7 +59,7 @@ export async function atStep(step: StepName, setup: Partial<Setup> = {}): Promis
   };
 }
 
-/** A streak that is longer than any bake time. */
+/** A record of consecutive successful observations that is longer than any bake time. */
 export function longWatched(subject: string, { observation }: AtStep): Watch {
   return { [subject]: { passes: 100, since: observation.at - 600_000, last: observation.at - 1_000 } };
 }

@@ -17,11 +17,11 @@ import { wrongAfter } from './story.js';
 /** A check that misbehaves until an operator has resumed the run. */
 interface Trouble {
   readonly name: string;
-  /** Null: every check passes. */
+  /** The misbehaving check, or null if every check passes. */
   readonly check: Script | null;
 }
 
-/** Whether the turn of the second node has begun, so that its checks have passed once. */
+/** Whether the replacement of the second node has begun, which means that its checks have passed once. */
 function isSecondBegun({ plan, progress }: CheckEvent): boolean {
   const { steps } = subjectOf(progress, plan.moves[1]?.node ?? '');
   return steps['save-snapshot'] !== undefined;

@@ -35,7 +35,7 @@ export const fail: CheckResult = { kind: 'pause', says: 'broken' };
 
 /** A scripted check. By default it is named `hook`, runs at every point of a hook, and passes at once. */
 export interface Script extends Partial<Check> {
-  /** Called when an execution starts. Null: it hangs. */
+  /** Returns the check's result when an execution starts, or null to make the execution hang. */
   readonly answer?: (event: CheckEvent) => CheckResult | null;
   /** How long an execution takes (ms). */
   readonly takesMs?: number;
@@ -123,7 +123,7 @@ export class CheckedCluster {
     return this.executions.filter((one) => name === undefined || one.name === name).map(pointOf);
   }
 
-  /** The executions that started while a node was out, although their point forbids it. */
+  /** The checks that started while a node was down, at a check point that forbids this. */
   startedWhileOut(): readonly string[] {
     return this.executions
       .filter((one) => one.at !== 'bake' && one.at !== 'run-halt' && nodesOut(one).length > 0)

@@ -6,7 +6,7 @@ export function ringOf(nodes: number, maxUnavailable = nodes): Setup {
   return { seed: 5, nodes, rules: ringRules(), settings: { maxUnavailable } };
 }
 
-/** The nodes whose take-down was begun, in order. */
+/** The nodes that the run has begun to stop, in order. */
 export function takenDown(entries: readonly Entry[]): readonly string[] {
   const nodes = entries.flatMap(({ fact }) =>
     fact.kind === 'effect-intended' && fact.step === 'take-down' ? [fact.subject] : [],

@@ -23,7 +23,10 @@ export function groupsWithoutNode(here: NodeSite): Verdict {
   return notYet(on, describeTally(tally), { ...tally });
 }
 
-/** Gate: every member sees every other member as up. Exempt members are ignored, except for this node after its replacement. */
+/**
+ * Gate: every member sees every other member as up. Members that are exempt from health gates are ignored, except for this node after its
+ * replacement.
+ */
 export function seenByAll(here: NodeSite, { isBack }: { readonly isBack: boolean }): Verdict {
   const on = 'seen-by-all';
   const { observation, plan, node } = here;

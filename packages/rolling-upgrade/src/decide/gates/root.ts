@@ -64,7 +64,7 @@ export function serviceStopped(here: NodeSite): Verdict {
   return intendedReplacement(here) === null ? notYet(on, says) : reopen(on, 'replace-root', says);
 }
 
-/** The root volume replacement that the journal records as intended, and that may have been requested. */
+/** The `replace-root` call that the journal records as intended, and that may already have been sent; null if there is none. */
 export function intendedReplacement({
   progress,
   subject,
@@ -158,8 +158,8 @@ export function servesFromItsData(here: NodeSite): Verdict {
 
 /**
  * Gate: the service has never started without its data on the new root volume. If it has, the node is rolled back even if the member
- * responds: it may have voted with an empty log, and the image would do the same on every other node. Once its data is mounted, the
- * downgrade rules and the quorum take precedence.
+ * responds: it may have voted with an empty log, and the image would do the same on every other node. Once its data is mounted, the node is
+ * rolled back only if the downgrade rules and the quorum allow it.
  */
 export function noEmptyStart(here: NodeSite): Verdict {
   const on = 'no-empty-start';

@@ -29,7 +29,7 @@ export function credentialsLast({ observation, plan }: Situation): Verdict {
   return leftMs >= neededMs ? holds(on, says) : notYet(on, says, { leftMs, neededMs });
 }
 
-/** Gate: the service will not remove an absent member, because the guard is on or the service needs none. */
+/** Gate: the service will not remove an absent member, because automatic removal is disabled (the guard is on) or the service has none. */
 export function guardOn({ observation, plan }: Situation): Verdict {
   const on = 'guard-on';
   const { kind } = observation.service.guard;

@@ -9,7 +9,7 @@ import { sameAnswer } from '../gates/whole-again.js';
 import { type Gate, moveOf, type NodeSite, nodeSite, type Site, type Step } from '../site.js';
 import { healthGates } from './after.js';
 
-/** A data conversion command for one member, with the members that follow it. */
+/** A data conversion command for one member, with the list of members to process after it. */
 type Order = Extract<Effect, { readonly kind: 'convert-data' }>;
 
 /** Checks that every member's data can be converted, without stopping the service. */
@@ -98,7 +98,7 @@ function lastSwitchedMember(here: Site): string | undefined {
   return (lastOrder(here, 'copy-data') ?? lastOrder(here, 'restore-data'))?.node;
 }
 
-/** The unanswered command to repeat, or else the next member's command. Null once all members are done. */
+/** The conversion command to send: the last one again if it has not succeeded, or else the next member's. Null once all members are done. */
 function nextOrder(
   here: Site,
   {

@@ -36,7 +36,7 @@ export const beforeTakeDown: readonly Gate<NodeSite>[] = [
   clusterSettled,
 ];
 
-/** Wraps gates so that a repair skips them while the member is still down. The volume must survive in any case. */
+/** The preconditions for stopping a node, which a repair skips while the member is still down. The DeleteOnTermination check always applies. */
 const unlessDown: readonly Gate<NodeSite>[] = beforeTakeDown.map((gate) => (here) => {
   const isStillDown = here.move.down === true && isDown(here.observation, here.node.name, here.replacement);
   return isStillDown && gate !== volumeSurvives

@@ -10,7 +10,7 @@ const stopMs = 30_000;
 
 /** The next call of the step `replace-root`; null if none is needed. */
 export function replaceEffect(here: NodeSite): Effect | null {
-  // An intended call is repeated unchanged, whatever is observed meanwhile.
+  // A call that is already journaled as intended is repeated unchanged, whatever has been observed since.
   const called = intendedReplacement(here);
   if (called !== null) return called;
   const { from: instance } = here.move;
@@ -28,7 +28,7 @@ export function needsSnapshot(here: NodeSite): boolean {
   return effect === null || (effect.kind === 'replace-root' && effect.by.kind === 'snapshot');
 }
 
-/** After the cloud has rejected the kept volume, a rollback plan waits for that volume's snapshot. */
+/** Gate: if EC2 refused to reattach the old root volume, a rollback plan waits for that volume's snapshot to complete. */
 export function fallbackReady(here: NodeSite): Verdict {
   const isNeeded = !isRollingBack(here) && rootProgress(here)?.plannedVolumeRejected === true;
   return isNeeded && plannedSnapshotState(here) === 'pending'

@@ -5,7 +5,7 @@ import { programs } from './index.js';
 
 const [main = '', first, ...words] = process.argv.slice(1);
 
-// The scripts call this form. It bypasses Commander, because the words may look like options.
+// The completion scripts call `moult completion --words`. It bypasses Commander, because the words to complete may look like options.
 if (first === '--words') {
   const ask = (...args: string[]): string =>
     spawnSync(process.execPath, [...process.execArgv, main, ...args], { encoding: 'utf8' }).stdout;

@@ -17,13 +17,13 @@ export {
 /** A subcommand of `moult`. */
 export interface Program {
   readonly name: string;
-  /** Its line in the help text. */
+  /** The subcommand's one-line description in the help text. */
   readonly says: string;
-  /** Its module, relative to the repository root and without an extension. */
+  /** The module that implements the subcommand, relative to the repository root and without an extension. */
   readonly main: string;
   /** Arguments to put before the user's, if the module implements several subcommands. */
   readonly begins?: readonly string[];
-  /** Its operands, if it has a line of its own in the short help text. */
+  /** The operands to show in the short help text. Omit to list the subcommand only in `moult help all`. */
   readonly operands?: string;
 }
 

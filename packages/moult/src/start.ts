@@ -34,7 +34,7 @@ export async function start(program: Program, args: readonly string[]): Promise<
   await load(program.main);
 }
 
-/** A rehearsal may have installed Terraform, or found a mirror of its provider. Variables that are already set win. */
+/** Loads the paths that a rehearsal saved after installing Terraform or finding a provider mirror. Existing variables take precedence. */
 function loadFoundTools(): void {
   const home = process.env['MOULT_HOME']?.trim() ?? '';
   const found = join(home === '' ? '.moult' : home, 'found.env');
@@ -46,7 +46,7 @@ export async function namesAdoptedCluster(args: readonly string[], folder: strin
   const [environment] = args;
   if (environment === undefined || environment.startsWith('-')) return false;
   const { loadClusters } = await import('@moult/operator');
-  // The command itself reports mistakes in the file.
+  // Ignore errors in the configuration file here, because `rehearse` itself reports them.
   const clusters = await loadClusters(folder).catch(() => []);
   return clusters.some(
     ({ name, adopted, environments }) =>

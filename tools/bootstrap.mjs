@@ -9,7 +9,7 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 
 requireNode();
 installPackages();
-// Unit tests need nothing else, so they also run without root and Docker.
+// Unit tests need only the npm packages, so they also run without root and Docker.
 if (process.argv.includes('--packages-only')) process.exit(0);
 const rest = spawnSync(
   process.execPath,
@@ -18,7 +18,7 @@ const rest = spawnSync(
 );
 process.exit(rest.status ?? 1);
 
-/** The versions that every tool in the lock file supports: ^20.19 || ^22.13 || >=24. */
+/** Exits unless the Node.js version is one that every tool in the lock file supports: ^20.19 || ^22.13 || >=24. */
 function requireNode() {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
   if (major >= 24 || (major === 22 && minor >= 13) || (major === 20 && minor >= 19)) return;
@@ -48,7 +48,7 @@ function isInstalled() {
     ([path, { version, integrity, link, optional }]) =>
       !path.includes('node_modules/') ||
       (optional && !(path in here)) ||
-      // A workspace package has no version or checksum there, so require the entry: undefined would compare as equal.
+      // Require the entry itself, because a workspace package has no version or checksum, and two undefined values would compare as equal.
       (path in here &&
         here[path].version === version &&
         here[path].integrity === integrity &&

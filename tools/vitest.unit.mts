@@ -4,7 +4,7 @@ import { unitTests } from '../vitest.shared.mjs';
 
 const unit = unitTests(resolve(import.meta.dirname, '..'));
 
-/** The unit tests of all projects as one Vitest project. A project each would load the whole workspace again each time. */
+/** The unit tests of all projects as one Vitest project. Separate projects would each load the whole workspace again. */
 const config: ViteUserConfig = {
   ...unit,
   test: {

@@ -8,7 +8,10 @@ const cacheMs = 24 * 3600 * 1000;
 /** The checks that are cached between runs, because they take seconds. */
 type Question = 'registry' | 'moto';
 
-/** The cache file for a successful check of `who`. It is written only once all prerequisites are met. */
+/**
+ * The path and content of the cache file for a successful check of `who`, a registry host or a program path. It is written only once all
+ * prerequisites are met.
+ */
 export function answered(
   machine: Machine,
   question: Question,
@@ -17,7 +20,7 @@ export function answered(
   return { [fileOf(machine, question)]: `${String(machine.now)} ${who}\n` };
 }
 
-/** Whether the check of `who` succeeded within the last day. */
+/** Whether the check of `who`, a registry host or a program path, succeeded within the last day. */
 export async function succeededRecently(machine: Machine, question: Question, who: string): Promise<boolean> {
   const text = await readFile(fileOf(machine, question), 'utf8').catch(() => '');
   const [, at, cachedTarget] = /^(\d+) (.+)\n$/.exec(text) ?? [];

@@ -36,7 +36,7 @@ describe('on a host with all prerequisites', () => {
     expect(again.stderr).not.toContain('installing');
   });
 
-  // It usually costs about 4.5 bare starts, or 1.5 s. Starting moto would double that.
+  // A second run usually takes 1.5 s, about 4.5 times a bare start of its runtime. Starting moto would double that.
   test('a second run costs less than seven bare starts of its runtime, its children included', async () => {
     await bootstrap({});
     const ratios: number[] = [];
@@ -65,7 +65,7 @@ describe('on a host with all prerequisites', () => {
     expect(await userFiles()).toEqual(planted);
   });
 
-  /** The contents of the planted user files by path, including any files added beside them. */
+  /** The contents of the user configuration files that the test created, by path, including any files added beside them. */
   async function userFiles(): Promise<Record<string, string>> {
     const entries = await readdir(folder, { recursive: true, withFileTypes: true });
     const paths = entries
@@ -200,7 +200,7 @@ async function bootstrapAsNobody(): Promise<Ended> {
   return execa(process.execPath, args, { cwd: root, reject: false, timeout: 60_000 });
 }
 
-/** A folder with links to every command on the PATH except some. */
+/** Creates a folder with links to every command on the PATH except the named ones. */
 async function pathWithout(...names: string[]): Promise<string> {
   const bin = join(folder, 'bin');
   await mkdir(bin);

@@ -17,7 +17,7 @@ import { probeTerraform } from './terraform.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 
-/** Only a checkout has a lock file. */
+/** Distinguishes a repository checkout from an installed package, which has no lock file. */
 const isCheckout = existsSync(join(root, 'package-lock.json'));
 
 /** The folder for bootstrap's own files and detected settings. In an installed package it is where rehearsals look for them. */

@@ -47,7 +47,7 @@ async function find(machine: Machine): Promise<string | undefined> {
   return runs ? named : undefined;
 }
 
-/** An empty variable counts as unset. */
+/** The path in MOULT_CHROMIUM. An empty variable counts as unset. */
 function configuredPath(machine: Machine): string | undefined {
   const named = machine.env['MOULT_CHROMIUM'];
   return named === '' ? undefined : named;

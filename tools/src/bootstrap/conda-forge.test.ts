@@ -23,7 +23,7 @@ afterEach(async () => {
 const online = (bin: FakePath, changes: Partial<Machine> = {}): Machine =>
   machine({ stateDir, offline: false, env: { HOME: stateDir, PATH: bin.path }, ...changes });
 
-/** Downloads and unpacks the package that its last argument names, as `create --download-only` does. */
+/** A fake micromamba, which downloads and unpacks the package that its last argument names, as `create --download-only` does. */
 const micromamba = `
 for spec; do :; done
 IFS='='; set -- $spec; unset IFS
@@ -100,7 +100,7 @@ describe('an installation', () => {
   test('keeps the files of the pinned build, and removes the download of a killed run but not of a running one', async () => {
     await using bin = await fakePath({ micromamba });
     const folder = condaFolder({ stateDir }, pinned);
-    // Linux has no process id above 2^22.
+    // Process 9999999 cannot exist, because Linux has no process id above 2^22.
     const [killed, running] = [`${folder}.part-9999999`, `${folder}.part-${String(process.ppid)}`];
     for (const path of [killed, running]) await mkdir(path, { recursive: true });
     await install(bin);

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import type { Machine } from './probe.js';
 
-/** Reads the facts of this machine once. */
+/** Reads the properties of this host that decide what can be installed. */
 export async function readMachine(stateDir: string): Promise<Machine> {
   return {
     isRoot: process.getuid?.() === 0,

@@ -5,7 +5,7 @@ import { motoImage, oldestMoto, probeMoto } from './moto.js';
 import { type FakePath, fakePath } from './test-support/fake-path.js';
 import { machine } from './test-support/machine.js';
 
-// Read as text: bootstrap runs before anything is built, so it cannot import the local cloud.
+// The local cloud's source is compared as text, because bootstrap runs before anything is built and cannot import it.
 test('bootstrap looks for the same moto as the local cloud', async () => {
   const source = new URL('../../../packages/local-cloud/src/moto/find.ts', import.meta.url);
   const text = await readFile(source, 'utf8');

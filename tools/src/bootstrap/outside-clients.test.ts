@@ -15,7 +15,7 @@ test.each([
   ['a python3 without the module', { python3: 'exit 1' }],
 ])('missing clients are reported but neither required nor installed: %s', async (_, commands) => {
   await using bin = await fakePath(commands);
-  // Root on Debian, who could install them.
+  // The fake host is root on Debian, so installing the clients would be possible.
   const here = machine({ env: { PATH: bin.path }, offline: false });
   for (const probe of [await probeAwsCli(here), await probeBoto3(here)]) {
     if (probe.kind !== 'optional') throw new Error(`it is ${probe.kind}`);

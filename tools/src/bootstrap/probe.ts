@@ -15,7 +15,7 @@ export type Probe =
   | {
       readonly kind: 'missing';
       readonly name: string;
-      /** One sentence: what is wrong. */
+      /** One sentence that describes the problem. */
       readonly reason: string;
       /** The command to run, or another next step. */
       readonly next: string;
@@ -25,11 +25,11 @@ export type Probe =
 export interface Found {
   readonly kind: 'found';
   readonly name: string;
-  /** Its version and path, for the summary. */
+  /** The prerequisite's version and path, for the summary. */
   readonly detail: string;
-  /** Variables that Moult's own commands need in order to use it. */
+  /** Environment variables that Moult's commands need in order to use the prerequisite. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** Files to write for it, by absolute path. They are written only once all prerequisites are met. */
+  /** Files to write for the prerequisite, by absolute path. They are written only once all prerequisites are met. */
   readonly files?: Readonly<Record<string, string>>;
 }
 
@@ -37,7 +37,7 @@ export interface Found {
 interface Optional {
   readonly kind: 'optional';
   readonly name: string;
-  /** What is unavailable without it, and how to install it. */
+  /** The features that are unavailable without the prerequisite, and how to install it. */
   readonly without: string;
 }
 

@@ -13,7 +13,7 @@ const name = 'AWS provider';
 const version = '5.100.0';
 const provider = 'hashicorp/aws';
 
-/** The fallback where the registry is unreachable. Its `plugins` folder is a filesystem mirror of Terraform's registry. */
+/** The conda-forge package to install if the registry is unreachable. Its `plugins` folder is a filesystem mirror of Terraform's registry. */
 const condaPackage: CondaPackage = {
   name: 'terraform-provider-aws',
   version,
@@ -25,7 +25,7 @@ const condaPackage: CondaPackage = {
 const registries = { Terraform: 'registry.terraform.io', OpenTofu: 'registry.opentofu.org' } as const;
 type Registry = (typeof registries)[keyof typeof registries];
 
-/** A filesystem mirror on this machine where there is one, else the public registry, else a mirror from conda-forge. */
+/** Finds the AWS provider: in a filesystem mirror on this host, or else in the public registry, or else in a mirror from conda-forge. */
 export async function probeProvider(machine: Machine): Promise<Probe> {
   const maker = await makerOf(machine);
   const registry = registries[maker];

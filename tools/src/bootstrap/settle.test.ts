@@ -29,7 +29,7 @@ async function settled(...probes: readonly Probe[]) {
 }
 
 describe('bootstrap’s handling of probe results', () => {
-  // The rule: nothing is installed before it is known that nothing is missing.
+  // Bootstrap must install nothing until it has found that every prerequisite is present or installable.
   test.each(['before', 'after'])(
     'nothing is installed while anything is missing, whether it is probed %s',
     async (where) => {

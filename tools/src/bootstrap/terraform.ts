@@ -22,7 +22,7 @@ const archives: Readonly<Record<string, string>> = {
   darwin_arm64: '867e0808fa971217043e25b7a792b10720c79b1546f8a68479b74f138be73e18',
 };
 
-/** The fallback where HashiCorp's releases are unreachable. */
+/** The conda-forge package to install if HashiCorp's download site is unreachable. */
 const condaPackage: CondaPackage = {
   name: 'terraform',
   version: '1.11.2',
@@ -33,7 +33,7 @@ const condaPackage: CondaPackage = {
 /** A Terraform or OpenTofu binary. */
 export interface Binary {
   readonly path: string;
-  /** Which program it is. They use different provider registries. */
+  /** Whether the binary is Terraform or OpenTofu. They use different provider registries. */
   readonly maker: 'Terraform' | 'OpenTofu';
   readonly version: string;
 }

@@ -46,7 +46,7 @@ export async function bundleMoult(folder: string): Promise<void> {
   await writeFile(join(folder, 'build-id'), `${await buildId(folder)}\n`);
 }
 
-/** The version, and a checksum of every file of the bundle. Rehearsal records name it. */
+/** The build id: the version, and a checksum of every file of the bundle. Rehearsal records include it. */
 async function buildId(folder: string): Promise<string> {
   const hash = createHash('sha256');
   for (const path of (await glob('**', { cwd: folder, dot: true })).toSorted())

@@ -55,7 +55,7 @@ export const image = { ...consul, tests: [...consul.tests, { script: 'missing.sh
   const env = { AWS_ENDPOINT_URL: 'http://127.0.0.1:9', AWS_REGION: 'us-east-1' };
   const args = [join(folder, 'one/main.js'), 'image', 'build', own];
   const { stderr } = await execa(process.execPath, args, { cwd: folder, env, reject: false });
-  // The last test is looked up after every file of the recipe.
+  // The missing test script is read after all files of the recipe, so this error shows that those were found.
   expect(stderr).toContain('missing.sh cannot be read');
 });
 
@@ -63,7 +63,7 @@ const images = ['consul', 'etcd', 'postgres'].flatMap((service) =>
   ['v1', 'v2', 'v3'].map((version) => `${service}/${version}`),
 );
 
-// Otherwise an image built in a checkout would be built again, and a cluster would have two images with one name.
+// If the definitions differed, an image built in a checkout would be built again, and a cluster would have two images with one name.
 test.each(images)('the definition of image %s is the same in the bundle', async (image) => {
   const [here, there] = await Promise.all(
     [root, join(folder, 'one')].map((place) => loadDefinition(join(place, 'images', image))),

@@ -7,11 +7,11 @@ import { z } from 'zod';
 const name = z.string().regex(/^[a-z][a-z0-9-]*$/, 'must consist of lower-case letters, digits and dashes');
 
 const rehearsalSchema = z.strictObject({
-  /** `moult rehearse` runs this one without `--service`. */
+  /** Marks the rehearsal that `moult rehearse` runs without `--service`. */
   default: z.literal(true).optional(),
   /** Upgrades from this release to a copy of its image, instead of from the previous release. */
   rebuild: z.literal(true).optional(),
-  /** Clients work from a machine of their own, with credentials from `access issue`. */
+  /** Runs the clients on a separate instance, with credentials from `access issue`. */
   issueAccess: z.literal(true).optional(),
   /** A module whose export `olderImage` derives a starting image with an older version of the service. */
   olderImage: z.string().optional(),
@@ -19,7 +19,7 @@ const rehearsalSchema = z.strictObject({
   maxOutageMs: z.number().positive().optional(),
 });
 
-/** Prefixes of test files, relative to the project, by the name of a group. */
+/** Named groups of test files, as path prefixes relative to the project. */
 const groupsSchema = z.record(z.string(), z.array(z.string())).optional();
 
 /** The key `moult` of a package.json. CONTRIBUTING.md describes it. */
@@ -27,9 +27,9 @@ const declarationSchema = z.strictObject({
   service: name.optional(),
   /** The product's spelling in reports, if it differs from `service`. */
   title: z.string().optional(),
-  /** Services that this one runs beside its own process. */
+  /** Other services that run on the same nodes as this one. */
   runs: z.array(name).default([]),
-  /** The line for its command in `moult --help`. Default: the package's description. */
+  /** The description of the package's command in `moult --help`. Default: the package's description. */
   summary: z.string().optional(),
   image: z.strictObject({ name, version: name }).optional(),
   /** The service whose image recipe this package exports from `./cluster`. */
@@ -54,11 +54,11 @@ const manifestSchema = z.object({
 
 /** A project whose package.json has the key `moult`. */
 export interface Project extends z.infer<typeof declarationSchema> {
-  /** Relative to the repository root. */
+  /** The project's folder, relative to the repository root. */
   readonly folder: string;
   readonly package: string;
   readonly version: string;
-  /** The name of its command, if it has one. */
+  /** The name of the project's command, if it has one. */
   readonly command: string | undefined;
   readonly summary: string;
   readonly dependencies: readonly string[];
@@ -69,7 +69,7 @@ export interface Project extends z.infer<typeof declarationSchema> {
 /** The services and releases of a workspace. */
 export interface Catalogue {
   readonly projects: readonly Project[];
-  /** Sorted by name. */
+  /** The projects that implement a service, sorted by service name. */
   readonly services: readonly (Project & { readonly service: string })[];
   /** The commands under `infra/`, sorted by image. One without an image, such as the account setup, is first. */
   readonly releases: readonly (Project & { readonly command: string })[];

@@ -26,7 +26,7 @@ const install = [
   'apt-get update',
   `apt-get install -y --no-install-recommends ${packages.join(' ')}`,
   'rm -rf /var/lib/apt/lists/* /var/cache/apt/* /var/cache/ldconfig/* /var/log/*',
-  // The other top-level folders have Docker's mounts.
+  // Only these folders are changed, because the other top-level folders contain Docker's mounts.
   'find /etc /opt /root /run /tmp /usr /var -xdev -newer /begun -exec touch --no-dereference --date=@0 {} +',
   'rm /begun',
 ].join(' && ');

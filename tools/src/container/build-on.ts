@@ -10,7 +10,7 @@ export interface ImageAdditions {
   readonly tag: string;
   /** A folder whose contents are copied to the image's root. */
   readonly files: string;
-  /** Further lines of its Dockerfile. */
+  /** Additional lines for the image's Dockerfile. */
   readonly lines: readonly string[];
 }
 

@@ -50,7 +50,7 @@ const prefix = `moult-test-${String(process.pid)}/`;
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'moult-container-'));
   ({ gid } = await stat('/var/run/docker.sock'));
-  // Tests contact only their own registry.
+  // Build offline, so that the tests contact no registry but their own.
   base = await baseImage({ MOULT_OFFLINE: '1' });
   await built(`${prefix}${tag}`, 0o077, 1_000_000);
   await mkdir(join(folder, 'home'));
@@ -91,7 +91,7 @@ async function typed(line: string, answer: string, images = prefix) {
   return { code: exitCode, said: stdout };
 }
 
-// Otherwise a registry would store the AWS provider once per release.
+// If the layers differed, a registry would store the AWS provider once per release.
 test('the same files give the same layers, regardless of user and build time', async () => {
   const again = `${prefix}again:v0`;
   await built(again, 0o022, 2_000_000);

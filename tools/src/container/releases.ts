@@ -6,9 +6,9 @@ export interface ReleaseImage {
   readonly tag: string;
   /** Folder of the release in the repository. */
   readonly project: string;
-  /** The releases whose manifests its programs read: its own and its predecessors'. */
+  /** The folders of the releases whose manifests the bundled programs read: this release and its predecessors. */
   readonly manifests: readonly string[];
-  /** The machine images that it can build: its own and the previous release's. */
+  /** The machine images that the container can build: those of this release and the previous one. */
   readonly images: readonly string[];
   /** The container image of the previous release, which `test-upgrade` starts from. */
   readonly previous: string | null;

@@ -77,7 +77,7 @@ test('images from a registry use its prefix, and are pulled on first use', async
   expect(await readFile(join(folder, 'images'), 'utf8')).toContain('there/infra:v2\n');
 });
 
-// Otherwise Docker would pull that name from Docker Hub, where anyone could have published it.
+// Docker would pull a missing image of that name from Docker Hub, where anyone could have published it.
 test('a missing local image is not pulled, and the error says how to build it', async () => {
   await writeFile(join(folder, 'images'), '');
   for (const [release, project] of Object.entries({ v1: 'infra-v1', 'etcd-v1': 'infra-etcd-v1' })) {

@@ -21,7 +21,7 @@ async function generate(): Promise<number> {
     await writeFile(path, text, { flag: 'wx', mode: text.startsWith('#!') ? 0o755 : 0o644 });
     process.stdout.write(`${path}\n`);
   }
-  // Line breaks depend on the length of the name.
+  // Format the generated files, because their line breaks depend on the length of the service name.
   await execa('oxfmt', folders, { preferLocal: true });
   process.stderr.write('Next: npm run catalogue && npm install && npx nx sync\n');
   process.stderr.write('Then see docs/guides/add-a-service.md.\n');

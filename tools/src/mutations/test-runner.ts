@@ -3,7 +3,10 @@ import { createVitest, type TestRunResult, type Vitest } from 'vitest/node';
 import { escapeRegExp } from './mutation.js';
 import type { TestRun } from './verdict.js';
 
-/** Vitest's own timeout cannot interrupt a loop that never yields. Generous, because a busy host must not look like a killed mutant. */
+/**
+ * The time limit of one test run (ms), because Vitest's own timeout cannot interrupt a loop that never yields. It is generous, so that a
+ * timeout on a busy host does not count as a killed mutant.
+ */
 const runLimitMs = 240_000;
 
 /**

@@ -22,7 +22,7 @@ export interface Verdict {
   readonly detail: string;
 }
 
-/** Explains why a run without a mutation is no baseline for the test `name`, or returns null if it is one. */
+/** Returns why the run on unmutated code cannot serve as the baseline for the test `name`, or null if it can. */
 export function findBaselineProblem(run: TestRun, name: string): string | null {
   if (run.kind === 'timed-out') return 'the tests time out without the mutation';
   if (run.kind === 'broken') return `the tests do not run without the mutation: ${run.error}`;
@@ -36,7 +36,7 @@ export function judgeMutant(run: TestRun): Verdict {
   // Some rules bound a loop, so their tests never finish without them.
   if (run.kind === 'timed-out') return { kind: 'killed', detail: 'the test did not finish' };
   if (run.kind === 'broken') return { kind: 'invalid', detail: run.error };
-  // A mutation that uses a renamed identifier would fail any test.
+  // A ReferenceError means that the mutation uses a renamed identifier, which would fail any test.
   const stale = run.failures.find(({ name }) => name === 'ReferenceError');
   if (stale !== undefined) return { kind: 'invalid', detail: stale.message };
   const [failure] = run.failures;

@@ -11,7 +11,7 @@ async function isUnpublished(): Promise<boolean> {
   return failed && stderr.includes('npm error code E404');
 }
 
-// Ctrl-C also reaches the child processes. This one waits for them, and then cleans up.
+// Ctrl-C also reaches the child processes. This process waits for them to exit, and then cleans up.
 const interrupted = new AbortController();
 process.on('SIGINT', () => {
   interrupted.abort();

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 /** Root folder of the repository. */
 export const root = resolve(import.meta.dirname, '../../..');
 
-/** Has one folder of fixtures for each released commit, named by its abbreviated hash. */
+/** The folder with one subfolder of fixtures for each released commit, named by its abbreviated hash. */
 const fixturesFolder = join(root, 'tools/testdata/released');
 
 /** Abbreviated hashes of the commits that count as released. */

@@ -43,7 +43,7 @@ export async function checkOut(root: string, commit: string): Promise<Checkout> 
     const [released, today] = await Promise.all([lockOf(folder), lockOf(root)]);
     if (isCovered(released, today)) await linkPackages(released, root, folder);
     else {
-      // Start again, to drop any links from when this checkout still had the same versions.
+      // Extract the commit again, to remove any links that were created while this checkout had the same dependency versions.
       await rm(folder, { recursive: true });
       await extract(root, commit, folder);
       await install(folder);
@@ -80,7 +80,7 @@ async function lockOf(folder: string): Promise<Locked> {
 /** Workspaces that no released program loads. The root's packages are development tools. */
 const developmentWorkspaces = ['', 'e2e', 'packages/site', 'tools'];
 
-/** Whether today's lock file has every run-time dependency of the released programs, at the same path and version. Pure. */
+/** Whether the current lock file has every run-time dependency of the released programs, at the same path and version. Pure. */
 export function isCovered(released: Locked, today: Locked): boolean {
   return runtimePackages(released).every((path) => today[path]?.version === released[path]?.version);
 }

@@ -25,7 +25,7 @@ const prefixes = { '': 'moult/dev/consul/', 'adopted-': 'moult/_adopted/kv/' } a
 /** b7c8857 could not adopt clusters. */
 const adoptingCommits = releasedCommits.filter((commit) => commit !== 'b7c8857');
 
-/** The records of one cluster, whose upgrade was killed while its first node was out. */
+/** Opens the stored records of a cluster whose upgrade was killed while its first node was down. */
 function openRecords(commit: string, kind: FixturePrefix) {
   const clients = storedClients(commit, kind);
   afterAll(() => closeClients(clients));

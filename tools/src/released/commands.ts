@@ -7,7 +7,7 @@ const takes = z.enum(['nothing', 'one', 'at most one', 'several']);
 
 const optionSchema = z.strictObject({
   takes,
-  /** The command requires it. */
+  /** Present if the command requires the option. */
   mandatory: z.literal(true).optional(),
   default: z.json().optional(),
   choices: z.array(z.string()).optional(),

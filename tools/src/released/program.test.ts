@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 
-/** The result of each part of the program with the released packages. */
+/** The expected result of each part of the compatibility test program, as recorded with the released packages. */
 const results = JSON.parse(
   readFileSync(join(import.meta.dirname, '../../testdata/released/b7c8857/results.json'), 'utf8'),
 ) as Readonly<Record<string, object>>;

@@ -38,7 +38,7 @@ export function scrub(json: string, secrets: readonly string[] = []): string {
     .replaceAll(`${tmpdir()}/moult-`, '/home/operator/tmp/moult-');
 }
 
-/** Keeps the length, padding, PEM headers and line breaks. */
+/** A dummy value for a secret, with the same length, padding, PEM headers and line breaks. */
 function dummyOf(secret: string): string {
   return secret.replaceAll(/-----[A-Z ]+-----|\\n|[A-Za-z0-9+/]/g, (part) =>
     part.length === 1 ? 'A' : part,

@@ -10,23 +10,23 @@ import { incompatibleExports } from './signatures.js';
 /** Exports whose type changed in a way that the compiler rejects but that breaks no running program. An exhaustive `switch` may need a new case. Each entry needs its reason. */
 const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
   '8a8bce09': [
-    // `nodes` may be any number from 3 to 48. A result has another one than 3 or 5 only if the caller's input does.
+    // `nodes` may now be any number from 3 to 48. A result has a value other than 3 or 5 only if the caller's input does.
     '@moult/cluster-stack: clusterSpecSchema',
     '@moult/consul-stack: clusterSpecSchema',
     '@moult/cli/program: releaseProgram',
-    // Sources have the further kinds `conda` and `maven`. A result contains them only if the caller's definition does.
+    // Sources have the new kinds `conda` and `maven`. A result contains them only if the caller's definition does.
     '@moult/image-builder: build',
     '@moult/image-builder: buildDockerImage',
     '@moult/image-builder: defineImage',
     '@moult/image-builder: checkDefinition',
     '@moult/image-builder: loadDefinition',
     '@moult/image-builder: withServiceVersion',
-    // The effect `replace-root` has the further source `volume`, and `World`, which only the simulator constructs, has further fields.
+    // The effect `replace-root` has the new source `volume`. `World`, which only the simulator constructs, has new fields.
     '@moult/rolling-upgrade/simulator: aftermath',
     '@moult/rolling-upgrade/simulator: launchesOf',
     '@moult/rolling-upgrade/simulator: Hands',
     '@moult/rolling-upgrade/simulator: Scenario',
-    // Traits may describe a service without a leader. Those of the result do only if the caller's do.
+    // Traits may now describe a leaderless service. The returned traits do so only if the caller's traits do.
     '@moult/rolling-upgrade/simulator: simRules',
     '@moult/rolling-upgrade/simulator: World',
     '@moult/rolling-upgrade/testing: MemoryJournal',

@@ -25,7 +25,7 @@ describe.each(releasedCommits)('%s', (commit) => {
   beforeAll(async () => {
     cidr = `10.${String(await takeBlock(142, 3))}.0.0/16`;
     released = await checkOut(root, commit);
-    // In the shared store, other suites would take the released image for the newest v1.
+    // Use a separate image store: in the shared one, other suites would pick the released commit's image as the newest v1.
     const imageStore = join(root, '.moult', `images-of-${commit}`);
     lab = await Laboratory.open(consulService, seed, ['images/consul/v2'], { imageStore });
     image = await buildImage();
@@ -33,7 +33,10 @@ describe.each(releasedCommits)('%s', (commit) => {
 
   afterAll(() => lab[Symbol.asyncDispose]());
 
-  /** Runs a command of the released commit, and kills it at the first line that matches `killAt`. Its output never changes. */
+  /**
+   * Runs a command of the released commit, and kills it at the first line that matches `killAt`. Matching text is safe here, because a
+   * released commit's output never changes.
+   */
   async function runReleased([program, ...args]: readonly [program: string, ...string[]], killAt?: RegExp) {
     const command = execa(process.execPath, [...released.program(program), ...args], {
       cwd: released.folder,
@@ -55,7 +58,7 @@ describe.each(releasedCommits)('%s', (commit) => {
       '--subnet',
       subnet,
     ]);
-    // The id of the base image is printed first.
+    // Take the last image id in the output, because the base image's id is printed first.
     const id = built.stdout.match(/\bami-[0-9a-f]{17}\b/g)?.at(-1);
     if (id === undefined) throw new Error(`the released image was not built: ${built.stderr}`);
     return id;

@@ -20,7 +20,7 @@ const published = z.object({
 
 const tagged = z.object({ nx: z.object({ tags: z.array(z.string()) }) });
 
-/** This target checks the packed package. */
+/** Requires the Nx target `pack-check`, which checks the packed package. */
 const checked = z.object({ nx: z.object({ targets: z.object({ 'pack-check': z.object({}) }) }) });
 
 /** Finds public packages (Nx tag `public`) whose manifest, README or licence is not ready for publication. */

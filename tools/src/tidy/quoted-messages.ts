@@ -8,13 +8,13 @@ interface Literal {
   readonly text: string;
 }
 
-/** Shorter runs of words, such as "there is no", also occur by chance. */
+/** The number of consecutive words that count as a quotation. Shorter sequences, such as "there is no", also occur by chance. */
 const phraseWords = 4;
 
-/** A run of words that is shorter than a phrase counts from this length, if the product has all of it. */
+/** A test string with fewer than `phraseWords` words counts as a quotation from this length, if a product message contains all of it. */
 const fewestWords = 3;
 
-/** A unit test pins a sentence if it quotes this many words in a row. Different sentences often share fewer. */
+/** A unit test counts as asserting a message if it quotes this many consecutive words. Different messages often share fewer. */
 const pinWords = 7;
 
 const unitTest = /(?<!\.int)\.test\.ts$/;
@@ -25,10 +25,10 @@ const notProduct = /\.(test|campaign)\.ts$|\/(testing|test-support|simulator|con
 const product =
   /^(packages\/(cli|operator|image-builder|rolling-upgrade|aws|[a-z]+-probe)|e2e)\/src\/.*\.ts$/;
 
-/** Steps of an image build: their names are identifiers in the JSON output. */
+/** The step names of an image build, which tests may quote because they are identifiers in the JSON output. */
 const stepNames = new Set(['delete security group', 'delete key pair', 'look for an unchanged image']);
 
-/** Commands, SQL statements and certificate subjects consist of plain words, too. */
+/** Matches commands, SQL statements and certificate subjects, which consist of plain words but are not messages. */
 const notProse = /^([a-z]+ctl|npx|moult|create extension) /;
 
 /** Tests of the developer tools do not run the product. */
@@ -67,7 +67,7 @@ function repeatedPins(messages: readonly Literal[], tests: readonly SourceFile[]
     .flatMap(pinsIn)
     .flatMap((pin) => {
       const printable = sentences.get(pin.text)?.filter(({ path }) => canPrint(pin.path, path)) ?? [];
-      // If two source files have the same words, each may have its own pin beside it.
+      // If two source files contain the same words, a test next to each of them may assert them.
       const source = printable.find(({ path }) => dirname(path) === dirname(pin.path)) ?? printable[0];
       return source === undefined ? [] : [{ ...pin, source: `${source.path}:${String(source.line)}` }];
     });
@@ -116,7 +116,7 @@ function violationsIn(file: SourceFile, sources: ReadonlyMap<string, ReadonlySet
   });
 }
 
-/** A library's tests see only its own messages; those of a probe also see what all probes share. */
+/** Whether a test can see a source file's messages. A library's tests see only that library's; a probe's also see those of member-probe. */
 function canPrint(test: string, source: string): boolean {
   const [folder, name = ''] = test.split('/');
   if (folder !== 'packages' || name === 'cli') return true;
@@ -163,7 +163,7 @@ export function literalsOf({ path, text }: SourceFile): readonly Literal[] {
   return found;
 }
 
-/** The child of a node in which a test uses its own words: its name, an error that it throws, or what it waits for. */
+/** The child of a syntax node that holds a test's own text: the test name, an error that it throws, or a description of what it waits for. */
 function ownWords(node: ts.Node, source: ts.SourceFile): ts.Node | undefined {
   if (ts.isPropertyAssignment(node))
     return node.name.getText(source) === 'what' ? node.initializer : undefined;

@@ -1,6 +1,6 @@
 /** A file of the repository as a rule sees it. */
 export interface SourceFile {
-  /** Relative to the repository's root, with forward slashes. */
+  /** The path relative to the repository root, with forward slashes. */
   readonly path: string;
   readonly text: string;
 }
@@ -8,7 +8,7 @@ export interface SourceFile {
 /** A rule violation and its location. */
 export interface Violation {
   readonly path: string;
-  /** One-based. */
+  /** The line number, starting at 1. */
   readonly line: number;
   readonly message: string;
 }

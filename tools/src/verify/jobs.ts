@@ -4,7 +4,7 @@ import { projectOf, type Tier } from './tiers.js';
 
 /** One command of a test run. */
 export interface Job extends Queued {
-  /** The row of the summary that it counts in. */
+  /** The row of the summary that includes this job. */
   readonly stage: string;
   readonly command: readonly [program: string, ...args: string[]];
   /** Working directory, from the repository root. Default: the root. */
@@ -25,7 +25,7 @@ export const types: Job = check('types', ['tsc', '--build']);
 /** Bundles the `moult` command. It does not go through Nx, whose cache would rewrite `dist` while tests read it. */
 export const bundle: Job = check('bundle', [...fromSources, 'tools/src/bundle/main.ts']);
 
-/** Also writes the project graph, which ESLint's rules for layers and dependencies read. */
+/** Checks the project references. It also writes the project graph, which ESLint's rules for layers and dependencies read. */
 const references = check('project references', ['nx', 'sync:check']);
 
 /** Static checks, quickest feedback first. */
@@ -39,7 +39,7 @@ export const staticChecks: readonly Job[] = [
   check('published packages', ['tsx', 'tools/src/packed/main.ts'], [types.name, bundle.name]),
 ];
 
-/** Frees the address blocks of clouds that were killed. */
+/** Frees the CIDR blocks of local clouds that were killed. */
 export const cleanUp: Job = check('clean-up', [...fromSources, 'tools/src/clean-up/main.ts']);
 
 /** Builds the two Consul images that most machine tests use, unless the image store has them. */
@@ -66,7 +66,7 @@ export function fileJob(file: string, tier: Exclude<Tier, 'unit'>): Job {
   const built = [types.name, bundle.name];
   switch (tier) {
     case 'rehearsal':
-      // It runs from the sources, so it can build its images from the first second.
+      // The rehearsal runs from the sources, so it can start building its images without waiting for the compiler.
       return { ...job, stage: 'rehearsal' };
     case 'integration':
       return { ...job, stage: 'integration tests', after: built };

@@ -9,7 +9,7 @@ const randomBlock = ['e2e/src/account/', 'e2e/src/interrupted.'];
 
 /** Resources that test files of several projects share, with the path prefixes of those files. */
 export const sharedResources: Readonly<Record<string, readonly string[]>> = {
-  // All clouds use the host's routing table.
+  // Tests with fixed CIDR blocks conflict, because all local clouds use the host's routing table.
   'fixed blocks of local-cloud': ['packages/local-cloud/', ...randomBlock],
   'fixed blocks of other projects': [
     'packages/aws/',
@@ -21,14 +21,14 @@ export const sharedResources: Readonly<Record<string, readonly string[]>> = {
   ...declaredGroups('locks'),
   'images of adopted clusters': ['e2e/src/adopted/'],
   [exclusive]: [
-    // Revokes the images that all other files use.
+    // This test revokes the images that all other test files use.
     'infra/v2/src/refusals.',
-    // Builds images in the default VPC, whose block only one cloud on a host can use.
+    // These tests build images in the default VPC, whose CIDR block only one local cloud on a host can use.
     'tools/src/own-cluster/',
-    // Measure durations.
+    // These tests measure durations.
     'infra/v2/src/commands.',
     'e2e/src/campaign/',
-    // Use fixed blocks, while most campaigns of releases use random ones.
+    // These tests use fixed CIDR blocks, while most campaigns of releases use random ones.
     'packages/local-cloud/src/cli/killed-up.',
     'packages/local-cloud/src/machines/cleanup.campaign.',
     'packages/local-cloud/src/many-clouds.',

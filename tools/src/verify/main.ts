@@ -24,8 +24,8 @@ const usage = `Usage: npm test | npm run test:unit | test:machines | test:soak [
 `;
 
 /**
- * Jobs often wait for machines, so one more than there are cores keeps the cores busy. More than four would exceed the
- * usual limit of 128 inotify instances, which is enough for about twenty machines.
+ * The number of parallel jobs. Jobs often wait for instances, so one more than there are cores keeps the cores busy. More than four would
+ * exceed the usual limit of 128 inotify instances, which is enough for about twenty local cloud instances.
  */
 const lanes = Math.min(availableParallelism() + 1, 4);
 

@@ -22,7 +22,7 @@ import {
 
 /** The tests that a command line asks for. */
 export interface Request {
-  /** `check` is `npm test`. */
+  /** The test command. `check` stands for `npm test`. */
   readonly command: 'unit' | 'check' | 'machines' | 'soak';
   /** Names of parts of the machine tests or the soak. Empty means all, except for `check`, where it means none. */
   readonly parts: readonly string[];
@@ -32,7 +32,7 @@ export interface Request {
   readonly affected?: readonly string[];
 }
 
-/** The longest files and the longest chains of locked files start first, so that no lane is idle at the end. */
+/** The test files that start first: the slowest ones, and the longest chains that share a lock, so that no worker is idle at the end. */
 export const startFirst: readonly string[] = [
   'infra/setup/',
   'tools/src/workspace/',
@@ -45,7 +45,7 @@ export const startFirst: readonly string[] = [
   'tools/',
 ];
 
-/** The parts that a command accepts. */
+/** The named test subsets that a command accepts in `--part`. */
 export function partsOf(command: Request['command']): Parts {
   if (command === 'unit') return {};
   return command === 'soak' ? soakParts : machineParts;

@@ -5,7 +5,7 @@ import type { Job } from './jobs.js';
 import type { Outcome } from './summary.js';
 import { failuresOf, gist, jobTally, tallyOf, timesOf } from './tally.js';
 
-/** Ends a job that hangs, so that the run still has a verdict (ms). The longest campaign takes about an hour. */
+/** The timeout of a job (ms), so that a run with a hanging job still reports a result. The longest campaign takes about an hour. */
 const deadlineMs = 3 * 3_600_000;
 
 /** Runs a job in the repository at `root`, with its output in a file under `test-output`. A failed command is an outcome, not an error. */

@@ -45,7 +45,7 @@ export interface Failure {
  */
 const maxErrorLines = 24;
 
-/** The longest line of an error in the summary (characters). Of a longer one, only the end is kept. */
+/** The maximum length of an error line in the summary (characters). A longer line is truncated at its start. */
 const maxErrorLineLength = 1_500;
 
 /** Counts the tests in a Vitest result file. An invalid file was cut off, so it counts as one failure. */

@@ -39,7 +39,7 @@ export const withoutMachines: readonly string[] = [
   'packages/aws/src/ssh/',
   'packages/operator/src/provisioned/commands/policy.',
   'packages/operator/src/checks/',
-  // These mock modules, which unit tests cannot: they share one module cache.
+  // These tests mock modules, which unit tests cannot do because they share one module cache.
   'packages/operator/src/defined/guards.',
   'packages/operator/src/provisioned/rollout/preview-stack.',
   'packages/operator/src/provisioned/terraform/deadlines.',

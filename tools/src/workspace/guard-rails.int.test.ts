@@ -148,7 +148,7 @@ const otherViolations: readonly {
   },
   {
     sin: 'a test that runs alone',
-    // Assembled at run time, or this file would violate the rule itself.
+    // The focused test is assembled at run time, or this file would violate the rule itself.
     plant: (workspace) =>
       workspace.write('e2e/src/sin.test.ts', `${['test', 'only'].join('.')}('one', () => {});\n`),
     command: tidy,

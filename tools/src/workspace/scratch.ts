@@ -71,7 +71,7 @@ async function copyRepository(folder: string): Promise<void> {
   }
 }
 
-/** Tests that run meanwhile create and remove files in these folders, and `cp` fails on a file that disappears. */
+/** Cache folders that are not copied, because concurrent tests create and remove files in them, and `cp` fails on a file that disappears. */
 const caches = /^\.(cache|vite|experimental-vitest-cache)/;
 
 /** Copies the folders that match, with these options of `cp`. */

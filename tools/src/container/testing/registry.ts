@@ -29,7 +29,7 @@ export async function startRegistry(folder: string): Promise<LocalRegistry> {
     http: { addr: address },
   };
   const file = join(folder, 'registry.yml');
-  // JSON is YAML too.
+  // Valid JSON is also valid YAML.
   await writeFile(file, JSON.stringify(settings));
   const child = spawn(program, ['serve', file], { stdio: 'ignore' });
   const ended = once(child, 'exit');

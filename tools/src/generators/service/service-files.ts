@@ -8,7 +8,7 @@ export interface NewFile {
   readonly text: string;
 }
 
-/** The name becomes part of package names, identifiers and a systemd unit. */
+/** Validates a service name, which becomes part of package names, identifiers and a systemd unit. */
 export const serviceNameSchema: z.ZodType<string> = z
   .string()
   .regex(/^[a-z][a-z0-9]{1,30}$/, 'must be 2 to 31 lower-case letters and digits, a letter first');
@@ -38,7 +38,7 @@ export async function serviceFiles(name: string, root: string): Promise<readonly
   ];
 }
 
-/** Files that the workspace's tools must not find inside the template have the suffix `.template`. */
+/** Renders one template folder for a service. The suffix `.template`, which hides files from the workspace's tools, is removed. */
 async function render(part: 'package' | 'image', folder: string, name: string): Promise<NewFile[]> {
   const template = join(import.meta.dirname, 'template', part);
   const title = `${name.charAt(0).toUpperCase()}${name.slice(1)}`;

@@ -2,7 +2,7 @@ import type { DataInvariant, Mutation } from '../mutation.js';
 
 const folder = 'packages/operator/src/backup';
 
-/** Removes code from a file of the backup folder, or replaces it by `put`. */
+/** Builds a mutation that removes code from a file of the backup folder, or replaces it with `put`. */
 function without(rule: string, file: string, [find, put = '']: readonly string[], test: string): Mutation {
   return { rule, file: `${folder}/${file}`, find: find ?? '', put, test: [`${folder}/backup.test.ts`, test] };
 }

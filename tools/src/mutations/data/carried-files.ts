@@ -7,7 +7,7 @@ const filesTest = `${scripts}/node-files.test.ts`;
 const companionsTest = `${scripts}/companions.test.ts`;
 const adopted = 'packages/operator/src/adopted';
 
-/** The invariants for what an adopted node has beside its member's data: carried files and companions. */
+/** Invariants for the other state on an adopted node: files that are carried over to the new root volume, and companion services. */
 export const carriedFileInvariants: readonly DataInvariant[] = [
   {
     id: 'carried-files',

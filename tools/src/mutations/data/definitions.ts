@@ -3,7 +3,7 @@ import type { DataInvariant } from '../mutation.js';
 const source = (name: string): string => `packages/operator/src/defined/${name}.ts`;
 const flow = source('plan-and-apply.test');
 
-/** Invariants that keep unreviewed changes away from a defined cluster. */
+/** Invariants that prevent unreviewed changes to a cluster that is defined in `moult.config.ts`. */
 export const definitionInvariants: readonly DataInvariant[] = [
   {
     id: 'reviewed-plan',

@@ -1,6 +1,6 @@
 import type { Mutation } from '../mutation.js';
 
-/** When the checks between nodes run, and when they must not. */
+/** The rules for when user-defined checks run between nodes, and when they must not. */
 export const checkPointRules: readonly Mutation[] = [
   {
     rule: 'a run consults its checks before each decision',

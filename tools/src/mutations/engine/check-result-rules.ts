@@ -1,6 +1,6 @@
 import type { Mutation } from '../mutation.js';
 
-/** The results of checks, and notifications. */
+/** The rules for handling the results of user-defined checks, and for sending notifications. */
 export const checkResultRules: readonly Mutation[] = [
   {
     rule: 'a failing check pauses the run',

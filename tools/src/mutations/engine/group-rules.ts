@@ -1,6 +1,6 @@
 import type { Mutation } from '../mutation.js';
 
-/** Replica groups and waves. */
+/** The safety rules for replica groups, and for replacing several nodes at once in waves. */
 export const groupRules: readonly Mutation[] = [
   {
     rule: 'a replica group that cannot spare a node is refused',

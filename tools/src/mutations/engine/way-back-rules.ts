@@ -6,7 +6,7 @@ const effects = 'decide/steps/replace-root-effect.ts';
 const limits = 'proof/way-back-limits.test.ts';
 const tests = 'proof/way-back.test.ts';
 
-/** The rules for a service that fails on a new image, and for the return to the old root volume. */
+/** The rules for a service that fails on a new image, and for the rollback to the old root volume. */
 export const wayBackRules: readonly Mutation[] = [
   {
     rule: 'a restart loop fails the start on a new root volume',

@@ -4,7 +4,7 @@ import type { DriverInput } from '@moult/service';
 import { connect } from '../client/client.js';
 import { observer } from './observer.js';
 
-/** An observation queries the members, then their digests. */
+/** The number of query rounds per observation: first the members' status, then their digests. */
 const rounds = 2;
 
 /** The Example driver. Add `backup` if it has its own snapshots, and `removalGuard` if it removes absent members. */

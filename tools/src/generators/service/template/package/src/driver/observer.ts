@@ -50,7 +50,7 @@ export function observer({
           sentinel: sentinelState(
             written?.map(([key, value]) => (sentinels[key] === value ? 'readable' : 'missing')) ?? null,
           ),
-          // An unknown digest must differ on every member.
+          // The placeholder for an unread digest differs per member, so that failed reads never count as matching data.
           digest: digests[index] ?? `unread on ${name}`,
         }),
       };

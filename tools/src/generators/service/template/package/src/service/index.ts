@@ -3,7 +3,7 @@ import { apiPort } from '../client/client.js';
 import { driver } from '../driver/driver.js';
 import { rules } from '../driver/rules.js';
 
-/** Example, on the images of `images/example`. */
+/** The definition of the Example service, which runs on the images of `images/example`. */
 export const service: ServiceDefinition = {
   contractVersion: 1,
   name: 'example',

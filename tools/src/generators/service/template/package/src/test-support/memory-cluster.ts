@@ -12,7 +12,7 @@ interface Member {
   state: 'running' | 'stopped' | 'frozen';
   /** The member that this node's tunnel leads to. */
   route: string;
-  /** Its log index, while replication to it is suspended. */
+  /** The member's log index while replication to it is suspended; otherwise null. */
   heldAt: number | null;
 }
 

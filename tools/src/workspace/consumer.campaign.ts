@@ -109,9 +109,9 @@ async function onEveryMachine(command: (node: string) => string): Promise<readon
   );
 }
 
-/** Packs the README's three packages and `member-probe`, which they depend on. */
+/** Packs the README's three packages, and `service` and `member-probe`, which they depend on. */
 async function pack(): Promise<readonly string[]> {
-  const names = ['rolling-upgrade', 'aws', 'member-probe', 'consul-probe'];
+  const names = ['rolling-upgrade', 'service', 'aws', 'member-probe', 'consul-probe'];
   await execa('npx', ['nx', 'run-many', '-t', 'build', '-p', names.join(',')], { cwd: root });
   const packed = names.map(async (name) => {
     const pack = ['pack', '--json', '--pack-destination', folder];

@@ -39,14 +39,21 @@ function next({ said }: TypedEnd): string | undefined {
   return /^next: .*npx @moult\/(infra-v2 .*)$/m.exec(said)?.[1];
 }
 
+/** The least time between two Ctrl-Cs (ms), because signals within 500 ms count as one. A node is out for longer: its bake time is 2 s. */
+const signalGapMs = 1_000;
+
 /** Runs `upgrade`, and sends Ctrl-C at a line that matches each pattern of `when`, in order. */
 function interrupted(when: readonly RegExp[]): Promise<TypedEnd> {
   const left = [...when];
+  let earliest = 0;
   return lab.type([v2, 'upgrade'], {
     onLine: (line, child) => {
       if (left[0]?.test(line) !== true) return;
       left.shift();
-      child.kill('SIGINT');
+      const waitMs = earliest - performance.now();
+      if (waitMs > 0) setTimeout(() => child.kill('SIGINT'), waitMs);
+      else child.kill('SIGINT');
+      earliest = performance.now() + signalGapMs;
     },
   });
 }

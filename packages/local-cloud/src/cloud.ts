@@ -106,7 +106,7 @@ export class LocalCloud implements AsyncDisposable {
     return this.#log.list(query);
   }
 
-  /** The instances that are not terminated, as they are now (no stale reads here). */
+  /** Lists the instances that are not terminated. Unlike Describe calls, the result is never stale. */
   machines(): MachineSummary[] {
     return listMachines(this.#context.store);
   }

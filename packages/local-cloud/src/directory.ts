@@ -23,13 +23,13 @@ export interface NetworkDirectory {
   zones(): Promise<readonly string[]>;
   /** The CIDR blocks reserved in a subnet. */
   reservations(subnetId: string): Promise<readonly string[]>;
-  /** Interfaces of a subnet that belong to no instance. */
+  /** Lists a subnet's unattached network interfaces. */
   interfaces(subnetId: string): Promise<readonly FreeInterface[]>;
   /** The subnet of an unattached interface; undefined if there is no such interface. */
   subnetOfInterface(id: string): Promise<string | undefined>;
-  /** Addresses held by interfaces that belong to no instance. */
+  /** Lists the addresses of a subnet's unattached network interfaces. */
   interfaceAddresses(subnetId: string): Promise<readonly string[]>;
-  /** Groups by id or name within a VPC; with neither, the VPC's default group. */
+  /** Looks up a VPC's security groups by id or name. If none are requested, returns its default group. */
   groups(
     vpcId: string,
     wanted: { ids: readonly string[]; names: readonly string[] },

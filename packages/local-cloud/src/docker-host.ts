@@ -29,7 +29,7 @@ export interface DockerHostOptions {
   readonly cloudId: string;
   /** The parent of a `host` directory that holds the cloud's volumes and is removed with the cloud. */
   readonly stateDir: string;
-  /** Loopback port of the cloud's endpoint; machines then reach it through their router's address. */
+  /** The loopback port of the cloud's API endpoint. If set, instances can reach the API at their VPC router's address. */
   readonly endpointPort?: number;
   /** The cloud's region, which instances learn at boot. */
   readonly region?: string;

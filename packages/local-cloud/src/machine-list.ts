@@ -1,7 +1,7 @@
 import type { InstanceState } from './model/instance.js';
 import type { Store } from './model/store.js';
 
-/** One machine as shown by `up`, `status` and {@link LocalCloud.machines}. */
+/** The summary of an instance, as shown by `up`, `status` and {@link LocalCloud.machines}. */
 export interface MachineSummary {
   readonly instanceId: string;
   readonly name: string;

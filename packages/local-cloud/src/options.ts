@@ -22,9 +22,9 @@ export interface HostWiring {
   readonly credentials: (roleName: string, instanceId: string) => RoleCredentials;
 }
 
-/** How a cloud is started; everything has a default. */
+/** The options for starting a cloud. All are optional. */
 export interface StartOptions {
-  /** `fast` adds no delays, `ec2` adds EC2's. Default `fast`. */
+  /** The latency profile: `fast` adds no delays, and `ec2` simulates EC2's. Default: `fast`. */
   readonly latency?: LatencyName;
   /** The seed of all random delays. It is printed, so that a run can be reproduced. Default: random. */
   readonly seed?: number;
@@ -32,7 +32,10 @@ export interface StartOptions {
   readonly staleReads?: 'off' | { readonly maxMs: number };
   /** How long a snapshot stays pending, in milliseconds. Default: the profile's. */
   readonly snapshotMs?: number;
-  /** Which free address of a subnet a new interface gets. `anywhere` is drawn from the seed; EC2 may pick any. Default `lowest`. */
+  /**
+   * How a new interface's address is chosen: the lowest free one, or a seeded random one (`anywhere`), as EC2 may pick any. Default:
+   * `lowest`.
+   */
   readonly addresses?: 'lowest' | 'anywhere';
   /** The cloud's region. Default: `us-east-1`. */
   readonly region?: string;
@@ -40,7 +43,7 @@ export interface StartOptions {
   readonly port?: number;
   /** The cloud's id, which must be unique on this host and is part of its resources' names. Default: random. */
   readonly cloudId?: string;
-  /** A directory for this cloud alone, removed with it. Default: under the registry's. */
+  /** The cloud's private state directory, which is removed with it. Default: a subdirectory of `registryDir`. */
   readonly stateDir?: string;
   /** The directory in which the clouds on this host register. Default: `/var/lib/local-cloud`. */
   readonly registryDir?: string;
@@ -65,7 +68,10 @@ export interface StartOptions {
    * them, so it must outlive this one. Default: a separate account.
    */
   readonly accountOf?: Pick<RunningCloud, 'endpoint' | 'credentials'>;
-  /** Twelve digits. Images can be shared between clouds whose ids differ. With `accountOf`, give that cloud's id. Default `123456789012`. */
+  /**
+   * The 12-digit AWS account id. Images can be shared between clouds with different ids. With `accountOf`, pass that cloud's id. Default:
+   * `123456789012`.
+   */
   readonly accountId?: string;
   /** A custom machine host to use instead of the local Docker engine. */
   readonly host?: (wiring: HostWiring) => Promise<MachineHost>;

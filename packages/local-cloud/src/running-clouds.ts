@@ -4,7 +4,7 @@ import { z } from 'zod';
 import type { AccessKey } from './endpoint/keys.js';
 import { alive, defaultRegistryDir, thisProcess, type ProcessIdentity } from './machines/registry.js';
 
-/** A cloud that runs on this machine, as another process of the same user finds it. */
+/** The connection details of a cloud on this host, which other processes of the same user can discover. */
 export interface RunningCloud {
   readonly cloudId: string;
   /** The endpoint URL, `http://127.0.0.1:<port>`. */

@@ -34,7 +34,7 @@ afterAll(async () => {
   await rm(registryDir, { recursive: true });
 });
 
-/** Settings of a client in the region of a cloud. */
+/** Returns the AWS client settings for a cloud's endpoint and region. */
 function at(cloud: LocalCloud, credentials: object = cloud.credentials) {
   const { endpoint, region } = cloud;
   return { endpoint, region, maxAttempts: 1, credentials: credentials as LocalCloud['credentials'] };

@@ -1,4 +1,4 @@
-/** Spells a local-cloud command for a hint: as a subcommand of `MOULT_COMMAND` if Moult started this process, otherwise by package name. */
+/** Formats a local-cloud command for a hint: as a subcommand of `MOULT_COMMAND` if Moult started this process, otherwise by package name. */
 export function typedCommand(
   command: string,
   { MOULT_COMMAND: starter = '' }: Readonly<Record<string, string | undefined>>,

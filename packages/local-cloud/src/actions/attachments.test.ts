@@ -42,7 +42,7 @@ test('a cancelled stuck attachment does not affect the next one in the same mill
   await attach('/dev/sdg');
   expect(volume()?.attachment).toMatchObject({ device: '/dev/sdg', state: 'attached' });
   expect(volume()?.attachment?.attachTime).toBe(first?.attachTime);
-  // If the first attachment continued, the host would fail it and the volume would be detached.
+  // If the cancelled first attachment resumed, this injected host failure would detach the volume.
   cloud.host.failing.add('attach');
   cloud.context.faults.remove('stuck');
   await settled();

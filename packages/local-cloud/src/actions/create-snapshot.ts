@@ -80,7 +80,7 @@ async function rootFiles(
 /** Waits for a launching instance's volumes to be created, because there is no data to copy before that. */
 async function waitForLaunchVolume({ store, work }: Context, { attachment }: Volume): Promise<void> {
   if (attachment?.state !== 'attaching') return;
-  // A volume attached after the launch already exists, and its attachment may be stuck indefinitely.
+  // Wait only during a launch. A volume attached later already exists, and its attachment may be stuck indefinitely.
   if (store.instances.get(attachment.instanceId)?.state !== 'pending') return;
   await work.caughtUp(attachment.instanceId);
 }

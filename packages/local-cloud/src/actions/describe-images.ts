@@ -69,7 +69,7 @@ export const describeImages: Action = defineAction({
   },
 });
 
-/** The images of other accounts that the filter `image-id` names. As on EC2, their tags are invisible. */
+/** Returns the images shared by other accounts that the `image-id` filter names. As on EC2, the owner's tags are not visible. */
 async function sharedImages(context: Context, given: readonly Filter[] = []): Promise<readonly XmlNode[]> {
   const { store, region, accountId: account } = context;
   const named = given.find(({ name }) => name === 'image-id')?.values ?? [];

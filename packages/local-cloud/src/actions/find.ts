@@ -59,7 +59,7 @@ export function noImage(id: string): ApiError {
 }
 
 /**
- * The root volume of an instance, or the error of an instance without one:
+ * Returns an instance's root volume, or throws EC2's error if it has none:
  * https://docs.aws.amazon.com/vm-import/latest/userguide/vmimport-troubleshooting.html
  */
 export function requireRoot({ store }: Context, { id, rootDeviceName }: Instance): Volume {

@@ -1,10 +1,10 @@
 import type { Context } from '../context.js';
 import { ApiError } from '../protocol/error.js';
 
-/** Characters of an image's name: https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_CreateImage.html */
+/** The characters and length allowed in an image name: https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_CreateImage.html */
 const legal = /^[A-Za-z0-9()[\] ./\-'@_]{3,128}$/;
 
-/** Refuses a malformed name and one that another image of this account has. */
+/** Refuses an image name that is malformed or already in use in this account. */
 export function checkImageName(context: Context, name: string): void {
   if (!legal.test(name)) {
     throw new ApiError(

@@ -128,7 +128,7 @@ export const ownedActions: ReadonlyMap<string, Action> = new Map(
   ].map((action) => [action.name, hearing(action)]),
 );
 
-/** Wraps an action so that it receives only the parameters that request something, without empty or default values. */
+/** Wraps an action so that empty parameters, and unsupported ones that have their default value, are dropped before it runs. */
 function hearing(action: Action): Action {
   return {
     ...action,

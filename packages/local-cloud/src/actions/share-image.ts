@@ -8,7 +8,10 @@ import { findImage, findSnapshot, noImage } from './find.js';
 const accounts = list(z.strictObject({ UserId: z.string().regex(/^\d{12}$/, 'It must be an account id.') }));
 const permissions = z.strictObject({ Add: accounts, Remove: accounts });
 
-/** https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_ModifyImageAttribute.html; only launch permissions of accounts. */
+/**
+ * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_ModifyImageAttribute.html
+ * Supports only launch permissions for individual accounts.
+ */
 export const modifyImageAttribute: Action = defineAction({
   name: 'ModifyImageAttribute',
   params: { ImageId: ids.image, LaunchPermission: permissions },
@@ -19,7 +22,7 @@ export const modifyImageAttribute: Action = defineAction({
     const snapshots = image.devices.flatMap(
       ({ snapshotId }) => context.store.snapshots.get(snapshotId) ?? [],
     );
-    // EC2's error: https://github.com/hashicorp/packer/issues/7410
+    // As on EC2, an image encrypted with the default key cannot be shared: https://github.com/hashicorp/packer/issues/7410
     if (LaunchPermission.Add !== undefined && snapshots.some(hasDefaultKey))
       throw new ApiError(
         'InvalidParameter',
@@ -32,12 +35,15 @@ export const modifyImageAttribute: Action = defineAction({
   },
 });
 
-/** https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_ModifySnapshotAttribute.html; only permissions of accounts. */
+/**
+ * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_ModifySnapshotAttribute.html
+ * Supports only create-volume permissions for individual accounts.
+ */
 export const modifySnapshotAttribute: Action = defineAction({
   name: 'ModifySnapshotAttribute',
   params: { SnapshotId: ids.snapshot, CreateVolumePermission: permissions },
   check: (context, { SnapshotId, CreateVolumePermission }) => {
-    // EC2's error: https://github.com/hashicorp/packer/issues/7499
+    // As on EC2, a snapshot encrypted with the default key cannot be shared: https://github.com/hashicorp/packer/issues/7499
     if (hasDefaultKey(findSnapshot(context, SnapshotId)) && CreateVolumePermission.Add !== undefined)
       throw new ApiError(
         'OperationNotPermitted',

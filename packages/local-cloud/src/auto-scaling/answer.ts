@@ -8,7 +8,10 @@ import { instanceActions } from './instance-actions.js';
 
 const actions = new Map(Object.entries({ ...groupActions, ...instanceActions }));
 
-/** Answers a call to Auto Scaling with XML. No call passes through to moto, whose groups would have instances that do not exist. */
+/**
+ * Handles an Auto Scaling request and returns the XML response. Nothing is forwarded to moto, because its groups would list instances that
+ * do not exist.
+ */
 export async function answerAutoScaling(
   context: Context,
   query: ParamNode,

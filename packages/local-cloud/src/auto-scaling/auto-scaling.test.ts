@@ -8,7 +8,7 @@ import { answerAutoScaling } from './answer.js';
 const named = 'AutoScalingGroupName=kv';
 const template = 'LaunchTemplate.LaunchTemplateName=node&VPCZoneIdentifier=subnet-00000001';
 
-/** A cloud with a group of two instances that are in service. */
+/** Creates a cloud with an Auto Scaling group of two in-service instances. */
 async function cloudWithGroup(query = '', data: ParsedXml = {}) {
   const launchTemplateData = { imageId: baseImageId, instanceType: 't3.small', ...data };
   const cloud = await paperCloud(
@@ -26,7 +26,7 @@ async function cloudWithGroup(query = '', data: ParsedXml = {}) {
   const scaling = (action: string, params = named) =>
     answerAutoScaling(cloud.context, parseQuery(`Action=${action}&${params}`), 'request');
   const live = () => store.instances.all().flatMap(({ id, state }) => (state === 'terminated' ? [] : [id]));
-  /** The instances that exist once the group has had time to react. */
+  /** Advances the clock so that the Auto Scaling group can react, and returns the resulting instances. */
   const later = async (ms = 3_000) => {
     await cloud.clock.advance(ms);
     return live();

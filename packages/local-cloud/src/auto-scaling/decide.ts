@@ -1,6 +1,6 @@
 import type { GroupInstance, GroupSettings, ScalingGroup } from '../model/scaling-group.js';
 
-/** An instance to terminate, and the cause that its activity shows. */
+/** An instance to terminate, with the cause to record in the scaling activity. */
 export interface Termination {
   readonly instance: GroupInstance;
   readonly cause: string;
@@ -29,7 +29,10 @@ export function nextTermination(group: ScalingGroup): Termination | undefined {
   return { instance: fullest, cause: 'the group has more instances than its desired capacity' };
 }
 
-/** Where a group launches its next instance, if it needs one: in the zone that has the fewest. Pure. */
+/**
+ * Returns the zone and subnet for an Auto Scaling group's next launch, if one is needed. The zone with the fewest instances is chosen.
+ * Pure.
+ */
 export function nextLaunch(group: ScalingGroup, now: number): GroupSettings['locations'][number] | undefined {
   const { state, suspended, launchAfter, settings } = group;
   const active = activeInstances(group);

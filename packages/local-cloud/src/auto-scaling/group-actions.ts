@@ -43,12 +43,12 @@ function setTag({ tags }: ScalingGroup, { Key, Value = '', PropagateAtLaunch }: 
 
 const processes = { AutoScalingGroupName, ScalingProcesses: memberList(oneOf(...scalingProcesses)) };
 
-/** No list means every process. */
+/** Returns the named scaling processes, or all of them if the request names none. */
 function orAll<T>(named: readonly T[], all: readonly T[]): readonly T[] {
   return named.length === 0 ? all : named;
 }
 
-/** The actions on a group as a whole: https://docs.aws.amazon.com/autoscaling/ec2/APIReference/API_Operations.html */
+/** The Auto Scaling actions that apply to a whole group: https://docs.aws.amazon.com/autoscaling/ec2/APIReference/API_Operations.html */
 export const groupActions: Readonly<Record<string, ScalingAction>> = {
   CreateAutoScalingGroup: scalingAction({ ...settings, Tags: memberList(tag) }, async (context, params) => {
     const { store, region, accountId, clock } = context;

@@ -30,7 +30,10 @@ export async function launchInstance(
   return id;
 }
 
-/** RunInstances refuses a subnet beside a network interface, so it goes into the template's interface if there is one. */
+/**
+ * Sets the subnet of a launch. It goes into the template's network interface if there is one, because RunInstances refuses an
+ * instance-level subnet together with an interface.
+ */
 function inSubnet(template: ParamNode, SubnetId: string): ParamNode {
   const interfaces = template['NetworkInterface'];
   if (typeof interfaces !== 'object' || typeof interfaces['1'] !== 'object') return { ...template, SubnetId };

@@ -26,7 +26,7 @@ export async function maintain(context: Context, group: ScalingGroup): Promise<v
   }
 }
 
-/** One pass: it terminates and launches at most one instance each. */
+/** Runs one reconciliation pass of an Auto Scaling group, which terminates at most one instance and launches at most one. */
 async function reconcile(context: Context, group: ScalingGroup): Promise<void> {
   for (const instance of group.instances.values()) observe(context, group, instance);
   group.checkedAt = context.clock.now();

@@ -6,7 +6,7 @@ import { ApiError, unsupported } from '../protocol/error.js';
 import { parseParams, requiredList } from '../protocol/params.js';
 import type { ParamNode } from '../protocol/query.js';
 
-/** An action of Auto Scaling. It returns the content of its `Result` element, if it has one. */
+/** The handler of an Auto Scaling action. It returns the content of the response's `Result` element, if there is one. */
 export type ScalingAction = (context: Context, params: ParamNode) => Promise<XmlNode | undefined>;
 
 /** Creates an action that refuses every parameter it does not implement. */
@@ -33,7 +33,7 @@ function parse<T>(schema: z.ZodType<T>, params: ParamNode): T {
   }
 }
 
-/** A list of the Query protocol: `Name.member.1`, or `Name=` if it is empty. An absent list is empty. */
+/** The schema of a Query protocol list: `Name.member.1`, or `Name=` if it is empty. An omitted list is parsed as empty. */
 export function memberList<T extends z.ZodType>(item: T): z.ZodType<z.output<T>[]> {
   const filled = z.strictObject({ member: requiredList(item) }).optional();
   return z
@@ -42,7 +42,7 @@ export function memberList<T extends z.ZodType>(item: T): z.ZodType<z.output<T>[
     .transform((list) => list?.member ?? []);
 }
 
-/** Auto Scaling has one error code for nearly every invalid request. */
+/** Creates a `ValidationError`, which Auto Scaling returns for nearly every invalid request. */
 export function invalid(message: string): ApiError {
   return new ApiError('ValidationError', message);
 }

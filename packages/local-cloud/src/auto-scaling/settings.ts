@@ -17,7 +17,10 @@ export interface SettingsRequest {
   readonly HealthCheckGracePeriod?: number | undefined;
 }
 
-/** Applies a request to a group's settings; a new group has none. Throws for unknown subnets and templates, and for contradictory sizes. */
+/**
+ * Merges a request into an Auto Scaling group's current settings, which are empty for a new group. Throws for unknown subnets and
+ * templates, and for contradictory sizes.
+ */
 export async function settingsFrom(
   context: Context,
   request: SettingsRequest,
@@ -37,7 +40,10 @@ export async function settingsFrom(
   };
 }
 
-/** A desired capacity that the request does not name follows new limits, as in `UpdateAutoScalingGroup`. Pure. */
+/**
+ * Resolves an Auto Scaling group's sizes. If the request omits the desired capacity, it is clamped to the new minimum and maximum, as in
+ * `UpdateAutoScalingGroup`. Pure.
+ */
 export function sizesFrom(
   request: SettingsRequest,
   current: Partial<GroupSettings>,

@@ -16,7 +16,7 @@ import {
 
 afterEach(endAll);
 
-/** The key combination as a terminal receives it. */
+/** The control character that a terminal receives for Ctrl-C. */
 const ctrlC = '\u0003';
 
 const workspace = join(import.meta.dirname, '../../../..');

@@ -21,7 +21,7 @@ export function parseField(text: string): [string, unknown] {
   return [field, numbers.has(field) && /^\d+(\.\d+)?$/.test(value) ? Number(value) : value];
 }
 
-/** One side of a partition: the operator, an instance by its id, or a zone by its name. */
+/** Parses one party of a network partition: `operator`, an instance id or a zone name. */
 function parseParty(text: string): object {
   if (text === 'operator') return { kind: 'operator' };
   return text.startsWith('i-') ? { kind: 'instance', instanceId: text } : { kind: 'zone', zone: text };

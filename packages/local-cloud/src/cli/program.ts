@@ -13,7 +13,7 @@ import { up } from './up.js';
 export interface Terminal {
   stdout(text: string): void;
   stderr(text: string): void;
-  /** 0 done, 1 failed, 130 interrupted (and cleaned up). */
+  /** Sets the exit code: 0 success, 1 failure, 130 interrupted (after cleanup). */
   exit(code: 0 | 1 | 130): void;
 }
 

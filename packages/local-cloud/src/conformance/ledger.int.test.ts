@@ -115,7 +115,7 @@ test("a failed test's resources are tagged, and removed when the target is close
 
 test('a setup that fails halfway is cleaned up too', async () => {
   await using target = await openTarget('memory');
-  // At that point the VPC, its gateway, its subnets and a security group exist.
+  // When the setup fails in `runnerCidrs`, the VPC, its gateway, its subnets and a security group already exist.
   const failing: Target = {
     ...target,
     runnerCidrs: () => Promise.reject(new Error('nobody knows where this runs')),

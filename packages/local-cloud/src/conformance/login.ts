@@ -14,7 +14,7 @@ export interface LoginAddress {
   readonly instanceId: string;
   /** Default: the instance's current public address, which changes at each start. */
   readonly host?: string;
-  /** SHA-256 fingerprints of its host keys, in Base64. Default: those that its console shows. */
+  /** The SHA-256 fingerprints of the instance's host keys, in Base64. Default: those in its console output. */
   readonly fingerprints?: readonly string[];
 }
 
@@ -41,7 +41,7 @@ async function consoleOf(target: Target, InstanceId: string): Promise<GetConsole
   }
 }
 
-/** Runs a command over SSH as the image's user; the host key must be one that the console showed. */
+/** Runs a command over SSH as the image's login user. The host key must match one in the instance's console output. */
 export async function on(target: Target, place: Place, door: LoginAddress, command: string): Promise<string> {
   const known = door.fingerprints ?? (await consoleFingerprints(target, door.instanceId));
   return eventually(`ssh to ${door.instanceId}`, async () => {

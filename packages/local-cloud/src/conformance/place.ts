@@ -29,7 +29,7 @@ export interface Place extends AsyncDisposable {
   readonly privateKey: string;
   /** Creates a security group with EC2's defaults: no ingress and all egress. */
   newGroup(name: string): Promise<string>;
-  /** An address of the first subnet, by its last byte. */
+  /** Returns the address in the first subnet that has this last octet. */
   address(last: number): string;
   /** Launches one instance in the first subnet. */
   run(more?: Partial<RunInstancesCommandInput>): Promise<Instance>;
@@ -37,7 +37,7 @@ export interface Place extends AsyncDisposable {
   runUp(more?: Partial<RunInstancesCommandInput>): Promise<RunningInstance>;
 }
 
-/** An instance that runs, so that it has an id and an address. */
+/** A running instance, whose id and private address are always set. */
 export type RunningInstance = Instance & { readonly InstanceId: string; readonly PrivateIpAddress: string };
 
 /** Creates the VPC fixture, identically on every target. `second` is the second byte of its CIDR block, so that files can run in parallel. */

@@ -48,7 +48,7 @@ export async function removeAll(ec2: EC2Client, made: Made): Promise<void> {
     ec2.send(new DeleteSubnetCidrReservationCommand({ SubnetCidrReservationId })),
   );
   await each(made.subnets, (SubnetId) => ec2.send(new DeleteSubnetCommand({ SubnetId })));
-  // Groups that name each other can be deleted only when their rules are gone.
+  // Revoke the rules first, because security groups that reference each other cannot be deleted.
   await each(made.groups, (id) => emptyGroup(ec2, id));
   await each(made.groups, (GroupId) => ec2.send(new DeleteSecurityGroupCommand({ GroupId })));
   await each(made.gateways, (id) => removeGateway(ec2, id));

@@ -124,7 +124,7 @@ row(
       const now = await volume(replaced);
       return now?.State === 'available' && now.Attachments?.length === 0 ? true : undefined;
     });
-    // The replaced volume was not created through the client, so the ledger would not remove it.
+    // Delete the replaced volume explicitly. Automatic cleanup covers only resources that the test's client created.
     await target.ec2.send(new DeleteVolumeCommand({ VolumeId: replaced }));
   },
 );

@@ -35,7 +35,7 @@ export interface Roots {
   readonly removeWithRoot: (instanceId: string) => Promise<void>;
 }
 
-/** The volume that is an instance's root now; '' when Describe shows none. */
+/** Returns the id of an instance's current root volume, or '' if the description has none. */
 export function rootOf(instance: Instance | undefined): string {
   const mappings = instance?.BlockDeviceMappings ?? [];
   return mappings.find(({ DeviceName }) => DeviceName === instance?.RootDeviceName)?.Ebs?.VolumeId ?? '';

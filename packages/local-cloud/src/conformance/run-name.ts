@@ -35,7 +35,7 @@ export function runName({ started, pid, host }: Run): string {
   return `${started}-${pid}-${host}`;
 }
 
-/** Reads {@link runName} back; undefined for anything else. */
+/** Parses the output of {@link runName}; undefined if the text has another format. */
 export function parseRunName(text: string): Run | undefined {
   const [, started, pid, host] = /^(\d{13})-(\d+)-([\w.]+)$/.exec(text) ?? [];
   return started === undefined || pid === undefined || host === undefined

@@ -6,7 +6,7 @@ import type { Target } from './target.js';
 
 /** An open TCP connection to an sshd, used to test whether packets still pass. */
 export interface SshProbe extends Disposable {
-  /** The server's greeting; '' when there was none in time. A TCP connect alone would prove nothing. */
+  /** The SSH banner, or '' if none arrived in time. A successful TCP connect alone would prove nothing. */
   readonly banner: string;
   /** Sends one message and returns whether a reply arrives in time. Later calls keep waiting for the same reply. */
   answers(): Promise<boolean>;

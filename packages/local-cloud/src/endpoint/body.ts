@@ -2,9 +2,9 @@ import type { IncomingMessage } from 'node:http';
 import { ApiError } from '../protocol/error.js';
 
 /**
- * Reads a request's body up to a limit in bytes; a larger one is refused before it is read to its end. EC2 documents no code for
- * that (https://docs.aws.amazon.com/AWSEC2/latest/APIReference/errors-overview.html): the status is HTTP's own (RFC 9110,
- * 15.5.14), and the code is that status in AWS's spelling, not a fact about EC2.
+ * Reads a request body of at most `limit` bytes, and refuses a larger one without reading all of it. EC2 documents no error code for this
+ * case (https://docs.aws.amazon.com/AWSEC2/latest/APIReference/errors-overview.html), so the status is the standard HTTP one (RFC 9110,
+ * 15.5.14) and the error code is derived from its name. EC2's real response may differ.
  */
 export async function readBody(incoming: IncomingMessage, limit: number): Promise<Buffer> {
   if (Number(incoming.headers['content-length'] ?? 0) > limit) throw tooLarge(limit);

@@ -29,7 +29,7 @@ export interface CallRecord {
   readonly faults?: readonly string[];
 }
 
-/** Which calls to list; every field given must match. */
+/** A filter for the call log. A call must match every field that is set. */
 export interface CallQuery {
   readonly service?: string;
   readonly action?: string | readonly string[];
@@ -40,9 +40,9 @@ export interface CallQuery {
   readonly since?: Date;
   /** Selects calls that arrived before this time. It is exclusive, so adjacent ranges do not overlap. */
   readonly until?: Date;
-  /** Name of a fault that hit the call. */
+  /** Selects calls that the fault with this name affected. */
   readonly fault?: string;
-  /** Calls whose parameters include these. */
+  /** Selects calls that have all of these parameter values. */
   readonly parameters?: Readonly<Record<string, string>>;
 }
 
@@ -69,7 +69,7 @@ export class CallLog {
 
   constructor(path: string) {
     this.#file = createWriteStream(path, { flags: 'a', mode: 0o600 });
-    // The state directory may be removed under us while the cloud goes down; the calls in memory stay.
+    // Ignore write errors, because the state directory may be removed during shutdown. The in-memory log is unaffected.
     this.#file.on('error', () => undefined);
   }
 

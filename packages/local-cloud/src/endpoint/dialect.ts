@@ -18,8 +18,8 @@ export function dialectOf(service: string, json: boolean): Dialect {
 }
 
 /**
- * An error's body in each dialect. S3: https://docs.aws.amazon.com/AmazonS3/latest/API/ErrorResponses.html; the JSON and the
- * Query protocol: https://smithy.io/2.0/aws/protocols/aws-json-1_1-protocol.html and
+ * Renders an error response body in each wire format. S3: https://docs.aws.amazon.com/AmazonS3/latest/API/ErrorResponses.html; JSON and
+ * Query protocols: https://smithy.io/2.0/aws/protocols/aws-json-1_1-protocol.html and
  * https://smithy.io/2.0/aws/protocols/aws-query-protocol.html
  */
 export const errorBody: Readonly<Record<Dialect, (error: ApiError, requestId: string) => string>> = {

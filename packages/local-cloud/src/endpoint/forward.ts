@@ -9,7 +9,7 @@ export interface Forwarded {
   readonly head: string;
 }
 
-/** Headers that belong to one connection only, and the 100-continue that Node has already answered. */
+/** Headers that are not forwarded: hop-by-hop headers, and `Expect: 100-continue`, which Node.js has already answered. */
 const hopByHop = new Set([
   'connection',
   'keep-alive',

@@ -18,7 +18,7 @@ export interface RequestParts {
   readonly body: string;
 }
 
-/** Names a call of any service: by `X-Amz-Target` (JSON), `Action` (Query), or method and path (REST). */
+/** Identifies a request's action and parameters from `X-Amz-Target` (JSON), `Action` (Query), or the method and path (REST). */
 export function nameCall(service: string, parts: RequestParts): NamedCall {
   if (service === 's3') return nameS3(parts);
   const target = parts.headers['x-amz-target'];

@@ -1,4 +1,4 @@
-/** Parameters that may carry a secret, by the last part of their name; their values never reach the log. */
+/** Matches the last name segment of parameters that may contain a secret. Their values are never logged. */
 const secret =
   /(^|\.)(UserData|KeyMaterial|PublicKeyMaterial|Password|NewPassword|OldPassword|SecretAccessKey|SessionToken|SecurityToken|WebIdentityToken|SAMLAssertion|TokenCode|SecretString|SecretBinary|Plaintext|CiphertextBlob|PrivateKey)(\.Value)?$/i;
 

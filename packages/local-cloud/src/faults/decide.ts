@@ -35,7 +35,7 @@ export interface Verdict {
   /** The delay before the call is executed or refused. */
   readonly delayMs: number;
   readonly fate: Fate;
-  /** Names of the faults that matched, and of those that hit. */
+  /** The names of the faults that matched the call. `hit` lists those that also affected it. */
   readonly matched: readonly string[];
   readonly hit: readonly string[];
 }
@@ -140,9 +140,9 @@ const serverErrors: Readonly<Record<string, number>> = {
 const sentences: Readonly<Record<string, string>> = {
   RequestLimitExceeded: 'Request limit exceeded.',
   SlowDown: 'Please reduce your request rate.',
-  // SSM and every other service with a JSON protocol.
+  // The throttling error of SSM and all other JSON protocol services.
   ThrottlingException: 'Rate exceeded',
-  // IAM and STS.
+  // The throttling error of IAM and STS.
   Throttling: 'Rate exceeded',
 };
 

@@ -22,7 +22,7 @@ interface Stuck extends Selection {
   readonly seconds?: number;
 }
 
-/** Refuses calls before they are executed. */
+/** Fails matching API calls with an error, without executing them. */
 interface ErrorFault extends OnCalls {
   readonly kind: 'error';
   /** The service's own error code. */
@@ -37,7 +37,7 @@ interface LostResponse extends OnCalls {
   readonly kind: 'lost-response';
 }
 
-/** Makes calls wait before they are executed. */
+/** Delays matching API calls before they are executed. */
 interface Latency extends OnCalls {
   readonly kind: 'latency';
   /** The delay in milliseconds. With `maxMs`, it is drawn uniformly between the two. */
@@ -45,7 +45,7 @@ interface Latency extends OnCalls {
   readonly maxMs?: number;
 }
 
-/** EC2's documented limits of requests per action, and of instances per action. */
+/** Enforces EC2's documented rate limits: requests per action, and instances per action. */
 interface Throttling {
   readonly kind: 'throttling';
   readonly name?: string;
@@ -53,7 +53,7 @@ interface Throttling {
   readonly scale?: number;
 }
 
-/** RunInstances and StartInstances find no capacity. */
+/** Fails RunInstances and StartInstances with an insufficient capacity error. */
 interface NoCapacity extends Selection {
   readonly kind: 'capacity';
   /** Default: every zone. */
@@ -67,7 +67,7 @@ interface NotOffered {
   readonly kind: 'not-offered';
   readonly name?: string;
   readonly zone: string;
-  /** `*` stands for any characters. Default: every type. */
+  /** The affected instance types; `*` is a wildcard. Default: every type. */
   readonly instanceType?: string;
 }
 
@@ -81,14 +81,14 @@ interface InstanceDies extends Selection {
   readonly imageId?: string;
 }
 
-/** Attachments stay `attaching`. */
+/** Keeps volume attachments stuck in the state `attaching`. */
 interface StuckAttach extends Stuck {
   readonly kind: 'stuck-attach';
   readonly volumeId?: string;
   readonly instanceId?: string;
 }
 
-/** Attachments stay `detaching`; a detach with Force goes through. */
+/** Keeps volume attachments stuck in the state `detaching`. A detach with Force still succeeds. */
 interface StuckDetach extends Stuck {
   readonly kind: 'stuck-detach';
   readonly volumeId?: string;
@@ -112,12 +112,12 @@ interface LateAddress extends Stuck {
   readonly instanceId?: string;
 }
 
-/** Credentials count as expired. */
+/** Fails a caller's requests as if its credentials had expired. */
 interface ExpiredCredentials extends Selection {
   readonly kind: 'expired-credentials';
   /**
-   * `root`, `role/<name>/<instance id>` or the ARN of a session; `*` stands for any characters. Default: every caller but
-   * `root`, whose keys do not expire on AWS either.
+   * The affected caller: `root`, `role/<name>/<instance id>` or a session ARN; `*` is a wildcard. Default: every caller except `root`,
+   * whose keys do not expire on AWS either.
    */
   readonly principal?: string;
 }
@@ -126,7 +126,7 @@ interface ExpiredCredentials extends Selection {
 interface ShortCredentials {
   readonly kind: 'short-credentials';
   readonly name?: string;
-  /** `*` stands for any characters. Default: every role. */
+  /** The affected IAM roles; `*` is a wildcard. Default: every role. */
   readonly role?: string;
   readonly seconds: number;
 }
@@ -171,5 +171,5 @@ export type Fault =
 /** The kind of an API fault. */
 export type FaultKind = Fault['kind'];
 
-/** The fault of one kind. */
+/** Narrows {@link Fault} to the given kind. */
 export type FaultOf<K extends FaultKind> = Extract<Fault, { readonly kind: K }>;

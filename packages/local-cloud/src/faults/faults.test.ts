@@ -45,7 +45,7 @@ test('a request must pass the buckets of every throttling fault', () => {
     [4, 0],
     [4, 2],
   ]);
-  // A request that one fault refused took no tokens from the other.
+  // A request that one throttling fault refused must not have used up tokens of the other fault.
   faults.remove('tenth');
   const rest = Array.from({ length: 99 }, () => faults.throttle(asOf(0)));
   expect(rest.filter((name) => name === undefined)).toHaveLength(98);

@@ -50,10 +50,10 @@ const listed: Readonly<Record<string, Limit>> = {
 
 const nonMutating: Limit = { capacity: 100, perSecond: 20 };
 const unfilteredAndUnpaginated: Limit = { capacity: 50, perSecond: 10 };
-/** Resource-intensive actions (CreateKeyPair, AuthorizeSecurityGroupIngress, …) have the same figures. */
+/** The default bucket of mutating actions. Resource-intensive ones (CreateKeyPair, AuthorizeSecurityGroupIngress, …) have the same limits. */
 const mutating: Limit = { capacity: 50, perSecond: 5 };
 
-/** Reads that have a bucket of their own for requests with neither a filter nor pagination. */
+/** Describe actions whose unfiltered, unpaginated requests use a separate token bucket. */
 const costlyUnfiltered: ReadonlySet<string> = new Set([
   'DescribeInstances',
   'DescribeInstanceStatus',

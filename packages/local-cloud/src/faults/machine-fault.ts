@@ -25,7 +25,7 @@ interface Pause extends Lasting {
   readonly instanceId: Victim;
 }
 
-/** Nothing passes between the two sides, established connections included. */
+/** A network partition that blocks all traffic between two sides, including established connections. */
 interface Partition extends Lasting {
   readonly kind: 'partition';
   readonly between: readonly Party[];

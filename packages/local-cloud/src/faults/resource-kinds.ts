@@ -31,7 +31,7 @@ interface Naming {
   /** The parameters that can carry this name. Omitted for ids, which are unique and so match any parameter. */
   readonly parameters?: RegExp;
   readonly code: string;
-  /** `%` stands for the name. */
+  /** The error message, with `%` as the placeholder for the resource's name or id. */
   readonly message: string;
 }
 
@@ -47,8 +47,9 @@ const byId = (madeBy: readonly string[], member: string, code: string, message: 
 });
 
 /**
- * Codes: https://docs.aws.amazon.com/AWSEC2/latest/APIReference/errors-overview.html, and
- * https://github.com/hashicorp/terraform-provider-aws, `internal/service/ec2/errors.go`.
+ * The creating actions and NotFound errors of each resource kind. Error codes:
+ * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/errors-overview.html, and https://github.com/hashicorp/terraform-provider-aws,
+ * `internal/service/ec2/errors.go`.
  */
 const kinds: Readonly<Record<ResourceKind, Kind>> = {
   instance: byId(

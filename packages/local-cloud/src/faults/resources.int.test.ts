@@ -58,7 +58,7 @@ test('a stuck attachment stays attaching until released, and can be cancelled me
   await cloud.idle();
   expect(await attachmentState(at.VolumeId)).toBe('attaching');
   expect(cloud.faults.list()[0]?.holding).toEqual([`${at.VolumeId} at ${at.InstanceId}`]);
-  // Cancel and retry. Releasing the first attempt must not complete the second, which has its own hold.
+  // Cancel the stuck attach and retry it. Unblocking the first attempt must not complete the second, which is blocked separately.
   await ec2.send(new DetachVolumeCommand({ VolumeId: at.VolumeId, InstanceId: at.InstanceId }));
   await cloud.idle();
   expect(await attachmentState(at.VolumeId)).toBeUndefined();

@@ -8,7 +8,7 @@ export type Peer =
   | { readonly kind: 'group'; readonly groupId: string }
   | { readonly kind: 'prefix-list'; readonly prefixListId: string };
 
-/** One rule of a group, for one peer. */
+/** One security group rule with a single source or destination. */
 export interface GroupRule {
   readonly match: TrafficMatch;
   readonly peer: Peer;
@@ -21,10 +21,7 @@ export interface Group {
   readonly egress: readonly GroupRule[];
 }
 
-/**
- * The groups in an answer of DescribeSecurityGroups, by id.
- * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_IpPermission.html
- */
+/** Parses a DescribeSecurityGroups response into groups by id. https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_IpPermission.html */
 export function readGroups(answer: ParsedXml): ReadonlyMap<string, Group> {
   const groups = members(answer, 'securityGroupInfo').map((group): Group => ({
     id: leaf(group, 'groupId'),
@@ -34,7 +31,7 @@ export function readGroups(answer: ParsedXml): ReadonlyMap<string, Group> {
   return new Map(groups.map((group) => [group.id, group]));
 }
 
-/** The prefix lists that rules of these groups name. */
+/** Returns the ids of the prefix lists that these groups' rules reference. */
 export function prefixListsOf(groups: Iterable<Group>): readonly string[] {
   const named = [...groups]
     .flatMap(({ ingress, egress }) => [...ingress, ...egress])
@@ -56,7 +53,7 @@ function readPermission(permission: ParsedXml): GroupRule[] {
   return peers.map((peer) => ({ match, peer }));
 }
 
-/** Protocols that have names; clients may write the number (IANA). */
+/** Protocol names by IANA number, because clients may send either form. */
 const names: ReadonlyMap<string, string> = new Map([
   ['1', 'icmp'],
   ['6', 'tcp'],

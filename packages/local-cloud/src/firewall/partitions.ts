@@ -16,13 +16,13 @@ export interface NetworkPartition {
 /** The instance fields that determine its side of a partition. */
 type Placed = Pick<Instance, 'id' | 'placement'>;
 
-/** Whether a partition lies between two machines. */
+/** Whether a network partition separates two instances. */
 export function separates(cut: NetworkPartition, one: Placed, other: Placed): boolean {
   const across = (a: Placed, b: Placed) => isFirst(cut, a) && isSecond(cut, b);
   return across(one, other) || across(other, one);
 }
 
-/** Whether a partition lies between a machine and the operator. */
+/** Whether a network partition separates an instance from the operator's host. */
 export function separatesOperator(cut: NetworkPartition, machine: Placed): boolean {
   const { between, and } = cut;
   const [first, second] = [

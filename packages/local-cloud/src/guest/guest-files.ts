@@ -20,7 +20,7 @@ export function guestFiles(): GuestFile[] {
   ];
 }
 
-/** The scripts and units that stand in for cloud-init's stages. They are the same in every base. */
+/** Returns the scripts and systemd units that replace cloud-init's boot stages. They are identical in every base image. */
 export function bootStageFiles(): GuestFile[] {
   return guestFiles().filter(({ path }) => path.startsWith('/usr/lib/local-cloud/') || path in units);
 }

@@ -49,7 +49,7 @@ ExecStart=/bin/sh -c ': >/var/lib/local-cloud/reboot'
 WantedBy=reboot.target
 `;
 
-/** sshd waits for the host keys of this instance. */
+/** A drop-in that delays sshd until the instance's host keys have been generated. */
 const sshDropIn = `[Unit]
 After=local-cloud-init.service
 `;

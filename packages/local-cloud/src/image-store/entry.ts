@@ -9,11 +9,11 @@ type KeptImage = Omit<Image, 'state' | 'stateReason' | 'owner' | 'sharedWith'>;
 /** The stored fields of a snapshot that belongs to a stored image. */
 type KeptSnapshot = Omit<Snapshot, 'state' | 'sharedWith'>;
 
-/** One image of a store, with everything that a later cloud needs to offer it again. */
+/** A stored image, with all the data that a later cloud needs to register it again. */
 export interface Entry {
   readonly format: 1;
   readonly image: KeptImage;
-  /** Digest of the root file system, so that other files under the same name are noticed. */
+  /** The digest of the root file system, used to detect that the stored files were replaced. */
   readonly content: string;
   readonly snapshots: readonly KeptSnapshot[];
   /** The tags of the image and its snapshots, by resource id. */

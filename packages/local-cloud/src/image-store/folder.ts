@@ -26,7 +26,7 @@ function workDirectory(folder: string, imageId: string): string {
   return join(folder, `.${imageId}.${process.pid}`);
 }
 
-/** The file of a data volume's snapshot in an entry's directory. */
+/** Returns the path of a data volume's snapshot file in an entry's directory. */
 export function snapshotFile(directory: string, snapshotId: string): string {
   return join(directory, snapshotId);
 }
@@ -79,7 +79,7 @@ export async function finishEntry(folder: string, entry: Entry): Promise<void> {
   await rename(directory, entryDirectory(folder, entry.image.id));
 }
 
-/** Writes a changed entry in place of the old one; false when another cloud has removed it meanwhile. */
+/** Replaces an image's entry atomically. Returns false if another cloud has removed it in the meantime. */
 export async function rewriteEntry(folder: string, entry: Entry): Promise<boolean> {
   const directory = entryDirectory(folder, entry.image.id);
   const partial = join(directory, `.${entryFile}.${process.pid}`);

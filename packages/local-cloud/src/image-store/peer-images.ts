@@ -6,7 +6,7 @@ import { ApiError, unsupported } from '../protocol/error.js';
 import { type RunningCloud, runningClouds } from '../running-clouds.js';
 import { type Entry, parseEntry } from './entry.js';
 
-/** The route on which a cloud offers its images to the other clouds of this machine. */
+/** The URL path at which a cloud serves its images to other clouds on this host. */
 export const peerImagesPath = '/_local-cloud/images';
 
 /** An account's request for an image. */
@@ -26,7 +26,7 @@ interface PeerImage extends Entry {
 export type PeerImages = (region: string, request: ImageRequest) => Promise<PeerImage | undefined>;
 
 /**
- * An available image of this cloud, if the account owns it or may launch it. A copy also needs permission for its snapshot:
+ * Returns an available image if the requesting account owns it or has launch permission. A copy also needs permission for its snapshot:
  * https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/how-ami-copy-works.html#copy-ami-across-accounts
  */
 export async function offerImage(
@@ -52,7 +52,7 @@ export async function offerImage(
   };
 }
 
-/** Queries the clouds that share this one's root key, and those with another account id. All others are unrelated. */
+/** Creates the lookup of images in other clouds. A cloud with the same account id but a different root key is unrelated and is skipped. */
 export function peerImages({ registryDir, cloudId, accountId }: Settings): PeerImages {
   return async (region, request) => {
     const running = await runningClouds({ registryDir });

@@ -5,7 +5,7 @@ import type { Tags } from '../model/store.js';
 import type { Entry } from './entry.js';
 import { readFolder, removeEntry, type DamagedImage } from './folder.js';
 
-/** An image of a store, as it is listed without a cloud. */
+/** The summary of a stored image, which can be listed without starting a cloud. */
 export type StoredImage =
   | {
       readonly kind: 'available';
@@ -16,7 +16,7 @@ export type StoredImage =
       readonly created: string;
       /** Size of the root file system. */
       readonly bytes: number;
-      /** Digest of the root file system: images with the same one share it on disk. */
+      /** The digest of the root file system. Images with the same digest share their files on disk. */
       readonly content: string;
       readonly tags: Tags;
     }

@@ -45,7 +45,7 @@ export function answer(request: ImdsRequest, source: ImdsSource): ImdsAnswer {
 
 type Session = { kind: 'none' } | { kind: 'refused' } | { kind: 'token'; left: number };
 
-/** A wrong token is refused even where none would be needed. */
+/** Validates a request's IMDSv2 token. An invalid token is refused even if tokens are optional. */
 function sessionOf(token: string | undefined, facts: InstanceFacts, tokens: Tokens): Session {
   if (token === undefined) {
     return { kind: facts.metadataOptions.httpTokens === 'required' ? 'refused' : 'none' };

@@ -3,7 +3,7 @@ import type { Directory, Node } from './tree.js';
 /** The API versions that may start a metadata path: `latest` and dated versions (2007-01-19 to today's). */
 const version = /^(latest|1\.0|20\d{2}-\d{2}-\d{2})$/;
 
-/** The content of a path below the root, or undefined when there is nothing. A directory's content is its listing. */
+/** Returns the content at a metadata path, or undefined if the path does not exist. For a directory, it returns the listing. */
 export function lookup(tree: Directory, path: string): string | Uint8Array | undefined {
   const [first, ...rest] = path
     .replaceAll(/\/{2,}/g, '/')

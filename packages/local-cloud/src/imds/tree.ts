@@ -2,7 +2,7 @@ import type { InstanceFacts, RoleCredentials } from '../imds-facts.js';
 import { partitionOf } from '../model/partition.js';
 import { identityDocument, profileInfo, roleDocument } from './documents.js';
 
-/** A path of the metadata service: a value, a value made on demand, or a directory. */
+/** A node of the metadata tree: a value, a lazily computed value, or a directory. */
 export type Node = string | Uint8Array | (() => string) | Directory;
 
 /** A metadata directory. `listing` overrides the default listing of entry names. */
@@ -14,7 +14,7 @@ export interface Directory {
 /** Returns a role's temporary credentials. It is called only when a guest requests them. */
 export type RoleCredentialsOf = (roleName: string) => RoleCredentials;
 
-/** Everything one instance can ask for (EC2 user guide, "Instance metadata categories"). */
+/** Builds an instance's complete metadata tree (EC2 user guide, "Instance metadata categories"). */
 export function instanceTree(facts: InstanceFacts, credentials: RoleCredentialsOf): Directory {
   return dir({
     dynamic: dir({ 'instance-identity': dir({ document: () => identityDocument(facts) }) }),

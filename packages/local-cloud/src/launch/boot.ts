@@ -13,7 +13,7 @@ import { ApiError } from '../protocol/error.js';
 import { handleGuestExit } from '../lifecycle/exited.js';
 import { releaseInstance } from '../lifecycle/release.js';
 
-/** Boots a committed instance: `pending` until the machine runs and its devices are there, then `running`. */
+/** Boots a recorded instance. Its state stays `pending` until the container runs and its volumes are attached, then becomes `running`. */
 export async function boot(context: Context, instance: Instance, hostImageId: string): Promise<void> {
   try {
     if ((await baseFor(context, instance.id, hostImageId)) === 'not-wanted') {

@@ -105,7 +105,7 @@ function switches(
 }
 
 /**
- * An image that supports IMDSv2 only makes tokens required and the hop limit 2, unless the launch says otherwise:
+ * Resolves the metadata options. For an IMDSv2-only image, the defaults are required tokens and a hop limit of 2:
  * https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/instance-metadata-options-order-of-precedence.html
  */
 function metadataOptions(facts: LaunchFacts): MetadataOptions {

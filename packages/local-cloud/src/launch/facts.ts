@@ -11,7 +11,7 @@ import { createSerial } from '../machines/serial.js';
 import { networkRequest, type NetworkRequest } from './network.js';
 import type { LaunchRequest } from './request.js';
 
-/** Everything a launch depends on, gathered before anything is decided. */
+/** The inputs of a launch, which are all looked up before it is planned. */
 export interface LaunchFacts {
   readonly request: LaunchRequest;
   readonly image: Image;
@@ -75,7 +75,7 @@ export async function bringUpNetwork(context: Context, vpcId: string, cidr: stri
   }
 }
 
-/** Parallel launches must not move a bridge twice. */
+/** Serializes changes of a bridge's CIDR block, so that parallel launches do not make the same change twice. */
 const inTurn = createSerial();
 
 /**

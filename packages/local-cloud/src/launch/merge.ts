@@ -1,10 +1,10 @@
 import { emptyNode, type ParamNode, type ParamTree } from '../protocol/query.js';
 
-/** Parameters whose members override one by one; every other list or value replaces the template's as a whole. */
+/** Parameters that are merged with the launch template field by field. Any other list or value replaces the template's completely. */
 const mergedStructures = new Set(['MetadataOptions', 'Placement', 'Monitoring', 'CreditSpecification']);
 
 /**
- * RunInstances parameters laid over those of a launch template: what the request gives wins.
+ * Merges RunInstances parameters with those of a launch template. The request takes precedence.
  * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_RunInstances.html, "LaunchTemplate"
  */
 export function overlay(template: ParamNode, request: ParamNode): ParamNode {
@@ -23,12 +23,12 @@ function mergedValue(name: string, below: ParamTree | undefined, above: ParamTre
   return above;
 }
 
-/** Mappings of the same device replace each other; the template's other devices stay. */
+/** Merges block device mappings by device name. The request's mapping replaces the template's, and other devices are kept. */
 function byDevice(below: ParamNode, above: ParamNode): ParamNode {
   return byMember('DeviceName', below, above);
 }
 
-/** Tags for the same type of resource come from the request; the template's tags for other types stay. */
+/** Merges tag specifications by resource type. The request's tags replace the template's, and those of other types are kept. */
 function byType(below: ParamNode, above: ParamNode): ParamNode {
   return byMember('ResourceType', below, above);
 }

@@ -32,7 +32,7 @@ interface Replacement {
   readonly fate: ReplacementFate['outcome'];
 }
 
-/** How a replacement ended. */
+/** The final state of a root volume replacement task. */
 type Ended = Extract<RootTaskState, 'succeeded' | 'failed' | 'failed-detached'>;
 
 /** Queues a root volume replacement. The instance stays `running` regardless of the outcome. */

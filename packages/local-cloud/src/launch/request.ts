@@ -6,7 +6,7 @@ import { tagSpecifications } from '../model/tag-params.js';
 import { volumeTypes } from '../model/volume-settings.js';
 import type { Tags } from '../model/store.js';
 
-/** A block device asked for at launch or for an image. */
+/** A block device mapping in a launch or image request. */
 export interface DeviceRequest {
   readonly DeviceName: string;
   readonly NoDevice?: string | undefined;
@@ -150,7 +150,7 @@ export interface LaunchRequest {
   readonly CreditSpecification?: { readonly CpuCredits: 'standard' | 'unlimited' } | undefined;
 }
 
-/** Parses the parameters of a launch, a template's merged in. */
+/** Parses RunInstances parameters that have already been merged with the launch template's. */
 export function parseLaunch(given: ParamNode): LaunchRequest {
   return parseParams(launchParams, normalizeParams('RunInstances', given));
 }

@@ -6,7 +6,7 @@ import type { Instance } from '../model/instance.js';
 export interface Capture {
   readonly imageId: string;
   readonly instance: Instance;
-  /** Whether a running machine is shut down for a consistent file system, as CreateImage does by default. */
+  /** Whether to shut a running instance down first for a consistent file system, as CreateImage does by default. */
   readonly reboot: boolean;
 }
 

@@ -5,8 +5,8 @@ import { instanceInitiated, leave } from './stop.js';
 import { beginTerminate } from './terminate.js';
 
 /**
- * A machine stopped by itself: the guest shut down or crashed. The instance stops, or terminates where its shutdown
- * behaviour says so. https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/Using_ChangingInstanceInitiatedShutdownBehavior.html
+ * Handles a guest shutdown or crash. The instance is stopped or terminated, depending on its shutdown behaviour.
+ * https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/Using_ChangingInstanceInitiatedShutdownBehavior.html
  */
 export function machineExited(context: Context, instanceId: string): void {
   const instance = context.store.instances.get(instanceId);

@@ -49,7 +49,7 @@ async function releaseVolume(context: Context, volume: Volume): Promise<void> {
   store.volumes.change(volume.id, detached);
 }
 
-/** A volume without its attachment. */
+/** Returns a copy of the volume record in the detached, `available` state. */
 export function detached(volume: Volume): Volume {
   return { ...omit(volume, 'attachment'), state: 'available' };
 }

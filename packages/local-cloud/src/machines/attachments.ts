@@ -16,7 +16,7 @@ interface Attachment {
   readonly instanceId: string;
   readonly device: string;
   readonly minor: number;
-  /** Its number among the machine's NVMe devices, of which 0 is the root. */
+  /** The volume's NVMe device index in the instance; 0 is the root volume. */
   readonly nvme: number;
 }
 

@@ -11,7 +11,7 @@ import type { GuestFile } from '../guest/guest-files.js';
 /** The Docker label that records a base image's origin, so that later clouds can report it. */
 const fromLabel = `${label.base}.from`;
 
-/** A base image of this host. */
+/** A base image that has been built on this host: its Docker tag and description. */
 export interface MadeBase {
   readonly tag: string;
   readonly description: string;
@@ -49,7 +49,7 @@ function describe({ suite, kind }: Base, from: string): string {
   return `Debian ${suiteNumber[suite]} (${suite}) with ${has}, from ${from}`;
 }
 
-/** Runs the finishing script over the root file system in a container, and flattens the outcome into the base. */
+/** Runs the final setup script in a container of the root file system, and flattens the result into the base image. */
 async function finished(
   engine: Engine,
   wanted: {
@@ -83,7 +83,7 @@ async function finished(
   }
 }
 
-/** A tar stream of these files, owned by root, for the engine's archive call at `/`. */
+/** Packs files into a root-owned tar stream, for Docker to extract at `/` in a container. */
 function archiveOf(files: readonly GuestFile[]): NodeJS.ReadableStream {
   const archive = pack();
   for (const { path, content, mode } of files) archive.entry({ name: path.slice(1), mode }, content);

@@ -24,7 +24,7 @@ const suites = ['trixie', 'bookworm', 'bullseye'] as const;
 /** A supported Debian suite. */
 export type Suite = (typeof suites)[number];
 
-/** `plain`: a machine that boots and can be provisioned; `ami`: with the services and users of Debian's AMIs. */
+/** The base image variant: `plain` has only what booting and provisioning need, and `ami` adds the services and users of Debian's AMIs. */
 export type BaseKind = 'plain' | 'ami';
 
 /** Identifies a base image by its Debian suite and kind. */
@@ -47,7 +47,7 @@ interface Recipe {
   readonly finish: string;
 }
 
-/** The recipe of a base. */
+/** Returns the packages, files and setup script of a base image. */
 export function recipeOf({ kind }: Base): Recipe {
   return kind === 'plain'
     ? { packages: basePackages, files: guestFiles(), finish: finishScript }

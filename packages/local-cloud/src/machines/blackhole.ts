@@ -21,7 +21,7 @@ export async function removeBlackhole(cloudId: string, cidr: string): Promise<vo
 
 const routesSchema = z.array(z.object({ dst: z.string(), metric: z.number().optional() }));
 
-/** The destinations of the cloud's blackholes, read from the kernel. */
+/** Lists the destinations of the cloud's blackhole routes, from the kernel's routing table. */
 export async function blackholes(cloudId: string): Promise<string[]> {
   const json = await hostCommand('ip', ['-4', '-json', 'route', 'show', 'type', 'blackhole']);
   const routes = routesSchema.parse(JSON.parse(json || '[]'));

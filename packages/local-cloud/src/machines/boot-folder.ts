@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 
-/** The host's folder that a machine sees read-only while it boots. */
+/** Returns the host directory with an instance's boot files, which is mounted read-only in its container. */
 export function bootFolder(stateDir: string, instanceId: string): string {
   return join(stateDir, 'machines', instanceId);
 }

@@ -10,7 +10,7 @@ export const bootDirectory = '/run/local-cloud-host';
 /** The file in the boot folder with the contents of the container's /etc/resolv.conf. */
 export const resolverFile = 'resolv.conf';
 
-/** Files that the first boot puts into the root file system; the folder is there until that boot is done. */
+/** The subfolder with files to copy into the root file system at first boot. It is removed after that boot. */
 export const firstBootFolder = 'first-boot';
 
 /** A marker file in the boot folder that makes the boot fail. */

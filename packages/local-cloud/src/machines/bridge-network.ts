@@ -13,7 +13,7 @@ export interface BridgeFacts {
   readonly cidr: string;
   readonly block: Block;
   readonly bridge: string;
-  /** The router's address, which is the host's own on this bridge. */
+  /** The VPC router's address, which is the host's address on this bridge. */
   readonly gateway: string;
 }
 
@@ -23,7 +23,7 @@ export interface BridgeNetwork extends BridgeFacts {
   plug(instanceId: string, pid: number): Promise<void>;
   /** Disconnects a stopped container, which keeps its addresses. */
   unplug(instanceId: string): Promise<void>;
-  /** From now on these addresses are delivered to this machine and to no other one. */
+  /** Routes these addresses exclusively to the given instance. */
   assign(instanceId: string, addresses: readonly string[]): Promise<void>;
   addressesOf(instanceId: string): readonly string[];
   /** Removes a container and frees its addresses. */

@@ -4,7 +4,7 @@ import { removeRules } from './firewall.js';
 import { label, networkName, ruleComment } from './names.js';
 import { HostConflict } from './port.js';
 
-/** Makes a VPC's bridge as a network of the engine. Throws {@link HostConflict} when the engine's pools overlap it. */
+/** Creates a VPC's bridge as a Docker network. Throws {@link HostConflict} if its CIDR block overlaps one of Docker's address pools. */
 export async function createBridge(
   engine: Engine,
   cloudId: string,

@@ -21,7 +21,7 @@ test.each([
   ['a tool of the host', () => hostCommand('env', [])],
   ['a tool that a shell starts with others', () => quickCommand('env', [])],
 ])('%s gets PATH and no unrelated variables', async (_, printed) => {
-  // A library that cannot be loaded, or an unknown option, would end or disturb the program.
+  // If these values were passed on, an unloadable library or an unknown option would crash or disturb the child process.
   for (const name of meantForOthers) vi.stubEnv(name, '/nowhere');
   vi.stubEnv('LC_ALL', 'de_DE.UTF-8');
   const names = namesIn(await printed());

@@ -19,12 +19,12 @@ const routesSchema = z.array(
   }),
 );
 
-/** Route types that describe the host's own addresses; their networks have a unicast route as well. */
+/** Route types to ignore. They describe the host's own addresses, whose networks also have a unicast route. */
 const notDestinations = new Set(['local', 'broadcast', 'multicast', 'anycast']);
 
 /**
- * The IPv4 blocks that the host routes somewhere, from `ip -json route show table all`: every table counts, because
- * VPN clients keep theirs outside the main one. Routes with the metric `ours` are this cloud's own blackholes.
+ * Parses the IPv4 blocks that the host routes from `ip -json route show table all`. All tables are included, because VPN clients keep their
+ * routes outside the main one. Routes with the metric `ours` are this cloud's own blackhole routes.
  */
 export function usedBlocks(routesJson: string, ours: number): UsedBlock[] {
   return routesSchema
@@ -43,7 +43,7 @@ export function conflictWith(wanted: Block, used: readonly UsedBlock[]): string 
   return used.find((one) => overlap(wanted, one.block))?.by;
 }
 
-/** The smallest VPC on AWS is a /28 and the largest a /16 (VPC user guide, "VPC CIDR blocks"). */
+/** Parses a VPC's CIDR block; undefined unless its size is between /28 and /16, as AWS requires (VPC user guide, "VPC CIDR blocks"). */
 export function vpcBlock(cidr: string): Block | undefined {
   const block = parseBlock(cidr);
   return block && cidr.includes('/') && block.bits >= 16 && block.bits <= 28 ? block : undefined;

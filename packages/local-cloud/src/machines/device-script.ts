@@ -1,4 +1,4 @@
-/** The script in a machine's boot directory that does what udev does for block devices elsewhere. */
+/** The name of the script in an instance's boot directory that replaces udev for block devices. */
 export const deviceScriptFile = 'device';
 
 /** The host's list of a machine's block devices: one `path minor by-id-name nvme-name` line per attached volume. */

@@ -66,7 +66,7 @@ export function speaks({ apiVersion }: EngineFacts, wanted: string): boolean {
   return major > wantedMajor || (major === wantedMajor && minor >= wantedMinor);
 }
 
-/** The value, or undefined where the engine says 404 (absent) or 304 (already so). */
+/** Awaits a Docker call. Returns undefined instead of throwing on 404 (not found) or 304 (already in the requested state). */
 export async function ignoringAbsence<T>(call: Promise<T>): Promise<T | undefined> {
   try {
     return await call;

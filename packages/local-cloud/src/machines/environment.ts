@@ -1,4 +1,4 @@
-/** The file in a machine's boot directory with the lines that its boot puts into /etc/environment. */
+/** The file in an instance's boot directory with the lines to add to /etc/environment at boot. */
 export const environmentFile = 'environment';
 
 /** The marker that precedes each of the cloud's lines in /etc/environment, so that exactly those can be removed. */
@@ -12,8 +12,8 @@ export interface CloudEnvironment {
 }
 
 /**
- * Lines for /etc/environment, each behind its mark. botocore reads the second name of the region, every other SDK the
- * first: https://docs.aws.amazon.com/sdkref/latest/guide/feature-region.html
+ * Renders the cloud's lines for /etc/environment, each preceded by the marker comment. The region is set twice, because botocore reads
+ * `AWS_DEFAULT_REGION` and other SDKs read `AWS_REGION`: https://docs.aws.amazon.com/sdkref/latest/guide/feature-region.html
  */
 export function environmentLines({ endpoint, region }: CloudEnvironment): string {
   const variables = { AWS_ENDPOINT_URL: endpoint, AWS_REGION: region, AWS_DEFAULT_REGION: region };

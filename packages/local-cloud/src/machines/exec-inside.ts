@@ -17,7 +17,7 @@ export async function execInside(host: HostContext, instanceId: string, command:
     if (ExitCode !== 0)
       throw new Error(`A command inside ${instanceId} failed (exit ${ExitCode}): ${text.trim()}`);
   } catch (error) {
-    // 404: there is no such machine; 409: it is not running.
+    // Docker returns 404 if the container does not exist, and 409 if it is not running.
     if (!hasStatus(error, 404) && !hasStatus(error, 409)) throw error;
   }
 }

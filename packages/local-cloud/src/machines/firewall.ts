@@ -12,7 +12,7 @@ export interface Rule {
 /** Makes iptables wait up to ten seconds for its lock. */
 const lock = ['-w', '10'];
 
-/** Adds a rule carrying the comment that {@link removeRules} finds it by. */
+/** Adds an iptables rule with a comment, by which {@link removeRules} finds it later. */
 export async function addRule(rule: Rule, comment: string): Promise<void> {
   await hostCommand('iptables', [
     ...lock,
@@ -22,7 +22,7 @@ export async function addRule(rule: Rule, comment: string): Promise<void> {
   ]);
 }
 
-/** Removes every rule whose comment begins with `comment` and whose match has all of `having`. */
+/** Removes every iptables rule whose comment begins with `comment` and whose arguments include all of `having`. */
 export async function removeRules(comment: string, having: readonly string[] = []): Promise<void> {
   for (const table of ['nat', 'filter', 'mangle'] as const) {
     const saved = await hostCommand('iptables-save', ['-t', table]);
@@ -32,7 +32,7 @@ export async function removeRules(comment: string, having: readonly string[] = [
   }
 }
 
-/** From `iptables-save` output: the arguments that delete each rule with that comment. Comments hold no spaces. */
+/** Parses `iptables-save` output and returns the arguments that delete each rule with that comment. Comments must not contain spaces. */
 export function deletionsFor(saved: string, comment: string, having: readonly string[] = []): string[][] {
   return saved
     .split('\n')

@@ -25,7 +25,7 @@ const answer = async (script: string) => (await cloud.run('i-a', script)).output
 const writeFstab = (...lines: readonly string[]) =>
   cloud.run('i-a', `printf '%s\\n' '${lines.join("' '")}' >/etc/fstab`);
 
-/** Gives the machine an fstab and boots it again. */
+/** Writes the instance's /etc/fstab and reboots it. */
 async function rebootWith(...lines: readonly string[]): Promise<void> {
   await writeFstab(...lines);
   await cloud.host.machines.reboot('i-a');

@@ -1,9 +1,9 @@
 import { deviceScriptFile } from './device-script.js';
 
-/** The script in a machine's boot directory that stands in for systemd's own generator of mounts. */
+/** The name of the script in an instance's boot directory that replaces systemd's fstab generator. */
 export const fstabGeneratorFile = 'systemd-fstab-generator';
 
-/** The unit in a machine's boot directory that a mount waits for. */
+/** The name of the systemd unit, in an instance's boot directory, that delays a mount until its device exists. */
 export const deviceUnitFile = 'local-cloud-device@.service';
 
 /**

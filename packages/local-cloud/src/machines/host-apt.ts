@@ -19,7 +19,7 @@ export async function hostAptFiles(): Promise<GuestFile[]> {
     : [{ path: '/etc/apt/apt.conf.d/90local-cloud-host', content: `${content}\n`, mode: 0o644 }];
 }
 
-/** The proxy settings in `apt-config dump` output that also hold inside a machine. */
+/** Extracts the proxy settings from `apt-config dump` output, except those that an instance could not reach. */
 export function proxyLines(dump: string): string[] {
   return dump.split('\n').filter((line) => {
     const url = proxyKeys.exec(line)?.groups?.['url'];

@@ -10,7 +10,7 @@ import type { TrafficControl } from './traffic-control.js';
 /** The state shared by the components of one cloud's Docker host. */
 export interface HostContext {
   readonly cloudId: string;
-  /** Directory of this cloud alone: volumes, snapshots, boot files. */
+  /** This cloud's private directory for volumes, snapshots and boot files. */
   readonly stateDir: string;
   readonly engine: Engine;
   readonly engineFacts: EngineFacts;

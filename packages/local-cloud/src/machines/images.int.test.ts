@@ -9,7 +9,7 @@ beforeAll(async () => {
 });
 afterAll(() => cloud[Symbol.asyncDispose]());
 
-/** How often a text occurs in everything the engine stores of an image. */
+/** Counts the occurrences of a text in all layers and metadata of a Docker image. */
 async function occurrences(imageId: string, text: string): Promise<number> {
   const args = ['-c', 'docker save "$1" | grep -c -a -F "$2"', 'sh', imageTag(cloud.cloudId, imageId), text];
   const { stdout } = await execa('sh', args, { reject: false });

@@ -5,7 +5,7 @@ const keptRepository = 'local-cloud-kept';
 
 /** The content digest and size of a stored image. */
 export interface KeptContent {
-  /** Digest of the one layer: two images with the same files share it, on disk too. */
+  /** The digest of the image's single layer. Images with identical files share that layer on disk. */
   readonly content: string;
   readonly bytes: number;
 }

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { HostCommandFailed, hostCommand } from './host-command.js';
 
-/** A loop device in use: its node on the host and the file behind it. */
+/** A loop device in use: its device path on the host and its backing file. */
 export interface Loop {
   readonly device: string;
   readonly minor: number;
@@ -12,7 +12,7 @@ const listSchema = z.object({
   loopdevices: z.array(z.object({ name: z.string(), 'back-file': z.string().nullable() })),
 });
 
-/** All loop devices of the host that have a file behind them. */
+/** Lists the host's loop devices that have a backing file. */
 export async function loops(): Promise<Loop[]> {
   const text = await hostCommand('losetup', ['--list', '--json', '--output', 'NAME,BACK-FILE']);
   if (text.trim() === '') return [];
@@ -48,7 +48,7 @@ export async function followSize(minor: number): Promise<void> {
   await hostCommand('losetup', ['--set-capacity', loopDevice(minor)]);
 }
 
-/** The host's node of a loop minor. */
+/** Returns the host's device path for a loop minor number. */
 export function loopDevice(minor: number): string {
   return `/dev/loop${minor}`;
 }

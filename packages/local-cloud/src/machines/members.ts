@@ -25,7 +25,7 @@ const nobody: Member = { addresses: [], mac: undefined };
 
 /** The settings for distributing neighbour tables to containers. */
 interface Telling {
-  /** The bridge's own address and link-layer address, which every machine must know. */
+  /** The IP and MAC address of the bridge, which every container's neighbour table must contain. */
   readonly router: readonly [string, string];
   /** Saves a container's whole neighbour table, as `ip -batch` lines, in its boot folder. */
   readonly keep: (instanceId: string, lines: string) => Promise<void>;

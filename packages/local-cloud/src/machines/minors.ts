@@ -14,16 +14,16 @@ export interface MinorStore {
   releaseAll(): Promise<void>;
 }
 
-/** Volumes one machine can hold at once; Nitro instances share 28 attachments between volumes and interfaces. */
+/** The maximum number of volumes attached to one instance. On EC2, Nitro instances share 28 attachments between volumes and interfaces. */
 export const minorsPerMachine = 16;
 
 /** The first minor to reserve. Lower ones are left for the host's own programs. */
 const firstMinor = 256;
 
-/** The number of reservable blocks. It limits both the search and the device nodes left in /dev (4096). */
+/** The number of reservable blocks of minors, one per container. It limits both the search and the device nodes left in /dev (4096). */
 const blocks = 256;
 
-/** The minors of a block. */
+/** Returns the loop device minors in a reserved block. */
 export function minorsOf(block: number): number[] {
   return Array.from(
     { length: minorsPerMachine },
@@ -31,7 +31,7 @@ export function minorsOf(block: number): number[] {
   );
 }
 
-/** Reservations are files made with O_EXCL in a directory that all clouds of the host share. */
+/** Creates the store of loop minor reservations. Each is a file created with O_EXCL in a directory that all clouds on the host share. */
 export function createMinorStore(registryDir: string, cloudId: string): MinorStore {
   const directory = join(registryDir, 'minors');
   const mine = new Map<string, number>();

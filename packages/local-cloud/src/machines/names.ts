@@ -26,7 +26,7 @@ export function networkName(cloudId: string, vpcId: string): string {
   return `lc-${cloudId}-${vpcId}`;
 }
 
-/** Interface names end at 15 characters (IFNAMSIZ), so the ids are hashed. */
+/** Returns a VPC's bridge name. The ids are hashed, because interface names are limited to 15 characters (IFNAMSIZ). */
 export function bridgeName(cloudId: string, vpcId: string): string {
   return `lc${digest(`${cloudId}/${vpcId}`).slice(0, 11)}`;
 }

@@ -26,7 +26,7 @@ interface Live {
   readonly services: readonly AsyncDisposable[];
 }
 
-/** Makes and removes bridges. `services` are started on each new bridge and stopped before it goes. */
+/** Creates the manager of the VPCs' bridges. `services` are started on each new bridge and stopped before it is removed. */
 export function createNetworks(
   host: Pick<HostContext, 'cloudId' | 'engine' | 'stateDir'>,
   services: readonly BridgeService[],

@@ -27,7 +27,7 @@ afterAll(async () => {
   endpoint.close();
 });
 
-/** Answers every connection on port 7000 with the machine's name; Debian's perl-base is in every machine. */
+/** Returns a command that answers connections on port 7000 with the instance's name. It uses Perl, which every Debian image has. */
 function responder(name: string): string {
   const program = `use IO::Socket::INET; $s = IO::Socket::INET->new(LocalPort => 7000, Listen => 50, ReuseAddr => 1); while ($c = $s->accept) { print $c "${name}\\n"; close $c }`;
   return `perl -e '${program}' >/dev/null 2>&1 </dev/null & ${untilListening(7000)}`;
@@ -71,7 +71,7 @@ function seenFromHost(address: string): Promise<string> {
   });
 }
 
-/** The host's route to an address, or what `ip` says when there is none. */
+/** Returns the output of `ip route get` for an address: the host's route, or the error if there is none. */
 async function routeTo(address: string): Promise<{ readonly stdout: string; readonly stderr: string }> {
   return hostCommand('ip', ['route', 'get', address]).then(
     (stdout) => ({ stdout, stderr: '' }),
@@ -179,7 +179,7 @@ test('a CIDR that the host already uses is refused by name', async () => {
     'a route through docker0',
   );
   await expect(cloud.host.networks.create('vpc-y', '10.204.0.128/25')).rejects.toThrow(HostConflict);
-  // blocksOfThisMachine lists both blocks.
+  // The host's routed blocks include both the Docker bridge's and the VPC's.
   expect(await blocksOfThisMachine()).toEqual(expect.arrayContaining([route?.dst, '10.204.0.0/24']));
   await expect(cloud.host.networks.create('vpc-z', '10.0.0.0/8')).rejects.toThrow('between /16 and /28');
 });

@@ -14,7 +14,7 @@ export interface MachineHost {
   readonly volumes: VolumeHost;
   readonly images: ImageHost;
   readonly disturb: Disturbances;
-  /** Whether policies of {@link MachineControl.setTraffic} are in force here. */
+  /** Whether this host enforces the policies set with {@link MachineControl.setTraffic}. */
   readonly enforcement: Enforcement;
   /** The software that runs the instances. */
   readonly software: readonly Software[];
@@ -44,9 +44,9 @@ export interface MachineSpec {
   readonly imageId: string;
   /** Primary private address, inside the VPC's CIDR. */
   readonly privateIp: string;
-  /** Address that answers for the machine from this host when the subnet maps public addresses; in 198.18.0.0/15. */
+  /** The public address at which this host reaches the instance, if its subnet assigns one; in 198.18.0.0/15. */
   readonly publicIp?: string;
-  /** Link-layer address of the primary interface, as IMDS tells it; chosen by the engine when absent. */
+  /** The MAC address of the primary interface, as reported by IMDS. Default: chosen by Docker. */
   readonly macAddress?: string;
   readonly hostname: string;
   readonly vcpus: number;
@@ -82,7 +82,7 @@ export interface MachineControl {
   /** Removes the machine and its root file system. */
   remove(instanceId: string): Promise<void>;
   state(instanceId: string): Promise<MachineState>;
-  /** Calls back when a machine stops by itself (shutdown inside the guest, crash). Returns the unsubscribe. */
+  /** Calls back when a container stops by itself, after a guest shutdown or crash. Returns the unsubscribe function. */
   onExit(listener: (instanceId: string) => void): () => void;
   /** Calls back whenever a container stops, for any reason and however briefly. Returns the unsubscribe function. */
   onStopped(listener: (instanceId: string) => void): () => void;
@@ -105,7 +105,7 @@ export interface MachineControl {
   setTraffic(instanceId: string, policy: TrafficPolicy): Promise<void>;
 }
 
-/** Volumes are sparse files behind loop devices; they outlive machines, not the cloud. */
+/** Manages volumes as sparse files behind loop devices. They outlive their instances, but are removed with the cloud. */
 export interface VolumeHost {
   create(
     volumeId: string,
@@ -147,15 +147,15 @@ export interface BaseWatch {
 
 export interface ImageHost {
   /**
-   * Registers a Debian base (made without a registry when none is reachable) under `imageId`; cached by content, so a
-   * second call costs nothing. Default bookworm, `plain`; `ami` has the services and users of Debian's AMIs.
+   * Registers a Debian base image as `imageId`, building it without a registry if none is reachable. Builds are cached by content, so
+   * repeated calls are free. The defaults are bookworm and `plain`; `ami` adds the services and users of Debian's AMIs.
    */
   provideBase(
     imageId: string,
     suite?: 'trixie' | 'bookworm' | 'bullseye',
     options?: BaseWatch & { readonly kind?: 'plain' | 'ami' },
   ): Promise<{ readonly description: string }>;
-  /** A flattened image of the machine's root file system: nothing deleted survives in it. Devices not included. */
+  /** Captures a container's root file system as a single-layer image, which contains neither deleted files nor devices. */
   capture(imageId: string, instanceId: string): Promise<void>;
   /**
    * Saves the container's current root file system quickly, whether or not it is running. Like a disk snapshot, it may still contain
@@ -163,7 +163,7 @@ export interface ImageHost {
    */
   freeze?(imageId: string, instanceId: string): Promise<void>;
   remove(imageId: string): Promise<void>;
-  /** Keeps the image's files beyond this cloud under a name, until `forget`. Returns the digest of the files. */
+  /** Stores an image's files under a name, so that they outlive this cloud until `forget` is called. Returns their digest. */
   keep(imageId: string, name: string): Promise<string>;
   /** Registers a stored image as `imageId`. Fails if it is missing or its digest differs. */
   adopt(imageId: string, kept: { readonly name: string; readonly content: string }): Promise<void>;

@@ -18,8 +18,8 @@ const linksSchema = z.array(
 );
 
 /**
- * Ties a machine's link-layer address to its bridge port, from outside the machine: the bridge learns nothing and
- * floods nothing there, so a guest that takes another machine's MAC or answers ARP for a foreign address gets no packet.
+ * Pins a container's MAC address to its bridge port and disables learning and flooding on that port. This is done on the host, so a guest
+ * that spoofs another instance's MAC address or ARP replies receives none of its packets.
  */
 export async function pinPort(pid: number, bridge: string): Promise<Port> {
   const [within, without] = await Promise.all([

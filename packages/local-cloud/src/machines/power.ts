@@ -22,7 +22,7 @@ const consoleTail = 6;
 
 /** Starts and stops containers. Not safe for concurrent calls on the same container. */
 export interface Power {
-  /** Boots the machine and plugs it into its network; returns when its init system runs. */
+  /** Boots the container and connects it to its bridge. Resolves once its init system runs. */
   on(instanceId: string): Promise<void>;
   /** Shuts the container down, and kills it after the grace period in seconds (0 kills it immediately). */
   off(instanceId: string, graceSeconds: number): Promise<void>;

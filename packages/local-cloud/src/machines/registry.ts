@@ -82,8 +82,8 @@ export function parseOwner(text: string): Owner | undefined {
 }
 
 /**
- * Field 22 of /proc/PID/stat; undefined for a process that has ended and was not waited for yet. The name in field 2
- * may hold spaces and brackets, so counting starts after the last one.
+ * Extracts a process's start time, field 22 of /proc/PID/stat; undefined for a zombie. The name in field 2 may contain spaces and
+ * parentheses, so fields are counted from the last closing parenthesis.
  */
 export function startTimeOf(stat: string): string | undefined {
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');

@@ -3,7 +3,7 @@ import { bootstrap, canBootstrap, type WantedRoot } from './bootstrap.js';
 import { ignoringAbsence, type Engine } from './engine.js';
 import { drained } from './engine-progress.js';
 
-/** An unfinished root file system as an image of the engine, and where it came from. */
+/** A Docker image with a Debian root file system that is not yet set up as a base image, and a description of its origin. */
 export interface RootFilesystem {
   readonly image: string;
   readonly from: string;

@@ -25,8 +25,8 @@ interface Place {
 const cgroupRoot = '/sys/fs/cgroup';
 
 /**
- * The kernel's throttling of a machine's cgroups, by device: `blkio.throttle` on cgroup v1, `io.max` on v2. `hierarchies` is
- * where cgroups are mounted.
+ * Creates per-device I/O throttling for containers, using `blkio.throttle` on cgroup v1 and `io.max` on v2. `hierarchies` is the cgroup
+ * mount point.
  */
 export function createSpeedLimits(version: 'v1' | 'v2', hierarchies: string = cgroupRoot): SpeedLimits {
   const limits = new Map<string, SpeedLimit>();

@@ -31,7 +31,7 @@ export async function whilePaused(
   }
 }
 
-/** Mount points of a loop minor in /proc/PID/mountinfo text; blanks in it are octal. */
+/** Extracts a loop device's mount points from /proc/PID/mountinfo, which escapes whitespace in octal. */
 export function mountsOf(mountinfo: string, minor: number): string[] {
   return mountinfo
     .split('\n')

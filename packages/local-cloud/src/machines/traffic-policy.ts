@@ -17,7 +17,7 @@ export interface TrafficRule {
 export interface TrafficPolicy {
   readonly ingress: readonly TrafficRule[];
   readonly egress: readonly TrafficRule[];
-  /** Addresses that this machine cannot reach and that cannot reach it, whatever the rules say. */
+  /** Addresses whose traffic is blocked in both directions, regardless of the rules. */
   readonly cutOff: readonly string[];
   /** Whether traffic with the operator's host follows the rules or is blocked. The cloud's own services are unaffected. */
   readonly operator: 'by-rules' | 'cut-off';

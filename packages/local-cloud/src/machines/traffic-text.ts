@@ -2,7 +2,7 @@ import type { TrafficMatch, TrafficPolicy, TrafficRule } from './traffic-policy.
 
 /** The address of the cloud's own services, which security groups do not filter. */
 export interface CloudServices {
-  /** The router's address: this host's own on the bridge. */
+  /** The VPC router's address, which is the host's address on the bridge. */
   readonly gateway: string;
   /** The port of the cloud's endpoint on the router; undefined if instances cannot reach it. */
   readonly endpointPort: number | undefined;
@@ -17,7 +17,7 @@ export const hooks: readonly string[] = [
   `-A POSTROUTING -o eth0 -j ${chains.out}`,
 ];
 
-/** One bit of the connection mark: this connection is tracked. */
+/** The connection mark bit that flags a connection as tracked by security groups. */
 const tracked = '0x20000000/0x20000000';
 
 /**

@@ -126,7 +126,7 @@ test("ingress: a machine that connects to a public address is seen by its own pu
   expect(await isKeptFrom('i-b', '198.18.206.10')).toBe(true);
   await set('i-a', closedBut({ ingress: [tcp(7000, '198.18.206.11/32')] }));
   expect(await reaches('i-b', '198.18.206.10')).toBe(true);
-  // A caller without a public address matches no instance's address.
+  // A rule for a specific public address must not match a caller that has no public address.
   await cloud.host.machines.setPublicAddress('i-b', undefined);
   expect(await isKeptFrom('i-b', '198.18.206.10')).toBe(true);
   await set('i-a', closedBut({ ingress: [tcp(7000, everywhere)] }));

@@ -15,7 +15,7 @@ const volume = (id: string) => cloud.host.volumes.create(id, { sizeGiB: 1 });
 const sha = async (machine: string, file: string) =>
   (await cloud.run(machine, `sha256sum ${file} | cut -c1-64`)).output.trim();
 
-/** The minor behind a device of a machine, as the machine sees it. */
+/** Returns the minor number of a block device, as seen inside the instance. */
 async function minorOf(machine: string, device: string): Promise<number> {
   return Number.parseInt((await cloud.run(machine, `stat -c %T ${device}`)).output.trim(), 16);
 }

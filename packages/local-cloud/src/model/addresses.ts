@@ -10,11 +10,14 @@ export interface AddressSpace {
   readonly reserved: readonly string[];
   /** The addresses of unattached network interfaces. */
   readonly taken: readonly string[];
-  /** Draws where in the subnet the search for free addresses starts. Omit to start at the lowest address. */
+  /** The random source that picks where the search for free addresses starts. Omit to start at the lowest address. */
   readonly random?: Random | undefined;
 }
 
-/** The first four addresses and the last one of a subnet belong to AWS: https://docs.aws.amazon.com/vpc/latest/userguide/subnet-sizing.html */
+/**
+ * AWS reserves the first four addresses and the last address of every subnet:
+ * https://docs.aws.amazon.com/vpc/latest/userguide/subnet-sizing.html
+ */
 const awsFirst = 4;
 
 /** Whether an address lies inside a CIDR block. */
@@ -36,7 +39,7 @@ export function heldAddresses(instances: readonly Instance[], vpcId: string): Re
   return held;
 }
 
-/** Refuses an address that is malformed, outside the subnet or kept by AWS. */
+/** Refuses an address that is malformed, outside the subnet or reserved by AWS. */
 export function checkInSubnet(address: string, cidr: string): void {
   if (!ipaddr.IPv4.isValidFourPartDecimal(address)) {
     throw invalidValue('address', address, 'Invalid IPv4 address.');

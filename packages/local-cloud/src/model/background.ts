@@ -47,7 +47,7 @@ export class BackgroundWork {
     await this.#tails.get(key);
   }
 
-  /** Ends delays, skips what has not begun and waits for what is running. */
+  /** Cancels pending delays, skips queued jobs and waits for the running ones. */
   async stop(): Promise<void> {
     this.#abort.abort();
     await this.idle();

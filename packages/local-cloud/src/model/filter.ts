@@ -74,7 +74,7 @@ function optional(value: string | undefined): string[] {
   return value === undefined ? [] : [value];
 }
 
-/** `*` stands for any characters, `?` for one; a backslash takes the next character literally. */
+/** Compiles a filter value into a regular expression: `*` matches any characters, `?` one, and a backslash escapes the next character. */
 function wildcard(pattern: string): RegExp {
   const source = pattern.replaceAll(/\\?[\s\S]/g, (piece) => {
     if (piece === '*') return '[\\s\\S]*';

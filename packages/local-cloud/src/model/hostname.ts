@@ -1,4 +1,4 @@
-/** The domain of private DNS names; us-east-1 has kept its older one. */
+/** Returns the domain of a region's private DNS names. us-east-1 uses the legacy `ec2.internal`. */
 export function privateDomain(region: string): string {
   return region === 'us-east-1' ? 'ec2.internal' : `${region}.compute.internal`;
 }

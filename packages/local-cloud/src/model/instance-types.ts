@@ -54,8 +54,8 @@ const families: Readonly<Record<string, number>> = {
 const architectureOf = (family: string): Architecture => (family.endsWith('g') ? 'arm64' : 'x86_64');
 
 /**
- * The types known here, with AWS's own figures:
- * https://docs.aws.amazon.com/ec2/latest/instancetypes/gp.html, co.html and mo.html (network tables for addresses).
+ * The supported instance types, with AWS's published specifications: https://docs.aws.amazon.com/ec2/latest/instancetypes/gp.html, co.html
+ * and mo.html (address limits are in the network tables).
  */
 export const instanceTypes: ReadonlyMap<string, InstanceType> = new Map(
   [

@@ -3,7 +3,7 @@ import type { Tags } from './store.js';
 /** States of an instance in EC2's order, https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/ec2-instance-lifecycle.html */
 export type InstanceState = 'pending' | 'running' | 'stopping' | 'stopped' | 'shutting-down' | 'terminated';
 
-/** The code beside each state's name, https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_InstanceState.html */
+/** EC2's numeric code for each instance state: https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_InstanceState.html */
 export const stateCodes: Readonly<Record<InstanceState, number>> = {
   pending: 0,
   running: 16,
@@ -45,7 +45,7 @@ export interface GroupRef {
   readonly name: string;
 }
 
-/** An instance profile an instance carries. */
+/** The IAM instance profile associated with an instance. */
 export interface ProfileRef {
   readonly arn: string;
   readonly id: string;
@@ -83,7 +83,7 @@ export interface Instance {
   readonly createdAt: number;
   readonly placement: Placement;
   readonly network: NetworkInterface;
-  /** Whether it gets a public address at each start. */
+  /** Whether the instance gets a public address at each start. */
   readonly mapsPublicIp: boolean;
   /** The public address, which is freed when the instance stops. */
   readonly publicIp?: string;
@@ -107,7 +107,7 @@ export interface Instance {
   readonly rootDeviceName: string;
   /** The instance's previous root volumes, whose snapshots are valid sources for a root replacement. */
   readonly formerRoots?: readonly string[];
-  /** Set if the state is `running` but no operating system is: the root volume does not boot or is missing. */
+  /** Set if the state is `running` but the operating system is down, because the root volume does not boot or is missing. */
   readonly systemDown?: true;
 }
 

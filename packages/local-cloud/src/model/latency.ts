@@ -36,7 +36,7 @@ export const latencyProfiles: Readonly<Record<LatencyName, LatencyProfile>> = {
     snapshot: none,
     modify: none,
     optimize: none,
-    // Long enough that a caller who reads at once misses the write more often than not, short enough for unit tests.
+    // Long enough that an immediate read usually misses the write, but short enough for unit tests.
     staleness: [0, 250],
   },
   ec2: {

@@ -14,13 +14,13 @@ export const pageParams: {
   NextToken: z.ZodOptional<z.ZodString>;
 } = { MaxResults: integer(5, 1000).optional(), NextToken: text().optional() };
 
-/** One page and the token of the next. */
+/** One page of results, with the token for the next page. */
 export interface Page<T> {
   readonly members: readonly T[];
   readonly nextToken: string | undefined;
 }
 
-/** Cuts a page out of an ordered list; the token carries the position, and a token this cloud never gave is refused. */
+/** Returns one page of an ordered list. The pagination token encodes the position, and an invalid token is refused. */
 export function page<T>(all: readonly T[], params: PageParams): Page<T> {
   const start = params.NextToken === undefined ? 0 : position(params.NextToken);
   const end = params.MaxResults === undefined ? all.length : start + params.MaxResults;

@@ -2,14 +2,14 @@ import { z } from 'zod';
 import { ApiError } from '../protocol/error.js';
 import { cidrBlock, ids, integer, ipv6CidrBlock, list, name, text } from '../protocol/params.js';
 
-/** Another group in a permission. */
+/** A security group that a rule references as its source or destination. */
 export interface GroupPair {
   readonly GroupId?: string | undefined;
   readonly GroupName?: string | undefined;
   readonly Description?: string | undefined;
 }
 
-/** One `IpPermissions.N`. */
+/** One security group rule in a request (`IpPermissions.N`). */
 export interface Permission {
   readonly IpProtocol: string;
   readonly FromPort?: number | undefined;
@@ -46,7 +46,7 @@ export const permissions: z.ZodOptional<z.ZodType<Permission[]>> = list(
     ToPort: port,
     IpRanges: list(z.strictObject({ CidrIp: cidrBlock, Description: description })),
     Ipv6Ranges: list(z.strictObject({ CidrIpv6: ipv6CidrBlock, Description: description })),
-    // The SDKs write `Groups`, other clients the longer name.
+    // The AWS SDKs send `Groups`, and other clients send `UserIdGroupPairs`.
     Groups: groupPairs,
     UserIdGroupPairs: groupPairs,
     PrefixListIds: list(z.strictObject({ PrefixListId: ids.prefixList, Description: description })),
@@ -88,7 +88,7 @@ export function checkRules(request: RuleRequest, byId: readonly string[] | undef
   if (IpProtocol !== undefined) checkPorts({ ...request, IpProtocol });
 }
 
-/** TCP and UDP, whose rules name ports, and ICMP, whose rules name a type and a code in their place. */
+/** The protocols whose rules require FromPort and ToPort. For ICMP these hold the type and the code. */
 const withPorts = ['tcp', '6', 'udp', '17', 'icmp', '1'];
 
 function checkPorts({ IpProtocol, FromPort, ToPort }: Permission): void {

@@ -5,7 +5,7 @@ import { cidrBlock, ipv6CidrBlock } from '../protocol/params.js';
 /** The CIDR block of a prefix list entry, either IPv4 or IPv6. */
 export const entryCidr: z.ZodType<string> = z.union([cidrBlock, ipv6CidrBlock], 'It must be a CIDR block.');
 
-/** Refuses entries of another family than the list's. */
+/** Refuses entries whose address family (IPv4 or IPv6) differs from the prefix list's. */
 export function requireFamily(
   family: string,
   entries: readonly { readonly Cidr: string }[] | undefined,

@@ -1,4 +1,4 @@
-/** Draws from [0, 1); the same seed gives the same sequence. */
+/** A seeded random number generator for [0, 1). The same seed gives the same sequence. */
 export type Random = () => number;
 
 /** Mulberry32, a 32-bit generator small enough to read; used for delays and addresses, never for secrets. */

@@ -1,4 +1,4 @@
-/** The states of a replacement here, https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/replace-root.html */
+/** The supported states of a root volume replacement task: https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/replace-root.html */
 export type RootTaskState =
   | 'pending'
   | 'in-progress'

@@ -1,4 +1,4 @@
-/** The processes of a group: https://docs.aws.amazon.com/autoscaling/ec2/userguide/as-suspend-resume-processes.html */
+/** The scaling processes of an Auto Scaling group: https://docs.aws.amazon.com/autoscaling/ec2/userguide/as-suspend-resume-processes.html */
 export const scalingProcesses = [
   'AddToLoadBalancer',
   'AlarmNotification',
@@ -11,10 +11,10 @@ export const scalingProcesses = [
   'Terminate',
 ] as const;
 
-/** A process that can be suspended. */
+/** An Auto Scaling process that can be suspended. */
 type ScalingProcess = (typeof scalingProcesses)[number];
 
-/** An instance of a group. */
+/** An instance in an Auto Scaling group. */
 export interface GroupInstance {
   readonly id: string;
   readonly zone: string;

@@ -18,7 +18,7 @@ export interface Store {
   readonly rootTasks: LaggingTable<RootTask>;
   /** The latest modification of each volume, by volume id. */
   readonly modifications: LaggingTable<VolumeModification>;
-  /** Tags lag on their own: a resource can be seen before its tags are. */
+  /** Tags by resource id. They lag separately, so Describe calls may show a resource before its tags. */
   readonly tags: LaggingTable<Tags>;
   /** The descriptions that moto drops, by resource id. */
   readonly descriptions: Map<string, string>;
@@ -41,12 +41,12 @@ export function createStore(lag: Lag, now: () => number, tagLag: Lag = () => 0):
   };
 }
 
-/** The instance that has a network interface. */
+/** Finds the instance that a network interface is attached to. */
 export function instanceOfInterface(store: Store, eniId: string): Instance | undefined {
   return store.instances.all().find((i) => i.network.id === eniId && i.state !== 'terminated');
 }
 
-/** The volume that is an instance's root; undefined while it has none. */
+/** Returns an instance's root volume; undefined if it has none. */
 export function rootOf(store: Store, instanceId: string): Volume | undefined {
   return volumesOf(store, instanceId).find(({ kind }) => kind === 'root');
 }

@@ -28,7 +28,7 @@ export function isReserved(key: string): boolean {
   return key.toLowerCase().startsWith('aws:');
 }
 
-/** Refuses tags that EC2 refuses: the reserved prefix, and too many of them. */
+/** Refuses tags with the reserved `aws:` prefix, and more tags than EC2 allows per resource. */
 export function checkTags(tags: Tags): void {
   const reserved = Object.keys(tags).find(isReserved);
   if (reserved !== undefined) {

@@ -1,4 +1,4 @@
-/** One state of a record and the moment from which Describe calls show it, in milliseconds. */
+/** One version of a record, and the time (ms) from which Describe calls show it. */
 interface Version<T> {
   readonly visibleAt: number;
   readonly value: T | undefined;
@@ -56,7 +56,7 @@ export class LaggingTable<T> {
     this.#histories.set(id, [{ visibleAt: 0, value }]);
   }
 
-  /** Writes a changed copy of a record; does nothing when it is gone by now. */
+  /** Replaces a record with an updated copy. Does nothing if the record no longer exists. */
   change(id: string, update: (record: T) => T): void {
     const record = this.get(id);
     if (record !== undefined) this.put(id, update(record));

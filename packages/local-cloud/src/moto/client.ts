@@ -10,7 +10,7 @@ const parser = new XMLParser({
   isArray: (tag) => tag === 'item' || tag === 'member' || tag === 'Error',
 });
 
-/** Services whose Query protocol is spoken to moto, with their API versions. */
+/** The services that are called in moto over the Query protocol, with their API versions. */
 const versions: Readonly<Record<QueryService, string>> = {
   ec2: apiVersion,
   iam: '2010-05-08',
@@ -42,7 +42,7 @@ export class MotoClient {
     this.#account = account;
   }
 
-  /** One Query call; the answer's root element is unwrapped. */
+  /** Sends one Query protocol request, and returns the content of the response's root element. */
   async call(
     service: QueryService,
     action: string,

@@ -13,10 +13,10 @@ afterEach(() => rm(directory, { recursive: true }));
 
 /** The moto sources available on a simulated host. */
 interface Machine {
-  /** Docker: with the image, able to pull it, or with neither; absent without it. */
+  /** Whether Docker has moto's image, can pull it, or is offline. Omit if Docker is not installed. */
   readonly docker?: 'present' | 'pullable' | 'offline';
   readonly motoServer?: 'yes';
-  /** Python 3: with moto, or without. */
+  /** Whether the host's Python 3 has moto installed. */
   readonly python: 'moto' | 'bare';
 }
 

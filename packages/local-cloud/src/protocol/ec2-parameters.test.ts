@@ -4,7 +4,7 @@ import type { z } from 'zod';
 import { ownedActions } from '../actions/index.js';
 import { ec2OnlyParameters } from './ec2-parameters.js';
 
-/** A shape as the SDK describes it: https://github.com/smithy-lang/smithy-typescript, static schemas. */
+/** A Smithy shape in the SDK's static schema format: https://github.com/smithy-lang/smithy-typescript */
 type Schema = readonly unknown[] | (() => Schema) | number;
 
 const structure = 3;
@@ -12,7 +12,7 @@ const listOf = 1;
 /** The SDK adds this to a simple shape's number to denote a list of that shape. */
 const listOfPlain = 64;
 
-/** All parameters of a shape of EC2's, by their names in a query; `N` is the number of a list's member. */
+/** Lists all parameters of an EC2 request shape by their query names; `N` is a list index. */
 function ofEc2(schema: Schema, above: readonly Schema[] = []): string[] {
   const shape = typeof schema === 'function' ? schema() : schema;
   if (!Array.isArray(shape)) return [Number(shape) >= listOfPlain ? 'N' : ''];
@@ -31,7 +31,7 @@ function below(name: string, schema: Schema, above: readonly Schema[]): string[]
 
 type Traits = Readonly<Record<string, unknown>>;
 
-/** A member is its shape, or a pair of its shape and its traits; a shape is longer than a pair. */
+/** Splits a Smithy member, which is either a shape or a `[shape, traits]` pair. A shape array always has more than two elements. */
 function memberOf(member: Schema): { readonly schema: Schema; readonly traits: Traits } {
   if (!Array.isArray(member) || member.length !== 2) return { schema: member, traits: {} };
   const [schema, traits] = member as unknown as readonly [Schema, Traits | 0];

@@ -7,7 +7,7 @@ import { emptyNode } from './query.js';
 type IdKind = keyof typeof ids;
 
 /**
- * Prefix and code of every kind. EC2's list of codes:
+ * The id prefix and malformed-id error code of each resource kind:
  * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/errors-overview.html
  */
 const kinds: Readonly<Record<IdKind, readonly [prefix: string, code: string]>> = {

@@ -23,7 +23,7 @@ function toArray(value: unknown): unknown {
   return members.sort(([a], [b]) => Number(a) - Number(b)).map(([, member]) => member as unknown);
 }
 
-/** `true` or `false`, in any case, as EC2 takes it. */
+/** A boolean parameter: `true` or `false`, case-insensitive as on EC2. */
 export const flag: z.ZodOptional<z.ZodType<boolean>> = z
   .string()
   .regex(/^(true|false)$/i, 'It must be true or false.')
@@ -49,7 +49,7 @@ export function name(max = 255): z.ZodString {
   return text(max).min(1, 'It must not be empty.');
 }
 
-/** A choice of words. */
+/** An enumerated parameter that accepts only the given values. */
 export function oneOf<const T extends readonly [string, ...string[]]>(
   ...words: T
 ): z.ZodEnum<{ [W in T[number]]: W }> {
@@ -73,7 +73,7 @@ function id(prefix: string, code: string): z.ZodString {
   });
 }
 
-/** Ids of the kinds this cloud owns or looks up. */
+/** The id schemas of the resource kinds that the local cloud stores or looks up. */
 export const ids: Record<
   | 'instance'
   | 'volume'

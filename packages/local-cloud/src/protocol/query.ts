@@ -3,12 +3,12 @@ import { ApiError } from './error.js';
 /** A request as EC2's Query protocol nests it: `Filter.1.Value.2=x` is `{ Filter: { 1: { Value: { 2: 'x' } } } }`. */
 export type ParamTree = string | ParamNode;
 
-/** Objects without a prototype, so that `__proto__` and `constructor` are names like any other. */
+/** A node of the parameter tree. It has no prototype, so `__proto__` and `constructor` are ordinary parameter names. */
 export interface ParamNode {
   [name: string]: ParamTree;
 }
 
-/** Largest request body in bytes that an owned action reads. User data is at most 16 KiB, 1 000 tags about 400 KiB. */
+/** The request body limit of locally implemented actions, in bytes. User data is at most 16 KiB, and 1,000 tags are about 400 KiB. */
 export const maxRequestBytes: number = 1024 * 1024;
 
 /** The maximum number of parameters. A describe call has at most 1,000 ids and 200 filter values, so this is ample. */

@@ -1,6 +1,6 @@
 import type { Xml, XmlNode } from './answer.js';
 
-/** Members as XML, in their order; absent ones are left out, arrays repeat their element. */
+/** Serializes an element's children to XML in order. Undefined ones are omitted, and an array repeats its element. */
 export function xmlText(node: XmlNode): string {
   let text = '';
   for (const [name, value] of Object.entries(node)) text += element(name, value);
@@ -21,7 +21,7 @@ function isList(value: Xml): value is readonly (XmlNode | string)[] {
 
 const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '\r': '&#13;' };
 
-/** Text as XML 1.0 can carry it: markup escaped, and the control characters it has no way to write left out. */
+/** Escapes markup, and drops the control characters that XML 1.0 cannot represent. */
 function escapeXml(text: string): string {
   return (
     text

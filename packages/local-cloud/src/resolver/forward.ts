@@ -29,7 +29,7 @@ interface Target {
   readonly port: number;
 }
 
-/** Node writes a port other than 53 behind the address, and an IPv6 address then in brackets. */
+/** Parses a DNS server as Node.js formats it: a port other than 53 follows the address, and an IPv6 address is then in brackets. */
 function target(server: string): Target {
   const [, bracketed, plain, port] = /^(?:\[(.+)\]|([^:]+)):(\d+)$/.exec(server) ?? [];
   return port === undefined
@@ -73,7 +73,7 @@ function askTcp(query: Buffer, { host, port }: Target): Promise<Buffer | undefin
   });
 }
 
-/** DNS over TCP: each message behind its length in two bytes (RFC 1035, 4.2.2). */
+/** Prefixes a DNS message with its two-byte length, for TCP (RFC 1035, 4.2.2). */
 export function framed(message: Buffer): Buffer {
   const length = Buffer.alloc(2);
   length.writeUInt16BE(message.length, 0);

@@ -57,7 +57,7 @@ function decoded(message: Buffer): DecodedPacket | undefined {
 /** Response codes (RFC 1035, 4.1.1). */
 const codes = { address: 0, name: 0, nothing: 0, 'no-such-name': 3, failure: 2 } as const;
 
-/** The answer to a question: the question again, with one record or none. */
+/** Encodes a DNS response, which repeats the question and has at most one answer record. */
 export function answerTo({ asked, type, id, wantsRecursion }: Question, reply: Reply): Buffer {
   // Copy the query's RD flag and always set RA.
   const recursion = RECURSION_AVAILABLE | (wantsRecursion ? RECURSION_DESIRED : 0);

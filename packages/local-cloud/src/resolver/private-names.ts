@@ -4,7 +4,7 @@ import type { Question, Reply } from './message.js';
 /** The private DNS zone of one VPC. */
 export interface Zone {
   readonly region: string;
-  /** Whether a machine of the VPC has this address now. */
+  /** Whether the address is currently assigned to an instance in the VPC. */
   readonly has: (address: string) => boolean;
 }
 

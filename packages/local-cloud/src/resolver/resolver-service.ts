@@ -11,7 +11,7 @@ import { privateReply, type Zone } from './private-names.js';
 /** Amazon's resolver in every VPC: https://docs.aws.amazon.com/vpc/latest/userguide/AmazonDNS-concepts.html */
 const resolverAddress = '169.254.169.253';
 
-/** A machine's /etc/resolv.conf, as DHCP gives it on EC2. */
+/** Returns an instance's /etc/resolv.conf, with the settings that DHCP provides on EC2. */
 export function resolverLines(region: string): string {
   return `nameserver ${resolverAddress}\nsearch ${privateDomain(region)}\n`;
 }
@@ -20,7 +20,7 @@ export function resolverLines(region: string): string {
 export interface ResolverOptions {
   readonly cloudId: string;
   readonly region: string;
-  /** Whether a machine of a VPC has an address now. */
+  /** Whether the address is currently assigned to an instance in the VPC. */
   readonly has: (vpcId: string, address: string) => boolean;
   /** The servers for all other queries. Default: the host's DNS servers. */
   readonly upstreams?: Upstreams;

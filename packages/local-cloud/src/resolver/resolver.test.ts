@@ -85,7 +85,7 @@ describe('messages', () => {
       message[at] = byte;
       return message;
     };
-    // An answer, an inverse query, two questions, a pointer in place of a name, class CHAOS.
+    // Unsupported messages: a response, an inverse query, two questions, a compression pointer in place of a name, and class CHAOS.
     for (const message of [
       changed(2, 0x81),
       changed(2, 0x08),

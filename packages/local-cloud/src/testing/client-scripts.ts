@@ -7,7 +7,7 @@
  * scripts poll for these and for tags first.
  */
 
-/** Resolves the SDK from this package, because the script lives in a directory of its own. */
+/** The scenario for the JavaScript SDK. It resolves the SDK from this package, because the script runs in a separate directory. */
 export function sdkScript(here: string): string {
   return `
 import { createRequire } from 'node:module';

@@ -47,6 +47,6 @@ export function manualClock(start = Date.parse('2026-01-01T00:00:00Z')): ManualC
 
 /** Waits until all pending promise callbacks have run. */
 export async function settled(): Promise<void> {
-  // A chain of promises ends within one turn; work that is queued behind other work may take another.
+  // A promise chain settles within one event loop turn, but jobs queued behind other jobs may need more turns.
   for (let turn = 0; turn < 3; turn += 1) await new Promise((resolve) => setImmediate(resolve));
 }

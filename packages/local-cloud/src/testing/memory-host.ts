@@ -28,11 +28,11 @@ export interface MemoryHost extends MachineHost {
   readonly failing: Set<HeldOperation>;
   /** Simulates a shutdown from inside the guest. */
   shutDownInside(instanceId: string): void;
-  /** The next operation of this name waits until released; for tests of what is visible meanwhile. */
+  /** Blocks the next such operation until the returned function is called, so that a test can inspect the intermediate state. */
   hold(operation: HeldOperation): () => void;
 }
 
-/** Operations a test may hold. */
+/** The host operations that a test can block or fail. */
 export type HeldOperation = 'start' | 'stop' | 'attach' | 'setAddresses' | 'setTraffic';
 
 /**

@@ -23,7 +23,7 @@ export interface PaperCloud {
   readonly asked: { readonly action: string; readonly params: Readonly<Record<string, string>> }[];
   /** Calls an action with parameters as they are in a query string. */
   readonly call: (action: string, query?: string) => Promise<XmlNode>;
-  /** The code with which an action refuses; '' when it does not. */
+  /** Calls an action and returns its error code, or '' if it succeeds. */
   readonly refusal: (action: string, query?: string) => Promise<string>;
   /** Launches one instance from the base image and gives its id. */
   readonly launch: (query?: string) => Promise<string>;

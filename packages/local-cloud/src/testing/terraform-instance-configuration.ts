@@ -1,6 +1,9 @@
 import type { LocalCloud } from '../cloud.js';
 
-/** One instance at a fixed address with a volume of its own: the image replaces it, the name changes it in place. */
+/**
+ * A Terraform configuration for one instance with a fixed address and a volume. A new image replaces the instance, and a new name updates
+ * it in place.
+ */
 export function instanceConfiguration(cloud: LocalCloud): string {
   return `
 terraform {

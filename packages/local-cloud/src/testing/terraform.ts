@@ -22,7 +22,7 @@ export interface Terraform extends AsyncDisposable {
   (...args: string[]): Promise<Ended>;
 }
 
-/** Makes the directory, with a configuration in it. */
+/** Creates a temporary Terraform working directory with the given configuration. */
 export async function openTerraform(cloud: LocalCloud, configuration: string): Promise<Terraform> {
   const directory = await mkdtemp(join(tmpdir(), 'local-cloud-terraform-'));
   const cliConfig = join(directory, 'terraform.rc');
@@ -34,7 +34,7 @@ export async function openTerraform(cloud: LocalCloud, configuration: string): P
   });
 }
 
-/** Uses a mirror of the provider where this machine has one, and the registry where it has none. */
+/** Returns the provider installation settings: a local mirror if this host has one, otherwise the registry. */
 async function installation(): Promise<string> {
   for (const root of await mirrors()) {
     const provider = join(root, 'registry.terraform.io/hashicorp/aws/5.100.0');
@@ -49,7 +49,7 @@ async function installation(): Promise<string> {
   return 'disable_checkpoint = true\n';
 }
 
-/** Where mirrors are usually kept: named by the environment, in the home directory, under /opt and /usr/share. */
+/** Lists the candidate provider mirrors: `TF_PLUGIN_MIRROR`, and the usual places in the home directory, /opt and /usr/share. */
 async function mirrors(): Promise<string[]> {
   const named = process.env['TF_PLUGIN_MIRROR'];
   const home = join(process.env['HOME'] ?? '/root', '.terraform.d/plugins');

@@ -8,7 +8,7 @@ export function tagSet(tags: Tags): XmlNode {
   return items(Object.entries(tags).map(([key, value]) => ({ key, value })));
 }
 
-/** The tags in the `tagSet` of something that moto describes. */
+/** Parses the `tagSet` of a resource in a moto response. */
 export function tagsIn(node: ParsedXml): Tags {
   return Object.fromEntries(members(node, 'tagSet').map((tag) => [leaf(tag, 'key'), leaf(tag, 'value')]));
 }

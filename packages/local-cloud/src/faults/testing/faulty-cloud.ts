@@ -104,7 +104,7 @@ async function clear(cloud: LocalCloud, ec2: EC2Client): Promise<void> {
   await cloud.idle();
 }
 
-/** The code with which a call is refused, or `done`. */
+/** Returns the error code of a failed call, or `done` if it succeeded. */
 export function codeOf(call: Promise<unknown>): Promise<string> {
   return call.then(
     () => 'done',

@@ -21,7 +21,7 @@ export interface TestCloud extends AsyncDisposable {
   readonly facts: Map<string, InstanceFacts>;
   /** Creates and starts a container at `10.N.0.<last>`. */
   launch(instanceId: string, last: number, more?: Launch): Promise<string>;
-  /** Waits until everything that starts with the machine has started. */
+  /** Waits until the instance has finished booting, including its services. */
   settled(instanceId: string): Promise<void>;
   /** Runs a script in a machine as root and gives its output, whatever its exit code. */
   run(

@@ -3,21 +3,21 @@ export { build } from './build.js';
 export { buildDockerImage, type DockerImage } from './docker/build-docker-image.js';
 export type { BuildEvent, Watch } from './build/events.js';
 export {
-  /** @deprecated `@moult/aws` exports it. */
+  /** @deprecated Import it from `@moult/aws`. */
   type Owner,
-  /** @deprecated `@moult/aws` exports it. */
+  /** @deprecated Import it from `@moult/aws`. */
   ownerOf,
-  /** @deprecated `@moult/aws` exports it. */
+  /** @deprecated Import it from `@moult/aws`. */
   type OwnerState,
-  /** @deprecated `@moult/aws` exports it. */
+  /** @deprecated Import it from `@moult/aws`. */
   ownerText,
-  /** @deprecated `@moult/aws` exports it. */
+  /** @deprecated Import it from `@moult/aws`. */
   parseOwner,
-  /** @deprecated `@moult/aws` exports it. */
+  /** @deprecated Import it from `@moult/aws`. */
   processHost,
-  /** @deprecated `@moult/aws` exports it as `ownerState`. */
+  /** @deprecated Import `ownerState` from `@moult/aws`. */
   ownerState as stateOf,
-  /** @deprecated `@moult/aws` exports it. */
+  /** @deprecated Import it from `@moult/aws`. */
   thisProcess,
 } from '@moult/aws';
 export type { BuildResult } from './build/result.js';

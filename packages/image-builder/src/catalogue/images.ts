@@ -16,7 +16,7 @@ export interface CatalogueImage {
   readonly created: string;
   /** When a build last reused the image and marked it as the newest (ISO 8601). Omitted if that never happened. */
   readonly found?: string;
-  /** ISO 8601: the expiry of the last backup of a cluster that ran it. */
+  /** When the last backup of a cluster that ran this image expires (ISO 8601). */
   readonly keepUntil?: string;
   /** The value of the sources tag, for example `consul=debian:1.8.7:…`. */
   readonly sources: string;
@@ -89,7 +89,7 @@ export async function changeStatus(
       `Cannot change the status of ${imageId} from ${image.status} to ${to}.`,
     );
   }
-  // Safety rule: other accounts cannot see the status tag, so they lose access instead. This comes first, so that a failure can be retried.
+  // Safety rule: other accounts cannot see the status tag, so revoking also stops sharing. Do that first, so that a failure can be retried.
   if (to === 'revoked') await stopSharing(ec2, imageId);
   await ec2.send(new CreateTagsCommand({ Resources: [imageId], Tags: tags({ [tagKeys.status]: to }) }));
   return { ...image, status: to };

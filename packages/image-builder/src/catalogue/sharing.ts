@@ -22,7 +22,7 @@ export function snapshotIds(image: Image | undefined): readonly string[] {
   return (image?.BlockDeviceMappings ?? []).flatMap(({ Ebs }) => Ebs?.SnapshotId ?? []);
 }
 
-/** The first of these images whose snapshots are all encrypted with the key that has this ARN. */
+/** Finds the first image whose snapshots are all encrypted with the given KMS key ARN. */
 export async function firstEncryptedWith<One extends { readonly imageId: string }>(
   ec2: EC2Client,
   images: readonly One[],

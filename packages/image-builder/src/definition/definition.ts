@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Folders } from './folders.js';
 import { sourceSchema, type Source } from './source.js';
 
-/** A file of the definition's folder and where it goes on the image. */
+/** A file to copy from the definition's folder into the image. */
 interface ImageFile {
   /** Relative to the folder of `image.ts`. */
   readonly from: string;
@@ -27,7 +27,7 @@ export interface Script {
 
 /** A script that tests the booted image. Exit code 0 means that the test passed. */
 export interface ImageTest extends Script {
-  /** `machine` needs a booted instance; `anywhere` also holds in a container without an init system. */
+  /** Where the test can run: `machine` needs a booted instance, and `anywhere` also runs in a container without an init system. */
   readonly where: 'machine' | 'anywhere';
 }
 
@@ -45,7 +45,7 @@ export interface ImageDefinition {
   readonly user: string;
   /** Seen by scripts as `MOULT_PARAMETER_<NAME>`. */
   readonly parameters: Readonly<Record<string, string>>;
-  /** Environment variables of the builder that provisioning may read; they stay on tmpfs. */
+  /** The names of the builder's environment variables that provisioning scripts may read. Their values are stored only on tmpfs. */
   readonly secrets: readonly string[];
   readonly sources: readonly Source[];
   /**

@@ -135,7 +135,7 @@ test('the digest changes with the mode and the owner of a file, and with where i
   expect(await digestOf({ to: '/opt/y' })).not.toBe(before);
 });
 
-// Otherwise a build would reuse an image with an outdated base or a different binary.
+// If the digest omitted these inputs, a build would reuse an image with an outdated base or a different binary.
 test("the digest of an image also covers the base image, the source files and the builder's scripts", async () => {
   const loaded = await check(minimal);
   const made = { base: { imageId: 'ami-1' }, sources: [{ sha256: 'a' }], recipe: 'clean' };

@@ -22,7 +22,7 @@ export interface LoadedDefinition {
   readonly lock?: SourceLock | undefined;
   /** The service version requested for this build. No fallback to another version is allowed. */
   readonly exactly?: string | undefined;
-  /** The place that error messages cite for a script, if it is not `image.ts`. */
+  /** The location that error messages cite for a script. Default: `image.ts`. */
   readonly origin?: string | undefined;
 }
 
@@ -82,7 +82,7 @@ async function definitionFile(folder: string): Promise<string> {
     const isThere = await access(file).then(
       () => true,
       (error: unknown) => {
-        // Report any other error, because the file may exist.
+        // Only a missing file is skipped. Any other error is reported, because the file may exist.
         if (isMissing(error)) return false;
         throw unreadable(file, error);
       },

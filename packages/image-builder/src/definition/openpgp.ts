@@ -24,7 +24,7 @@ export interface PublisherKey {
   readonly keys: readonly KeyObject[];
 }
 
-/** Reads a public key in ASCII armour; undefined where there is no RSA key in it. */
+/** Parses an ASCII-armoured public key; undefined if it contains no RSA key. */
 export function readPublisherKey(armoured: string): PublisherKey | undefined {
   const packets = packetsOf(unarmoured(Buffer.from(armoured)));
   const [primary] = packets.filter(({ tag }) => tag === tags.publicKey);

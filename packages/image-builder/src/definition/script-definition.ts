@@ -26,10 +26,10 @@ const loginUsers: readonly (readonly [name: RegExp, user: string])[] = [
   [/^(al20\d\d|amzn2?)-|rhel|suse|almalinux|centos.stream/i, 'ec2-user'],
 ];
 
-/** An install script may compile its software or run a configuration management tool. */
+/** The install script's time limit. It is long, because the script may compile software or run a configuration management tool. */
 const deadlineSeconds = 3_600;
 
-/** The builder itself tests that the image boots, shows its host keys and accepts the login. */
+/** The definition's only test script. The builder already checks that the image boots, prints its host keys and accepts an SSH login. */
 const systemdTest = {
   path: 'tests/systemd.sh',
   text: '[ -d /run/systemd/system ] || { echo "the image does not boot with systemd"; exit 1; }\n',

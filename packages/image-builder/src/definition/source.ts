@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { readPublisherKey } from './openpgp.js';
 
-/** One build of a conda-forge package for linux-64. The machine gets the whole archive. */
+/** One build of a conda-forge package for linux-64. The whole archive is uploaded to the instance. */
 export interface CondaBuild {
   readonly version: string;
   readonly package: string;
@@ -23,7 +23,7 @@ export type SourceVariant =
     }
   | (CondaBuild & {
       readonly kind: 'conda';
-      /** Obtained only if this variant is used, each as a source with the name of its package. */
+      /** Packages to download only if this variant is used. Each becomes a source named after its package. */
       readonly dependencies?: readonly CondaBuild[] | undefined;
     })
   | {
@@ -79,7 +79,7 @@ export interface Source {
 
 const sha256 = z.string().regex(/^[0-9a-f]{64}$/, 'must be 64 hexadecimal digits');
 const word = z.string().regex(/^[A-Za-z0-9.+~:_-]+$/, 'must be a plain word');
-/** Without `:` and a leading `-`, which micromamba would read as another channel or as an option. */
+/** A conda name, version or build string. `:` and a leading `-` are refused, because micromamba would read them as a channel or an option. */
 const condaWord = z.string().regex(/^\w[\w.+-]*$/, 'must be a plain word');
 
 const condaBuild = z.strictObject({ version: condaWord, package: condaWord, build: condaWord, sha256 });

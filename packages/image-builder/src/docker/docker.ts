@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { childEnvironment } from '../child-environment.js';
 import type { RunOptions, RunOutcome } from '../machine/machine.js';
 
-/** Runs the docker client; its output is streamed and its tail kept. Never through a shell. */
+/** Runs the Docker CLI without a shell, streams its output and keeps the last part of it. */
 export async function docker(
   args: readonly string[],
   options: RunOptions & { readonly input?: string | Uint8Array },
@@ -24,7 +24,7 @@ export async function docker(
   // A command that exits without reading its input closes the pipe. Its exit status is more informative than that error.
   child.stdin.on('error', () => undefined);
   child.stdin.end(input ?? '');
-  // An object, because the compiler does not see that the timer writes to it.
+  // The flag is in an object, because TypeScript's narrowing does not see that the timer callback sets it.
   const deadline = { passed: false };
   const timer = setTimeout(() => {
     deadline.passed = true;

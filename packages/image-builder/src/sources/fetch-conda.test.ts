@@ -30,7 +30,7 @@ const variant: SourceVariant = {
 const micromamba = (script: string): Promise<void> =>
   writeFile(join(bin, 'micromamba'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
 
-/** Like micromamba, it reads CONDA_PKGS_DIRS as a comma-separated list. */
+/** Returns shell code that fakes a package download. Like micromamba, it reads CONDA_PKGS_DIRS as a comma-separated list. */
 const download = (content: string, file = 'tool-1.7.3-h1_0.conda'): string =>
   `to="\${CONDA_PKGS_DIRS%%,*}/linux-64"; mkdir -p "$to"; printf '${content}' >"$to/${file}"`;
 

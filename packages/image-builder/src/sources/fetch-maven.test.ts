@@ -13,7 +13,7 @@ const variant = {
   sha256: sha256(''),
 } as const;
 
-/** Downloads with a script in place of Maven, and returns what is left in the cache too. */
+/** Runs a download with a shell script in place of Maven. The result includes the files left in the cache. */
 async function fetchWith(script: string) {
   const folder = await mkdtemp(join(tmpdir(), 'maven-'));
   onTestFinished(async () => {

@@ -58,7 +58,7 @@ function fileOf(id: string): string {
   return `${id.split(':').slice(1).join('-')}.jar`;
 }
 
-/** The schema of a definition allows no character in coordinates that XML would have to escape. */
+/** Builds a POM for these artifacts. No escaping is needed, because the definition's schema allows no XML special characters in coordinates. */
 function projectOf(ids: readonly string[]): string {
   const tags = ['groupId', 'artifactId', 'version', 'classifier'];
   const items = ids.map((id) => {

@@ -64,7 +64,7 @@ export async function verifyFileSignature(
     throw refused(`${url} is not a valid signature of the file by ${fingerprint}`);
 }
 
-/** The checksum of a file in the output of `sha256sum`, of text or binary files; undefined where it is not listed once. Pure. */
+/** Finds a file's checksum in `sha256sum` output, in text or binary mode. Returns undefined if it is missing or ambiguous. Pure. */
 export function checksumIn(list: string, name: string): string | undefined {
   // Some publishers have a file for each download, with nothing but the checksum.
   if (/^[0-9a-fA-F]{64}$/.test(list.trim())) return list.trim().toLowerCase();

@@ -32,7 +32,7 @@ export async function bootTest(
   return [...hostKeys, ...units, ...(await runTests(machine, built.work, definition.tests))];
 }
 
-/** The image test `host-keys`: an instance of the image must not have a key of the machine that the image was built on. */
+/** Runs the `host-keys` image test: an instance of the image must not share an SSH host key with the build instance. */
 export function refuseSharedHostKey(
   booted: readonly HostKey[],
   built: readonly HostKey[],

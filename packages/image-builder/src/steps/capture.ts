@@ -15,7 +15,7 @@ import { stateOfInstance } from './terminate.js';
 
 const stopMs = 600_000;
 
-/** Image creation copies the whole root volume; AWS names no upper bound, tens of minutes are seen. */
+/** The time limit for creating an image, which copies the whole root volume (ms). AWS documents no bound, and it can take tens of minutes. */
 const imageMs = 3_600_000;
 
 /** Stops the instance, so that its file system is consistent in the image. */
@@ -86,7 +86,7 @@ export async function capture(
 
 function imageTags({ loaded, digest, base, sources }: BuildRun): Tag[] {
   const { name, version } = loaded.definition;
-  // Detect support for multiple VPC CIDR blocks by the use of their metadata key. A boot test would need such a VPC.
+  // An image supports VPCs with several CIDR blocks if its scripts read this metadata key. A boot test would need such a VPC to check it.
   const readsAllBlocks = [...loaded.contents.values()].some((bytes) =>
     bytes.includes('vpc-ipv4-cidr-blocks'),
   );

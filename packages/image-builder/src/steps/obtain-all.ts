@@ -44,7 +44,7 @@ function dependenciesOf({ variant }: ObtainedSource): readonly Source[] {
   return builds.map((build) => ({ name: build.package, variants: [{ kind: 'conda', ...build }] }));
 }
 
-/** One line that names the fallback; undefined if the build got the source's first choice. */
+/** Describes a source's fallback in one line; undefined if the preferred download was used. */
 function fallbackLine(
   { name, release, variants }: Source,
   { variant, passedOver, unreachable = [] }: ObtainedSource,

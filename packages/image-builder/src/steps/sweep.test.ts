@@ -63,7 +63,7 @@ test('a tested image only loses its build tags, but a candidate is removed', () 
   const dead = { ...here, started: '1' };
   expect(judge(marked(dead, { kind: 'image', status: 'tested' }), world)).toEqual({ kind: 'unmark' });
   expect(judge(marked(dead, { kind: 'snapshot', status: 'released' }), world)).toEqual({ kind: 'unmark' });
-  // The running build is about to remove its own tags, so another build of the definition may start.
+  // A running build that has published its image is about to remove its tags, so it does not block another build of the definition.
   expect(judge(marked(here, { kind: 'image', status: 'tested' }), world)).toEqual({ kind: 'spare' });
   expect(judge(marked(dead, { kind: 'image', status: 'candidate' }), world)).toEqual({ kind: 'remove' });
 });

@@ -34,7 +34,7 @@ done
 `;
 }
 
-/** The image test `units`, on the booted image; a definition without units has none. */
+/** Runs the `units` image test on the booted image. It is skipped if the definition installs no systemd units. */
 export async function testUnits(machine: Machine, work: Provisioning): Promise<readonly string[]> {
   const units = unitsOf(work.loaded.definition);
   if (units.length === 0) return [];

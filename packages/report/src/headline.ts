@@ -75,7 +75,8 @@ function lostWrites({ checks, traffic, quorum }: RunReport): LostWrites {
   const acknowledged = traffic?.writes.acknowledged ?? 0;
   if (acknowledged === 0) return other('unknown', 'not checked', 'no writes to read back');
   if (readBack !== 'yes') return other('unknown', 'not checked', 'not read back from every member');
-  // Reading back finds only the last write of each key. An earlier loss shows in the history. Without a leader, every key is written once.
+  // The final read-back checks only each key's last write, so earlier losses need the linearizability check. A leaderless service does not
+  // need it, because each key is written only once.
   if (result(historyCheck) !== 'yes' && quorum?.leaderless !== true)
     return other('unknown', 'not confirmed', 'the history was not shown to be linearizable');
   const value = `0 of ${grouped(acknowledged)}`;

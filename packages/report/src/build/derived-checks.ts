@@ -8,7 +8,7 @@ export interface DerivedFrom {
   readonly plan: Plan;
   readonly rows: readonly NodeRow[];
   readonly quorum: QuorumSeen | null;
-  /** Only a finished run must have replaced every node. A halted run already fails for its halt. */
+  /** Whether the run finished. Only then must every node have been replaced; a halted run already fails because it halted. */
   readonly run: 'done' | 'not-done';
 }
 
@@ -20,9 +20,12 @@ const kept: readonly (readonly [Fact, string])[] = [
   ['nodeId', 'every node kept its node id'],
 ];
 
-/** Derives checks from the facts, regardless of their source. An unobserved fact yields no check. */
+/**
+ * Derives checks from the observations of the nodes and the quorum, regardless of their source. A value that was not observed yields no
+ * check.
+ */
 export function derivedChecks({ plan, rows, quorum, run }: DerivedFrom): readonly Check[] {
-  // A joining node is new, so it has nothing to keep.
+  // A joining node is new, so it has no previous volume, address or node id to compare.
   const joining = new Set(plan.moves.filter(({ change }) => change === 'join').map(({ node }) => node));
   const returning = rows.filter(({ node }) => !joining.has(node));
   return [

@@ -270,7 +270,7 @@ describe('a run that was followed by another', () => {
       expect(spans).toHaveLength(2 * (before?.spans.length ?? 0));
     }
     expect(both.window.to).toBe(later().entries.at(-1)?.at);
-    // The later run's runner is not a takeover of the first run.
+    // The start of the later run must not be marked as a takeover of the first run.
     expect(both.timeline.marks).toHaveLength(alone.timeline.marks.length);
   });
 

@@ -168,7 +168,7 @@ function planShapeOf(plan: Plan): PlanShape {
   };
 }
 
-/** Where the run is halted; null if it is not, or was resumed since. */
+/** Returns the node, step and reason of a run's halt; null if the run never halted or has since been resumed. */
 function stopOf(entries: readonly Entry[]): Stop | null {
   const last = lastPhase(entries);
   if (last?.kind !== 'halted') return null;

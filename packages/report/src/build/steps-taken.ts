@@ -66,7 +66,7 @@ class Fold {
         break;
       }
       case 'step-reopened': {
-        // The subject's open steps depended on the reopened one, so they end too.
+        // Close the other unfinished steps of this node or cluster too, because they depended on the reopened step.
         const undone = [...this.#open.values()].filter((open) => open.subject === subject);
         for (const open of undone) this.#close(open, { to: at, state: 'reopened', says: fact.because });
         this.#attempts.set(keyOf(fact), fact.attempt);

@@ -21,12 +21,12 @@ export interface Environment {
   readonly scenario: string | null;
   /** The command that repeats the run. */
   readonly command: string;
-  /** A description of the host that ran it. */
+  /** A description of the host on which the run was executed. */
   readonly machine: string;
   readonly tools: readonly { readonly name: string; readonly version: string }[];
-  /** Only in a rehearsal of a defined cluster: the parts of its definition that were replaced, a sentence each. */
+  /** The parts of the cluster definition that the rehearsal replaced, one sentence each. Set only when rehearsing a cluster definition. */
   readonly substitutions?: readonly string[] | undefined;
-  /** Only in a rehearsal with `--data-from`. */
+  /** The restored data. Set only in a rehearsal with `--data-from`. */
   readonly copy?: DataCopy | undefined;
 }
 

@@ -6,13 +6,13 @@ export interface Gate {
   /** Null for a cluster-wide step. */
   readonly node: string | null;
   readonly step: string;
-  /** When it passed (epoch ms). */
+  /** When the step passed (epoch ms). */
   readonly at: number;
   readonly tookMs: number;
   /** The step's deadline, after which the run would have halted; null if the plan sets none. */
   readonly deadlineMs: number | null;
   readonly attempt: number;
-  /** The measurements with which it passed, one statement each. */
+  /** The measurements with which the step passed, one statement each. */
   readonly says: readonly string[];
 }
 

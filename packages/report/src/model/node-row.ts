@@ -18,9 +18,9 @@ export interface NodeRow {
   readonly nodeId: BeforeAfter;
   /** The version that the member itself reports. */
   readonly version: BeforeAfter;
-  /** The time from the start of its first step to the end of its last; null if it was not replaced. */
+  /** The time from the start of the node's first step to the end of its last; null if it was not replaced. */
   readonly replacedMs: number | null;
-  /** How long it was not a voter; null without samples. */
+  /** How long the node was not a voter; null if the members were not sampled. */
   readonly outMs: number | null;
   /** The number of terms started during its replacement; null without samples, or if it was not replaced. */
   readonly termIncrements: number | null;

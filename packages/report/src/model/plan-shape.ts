@@ -4,7 +4,7 @@ import { z } from 'zod';
 export interface PlannedMove {
   readonly node: string;
   readonly place: 'absent' | 'unhealthy' | 'follower' | 'leader' | 'replica';
-  /** The reason for its position in the order. */
+  /** The reason for the node's position in the replacement order. */
   readonly because: string;
   readonly canary: boolean;
   /** Present if the plan has waves. */

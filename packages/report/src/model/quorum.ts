@@ -22,7 +22,7 @@ export interface VoterCount extends Stretch {
 /** The sampling results of one node. */
 export interface NodeSampled {
   readonly node: string;
-  /** The total time that it was not a voter (ms), each absence measured between its adjacent responses as a voter. */
+  /** The total time that the node was not a voter (ms). Each absence lasts from its last response as a voter to its next one. */
   readonly outMs: number;
   readonly out: readonly Stretch[];
   /** The number of terms started during this node's replacement; null if it was not replaced. */

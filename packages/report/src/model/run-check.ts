@@ -5,11 +5,11 @@ import { instant } from './instants.js';
 export interface RunCheck {
   readonly at: number;
   readonly name: string;
-  /** The point of the run, like `before-node`. */
+  /** The point in the run at which the check ran, such as `before-node`. */
   readonly point: string;
-  /** Null at the points that concern the whole cluster. */
+  /** The node that was checked; null for a cluster-wide check. */
   readonly node: string | null;
-  /** Only a notification is `failed`, which does not affect the run. */
+  /** The check's outcome. `failed` occurs only for notifications, and does not affect the run. */
   readonly result: 'continue' | 'wait' | 'failed' | 'paused';
   readonly says: string;
 }

@@ -24,7 +24,7 @@ export interface Span extends Stretch {
   readonly step: string;
   readonly attempt: number;
   readonly state: 'passed' | 'reopened' | 'halted' | 'open';
-  /** The evidence with which it passed, or the reason why it did not. */
+  /** The evidence with which the step passed, or the reason why it did not. */
   readonly says: string;
 }
 

@@ -72,7 +72,7 @@ export interface TrafficSeen extends Stretch {
   readonly reads: TrafficCounts;
   /** Acknowledged writes per second over the window. */
   readonly perSecond: number;
-  /** Acknowledged writes as a share of those due, without refused compare-and-sets; 0 to 1. */
+  /** The ratio of acknowledged to scheduled writes, from 0 to 1. Refused compare-and-sets are excluded. */
   readonly successRatio: number;
   readonly latency: Latencies | null;
   /** The longest write pauses, longest first. Never empty. */

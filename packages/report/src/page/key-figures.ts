@@ -44,7 +44,7 @@ function lostWrites({ lostWrites: { kind, value, note } }: Headline): Tile {
 function writePause({ traffic, verdict }: RunReport, { writePause: pause }: Headline): readonly Tile[] {
   if (traffic === null || pause === null) return [];
   const { kind } = traffic.verdict;
-  // A pause over its budget that did not decide the verdict is neither good nor bad.
+  // A write pause over its limit gets a neutral colour unless the run failed.
   const isBad = kind === 'exceeded' && verdict.kind === 'failed';
   const tone = kind === 'within' ? 'good' : isBad ? 'bad' : 'plain';
   return [{ name: 'Longest write pause', ...pause, tone }];

@@ -88,7 +88,7 @@ describe('the page', () => {
     };
     expect(drawn(900, 400, 200, 150)).toBe(2);
     expect(drawn(200, 150)).toBe(2);
-    // Shorter than four write intervals, so it is not drawn.
+    // A write pause shorter than four write intervals is not drawn.
     expect(drawn(4 * traffic.everyMs - 1)).toBe(0);
   });
 

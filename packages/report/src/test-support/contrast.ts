@@ -6,7 +6,7 @@ export interface Contrast {
   readonly ratio: number;
 }
 
-/** The contrast (WCAG 2.2, 1.4.3) of the first text that each selector finds; a selector that finds none is an error. */
+/** Measures the contrast ratio (WCAG 2.2, 1.4.3) of the first match of each selector. Throws if a selector matches nothing. */
 export function contrastsOf(page: Page, selectors: readonly string[]): Promise<readonly Contrast[]> {
   return page.evaluate((all) => {
     const channels = (colour: string): number[] => (colour.match(/[\d.]+/g) ?? []).map(Number);

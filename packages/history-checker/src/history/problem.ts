@@ -4,7 +4,7 @@ import type { z } from 'zod';
 export interface Problem {
   /** The line number, starting at 1. */
   readonly line: number;
-  /** Names the field and what it should be. */
+  /** The invalid field and its expected format. */
   readonly message: string;
 }
 

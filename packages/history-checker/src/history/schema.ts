@@ -21,7 +21,7 @@ const read = { ...asked, kind: z.literal('read') };
 const write = { ...asked, kind: z.literal('write'), value };
 const compareAndSet = { ...asked, kind: z.literal('compare-and-set'), expected: value, value };
 
-/** One line of a history after the first; unknown fields are refused, because a misspelt `end` would change the verdict. */
+/** Validates an operation line of a history file. Unknown fields are refused, because a misspelt `end` would change the verdict. */
 export const operationSchema: z.ZodType<Operation> = z
   .discriminatedUnion('kind', [
     z.discriminatedUnion('outcome', [

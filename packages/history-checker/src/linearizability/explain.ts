@@ -4,7 +4,7 @@ import type { KeyHistory } from './by-key.js';
 import type { Contradiction, Explanation } from './contradiction.js';
 import { backwards, splitView, findStaleRead } from './stale.js';
 
-/** Classifies a small counterexample. Each explanation is true of these calls on their own. */
+/** Classifies a small counterexample. The explanation holds for these calls alone, without the rest of the history. */
 export function explain(calls: readonly Call[], history: KeyHistory): Explanation {
   const contradiction = { calls, initial: history.initial };
   return (

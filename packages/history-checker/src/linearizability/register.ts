@@ -49,7 +49,7 @@ export class Register {
     return (this.#waiting.get(this.#value) ?? 0) === itself;
   }
 
-  /** Places a call that `agrees` or is admitted. */
+  /** Applies a call to the register. The caller must first check it with `agrees` or `admits`. */
   place(call: Call): void {
     this.#count(call, -1);
     this.#value = after(call.effect, this.#value);

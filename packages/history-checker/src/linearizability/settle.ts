@@ -33,7 +33,7 @@ function closeObservedWrites(calls: readonly Call[], initial: Value): Call[] {
     const value = writtenBy(call);
     if (value === undefined || !isOpen(call) || writers.get(value) !== 1) return call;
     const end = seenAt.get(value);
-    // If the value was observed before its write began, no order exists. The search detects that as long as end is not before start.
+    // Clamp the end to the start. If the value was observed before its write began, the search then finds that no valid order exists.
     return end === undefined ? call : { ...call, end: Math.max(call.start, end) };
   });
 }

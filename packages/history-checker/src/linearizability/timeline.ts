@@ -4,14 +4,14 @@ import { type Call, isOpen } from './call.js';
 export const head = 0;
 
 /**
- * Starts and ends of calls in order of time, as a doubly linked list: taking a call out and putting it back are
- * constant-time, which is what makes backtracking cheap (Lowe, "Testing for linearizability", 2017). At one instant
- * starts come before ends, so that calls which touch count as overlapping. Open calls have no end entry.
+ * The start and end events of calls in time order, as a doubly linked list. Removing and restoring a call take constant time, which makes
+ * backtracking cheap (Lowe, "Testing for linearizability", 2017). At equal timestamps, starts precede ends, so adjacent calls count as
+ * overlapping. Open calls (unknown outcome) have no end entry.
  */
 export class Timeline {
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
-  /** Call of each entry: `index + 1` for a start, `-(index + 1)` for an end; 0 for the head. */
+  /** Maps each entry to its call: `index + 1` for a start, `-(index + 1)` for an end, and 0 for the head. */
   readonly #meaning: Int32Array;
   readonly #startEntry: Int32Array;
   readonly #endEntry: Int32Array;
@@ -49,14 +49,14 @@ export class Timeline {
     return at(this.#startEntry, call);
   }
 
-  /** Takes a call out of the list. The end goes first, so that `after` the start still leads into the list. */
+  /** Removes a call from the list. Its end entry is unlinked first, so that its start entry still points to an entry in the list. */
   lift(call: number): void {
     const end = at(this.#endEntry, call);
     if (end !== 0) this.#unlink(end);
     this.#unlink(at(this.#startEntry, call));
   }
 
-  /** Puts back the call that was taken out last. */
+  /** Restores the most recently removed call. */
   unlift(call: number): void {
     this.#relink(at(this.#startEntry, call));
     const end = at(this.#endEntry, call);

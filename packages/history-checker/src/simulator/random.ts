@@ -1,7 +1,7 @@
-/** Numbers in [0, 1), the same ones for the same seed. */
+/** A seeded random number generator for [0, 1). The same seed gives the same sequence. */
 export type Random = () => number;
 
-/** Mulberry32: small, well mixed, and enough to make histories that can be repeated from their seed. */
+/** Creates a Mulberry32 generator, which is small and random enough to generate reproducible histories. */
 export function randomFrom(seed: number): Random {
   let state = seed >>> 0;
   return () => {

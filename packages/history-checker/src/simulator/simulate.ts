@@ -6,13 +6,13 @@ export interface Simulation {
   readonly seed: number;
   readonly clients: number;
   readonly keys: number;
-  /** How many operations, over all clients. */
+  /** The total number of operations across all clients. */
   readonly operations: number;
   /** The number of distinct values per key. If omitted, every written value is unique. */
   readonly values?: number;
-  /** Share of operations whose answer is lost; half of those take effect, some long after. Default 0.02. */
+  /** The share of operations whose response is lost. Half of them still take effect, some much later. Default: 0.02. */
   readonly unknown?: number;
-  /** Share of operations that are refused before they are tried. Default 0.02. */
+  /** The share of operations that are rejected without any effect. Default: 0.02. */
   readonly failed?: number;
 }
 

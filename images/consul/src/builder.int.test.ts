@@ -142,7 +142,7 @@ test('no call ever opened a port to the world, and every launch asked for IMDSv2
   }
 });
 
-/** Two builds and a kill, in milliseconds; on a quiet machine they take half a minute. */
+/** The timeout for two builds and a kill (ms). They take half a minute on an idle host. */
 const killAndBuildMs = 300_000;
 
 test.each(picked(killPoints))(

@@ -141,7 +141,7 @@ test('pruning keeps images that are in use, in any launch template version, prom
   // The launch template's first version has the previous image, which a rollback would need.
   await eventuallyPrune(nth(0), 'keep');
   await eventuallyPrune(newer, 'keep');
-  // The newest is kept for its template, so the one before it is the single image that `keep` spares.
+  // The newest image is kept because a launch template uses it, so `keep: 1` retains the second newest.
   expect(await verdicts()).toMatchObject({
     [nth(1)]: 'remove',
     [nth(2)]: 'keep',

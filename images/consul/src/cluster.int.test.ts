@@ -170,7 +170,7 @@ describe.each(['v1', 'v2'])('a cluster of image %s', (version) => {
     const { Servers } = await ask<RaftConfiguration>(server(0), 'operator/raft/configuration');
     expect(Servers).toHaveLength(3);
     expect(await server(2).root('mountpoint /var/lib/moult/data || :')).toContain('is not a mountpoint');
-    // The firewall drops packets only until Consul has first run. On this instance the connection is refused.
+    // The firewall drops packets only until Consul's first start. Consul has already run here, so the connection is refused instead.
     const knock = await server(2).root('exec 2>&1; bash -c "exec 3<>/dev/tcp/127.0.0.1/8300" || :');
     expect(knock).toContain('Connection refused');
   });

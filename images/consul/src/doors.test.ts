@@ -79,7 +79,8 @@ test.each([
 /** The agent recovery token, which is used to join members. */
 const recovery = (): string => readFileSync(join(folder, 'run/recovery-token'), 'utf8');
 
-// Safety rule: a leader treats its own recovery token as only that, and it cannot register a node (hashicorp/consul#20711).
+// Safety rule: if the two tokens were equal, a leader would grant only recovery rights, which cannot register a node
+// (hashicorp/consul#20711).
 test.each(['1.8.7', '2.1.0'])('the agent token of Consul %s differs from the recovery token', (version) => {
   const told = { ...own, 'acl-mode': 'deny' };
   const { acl } = doors(told, version) as { readonly acl: { readonly tokens: Record<string, string> } };

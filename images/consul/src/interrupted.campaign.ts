@@ -71,7 +71,7 @@ test.each(afterwards)('Ctrl-C at "%s" leaves only the finished image', async (at
     .toEqual({
       ...before,
       images: [...(before['images'] ?? []), imageId],
-      // There is one more snapshot, the image's. Removing the image below proves that it is the only one.
+      // The image adds one snapshot. The check after removing the image below proves that no other snapshot was left.
       snapshots: expect.arrayContaining(before['snapshots'] ?? []) as unknown,
     });
   await changeStatus(testbed.ec2, imageId, 'revoked');

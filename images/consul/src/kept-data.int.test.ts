@@ -12,7 +12,7 @@ import { loadDefinition } from '@moult/image-builder';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from './testing/cluster.js';
 
-/** The file that a server writes since Consul 1.15.3: https://github.com/hashicorp/consul, agent/consul/server_metadata.go */
+/** The metadata file that Consul servers write since 1.15.3: https://github.com/hashicorp/consul, agent/consul/server_metadata.go */
 const note = '/var/lib/moult/data/consul/server_metadata.json';
 const eightDays = 8 * 86_400;
 

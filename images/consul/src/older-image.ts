@@ -21,14 +21,14 @@ const predecessors: Readonly<Record<string, SourceVariant>> = {
   },
 };
 
-/** The original script has a `case` on the kind of source and must not change, so a copy gets one more branch. */
+/** The install script. It is frozen, so the conda source is supported by adding a `case` branch to a copy of it. */
 const installScript = '../shared-1/provision/20-consul.sh';
 const condaBranch =
   'conda) tar -xjf "$MOULT_SOURCE_CONSUL_FILE" -C "$work" bin/consul && binary=$work/bin/consul ;;';
 
 /**
- * Image v1 with the Consul that precedes `target`; undefined if none is known. The image has a version of its own, so no command that
- * looks for the newest v1 finds it. Pure.
+ * Returns image v1 with the Consul version to upgrade from to reach `target`; undefined if none is known. The image gets a distinct
+ * version, so that commands that look for the newest v1 do not select it. Pure.
  */
 export function olderImage(
   { definition, contents }: LoadedDefinition,

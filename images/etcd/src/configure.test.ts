@@ -47,7 +47,7 @@ function configured(version: string, volume: readonly string[] = []): unknown {
   }
 }
 
-// Safety rule: etcd silently ignores an option that it no longer knows, so a member with corrupt data would join.
+// Safety rule: the option name must match the version. etcd silently ignores obsolete options, so a member with corrupt data would join.
 test.each(['3.4.23', '3.5.16'])('etcd %s checks for corruption before it joins', (version) => {
   expect(configured(version)).toMatchObject({ 'experimental-initial-corrupt-check': true });
 });

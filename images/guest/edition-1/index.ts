@@ -2,7 +2,7 @@ import { type Folders, type ImageDefinitionInput, recipeFolder } from '@moult/im
 
 type Files = NonNullable<ImageDefinitionInput['files']>;
 
-// The pinned image digests include these paths.
+// Do not change this path, because it is part of the pinned image digests.
 const own = '../../guest/edition-1/files';
 
 /** The `folders` of a definition that uses {@link guestFiles}. */

@@ -87,7 +87,7 @@ describe('the first node of a new cluster', () => {
     expect(await node.root(environment)).not.toContain('GLIBC_TUNABLES');
   });
 
-  // The instance still has the tag that allows a new cluster, so only the mark from the first start prevents this.
+  // The instance still has the tag that allows bootstrapping a new cluster, so only the marker from its first start rejects empty data.
   test('refuses an empty data directory, and starts again with its data', async () => {
     await node.root(`systemctl stop mongodb && mv ${data} ${data}.aside && install -d -o mongodb ${data}`);
     await expect(node.root('systemctl start mongodb')).rejects.toThrow();

@@ -4,7 +4,7 @@ import { Member } from './testing/member.js';
 const noted = '/service/orders-17/initialize';
 const system = '7587700000000000000';
 const givenUp = '0000000000';
-/** PostgreSQL 15 is paused and has no leader, while it waits for the member that converts its data. */
+/** The etcd keys of a PostgreSQL 15 cluster that is paused without a leader while one member converts its data to 17. */
 const waiting = {
   '/service/orders/config': '{"pause":true}',
   '/service/orders/members/pg-1': '{"pause":true}',
@@ -27,7 +27,7 @@ test('before PostgreSQL 17 has led, a standby rolls back to 15, and 17 can never
   expect(member.asked).toContain('edit-config orders --force --quiet -s pause=null');
 });
 
-// Safety rule: the volume of the member that converted has the only copy of the newest writes.
+// Safety rule: the volume of the member that converted its data to 17 has the only copy of the newest writes.
 test.each<[string, Record<string, string>]>([
   ['a standby', standby],
   ['a standby that copies', { ...standby, major: '17', copying: '17', before: '15' }],
@@ -57,7 +57,7 @@ test.each<[string, Record<string, string>]>([
   expect(member.read('major')).toBe('15');
 });
 
-// Safety rule: the only version that has the data is never abandoned.
+// Safety rule: a rollback must never abandon the only major version that has the data.
 test.each<[string, Record<string, string>]>([
   ...copiedAnew,
   [
@@ -85,7 +85,7 @@ test.each([
   expect([member.etcd, member.asked]).toEqual([etcd, '']);
 });
 
-// Safety rule: Patroni first starts a former leader as a standby, so the control file does not show that it has led.
+// Safety rule: Patroni first starts a former leader as a standby, so the control file does not show that it was a leader.
 test.each([
   [
     'has led before is not discarded by mistake',

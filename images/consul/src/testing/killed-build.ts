@@ -88,7 +88,7 @@ const calls = [
 export const killPoints: readonly KillPoint[] = [
   ...stepsBeforePublishing.map((step): KillPoint => ({ name: step, step, published: false })),
   ...calls.map(([step, action, when], index): KillPoint => {
-    // Only the first point comes before the image's status is set.
+    // The image is already published at every kill point except the first, which precedes the status change.
     return { name: `${step}, ${when} ${action}`, step, call: { action, when }, published: index > 0 };
   }),
   ...unheard,

@@ -35,7 +35,7 @@ const instanceFaults: readonly Fault[] = [
   },
   {
     name: 'same-host-key',
-    // The check for leftover keys cannot see this one: it is compressed, and a fake ssh-keygen unpacks it at first boot.
+    // The scan for leftover keys misses this host key, because it is compressed. A fake ssh-keygen unpacks it at first boot.
     script: `cd /etc/ssh; gzip -c ssh_host_ed25519_key >/opt/key.gz; cp ssh_host_ed25519_key.pub /opt/key.pub
 mv /usr/bin/ssh-keygen /usr/bin/ssh-keygen.real
 cat >/usr/bin/ssh-keygen <<'PLANTED'

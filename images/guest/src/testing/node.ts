@@ -101,7 +101,7 @@ export async function createVolume(testbed: Testbed): Promise<string> {
   return VolumeId;
 }
 
-/** Changes the tags of a running instance. Its metadata service follows the change. */
+/** Changes the tags of a running instance. The new tags also appear in its instance metadata. */
 export async function retag(
   testbed: Testbed,
   { instanceId }: TestNode,

@@ -1,6 +1,9 @@
 import { execFileSync } from 'node:child_process';
 
-/** A self-signed certificate, which is its own CA, and the same with its key. `names` is a subjectAltName in OpenSSL's syntax. */
+/**
+ * Issues a self-signed certificate: `ca` is the certificate alone, and `pair` includes its key. `names` is a subjectAltName in OpenSSL's
+ * syntax.
+ */
 export function issueCertificate(
   names: string,
   { usage = 'serverAuth,clientAuth', days = 2 }: { readonly usage?: string; readonly days?: number } = {},

@@ -10,6 +10,8 @@ export interface ServiceImageRequest {
   readonly architecture: 'x86_64' | 'arm64';
   /** Default: the Debian release that this version is tested on. */
   readonly base?: { readonly name: string; readonly owners?: readonly string[] | undefined } | undefined;
+  /** Whether the cluster requires authentication. Only `problems` reads it: the image is the same either way. */
+  readonly authentication?: boolean;
 }
 
 /** The image recipe of a service, for any of its versions. An images package exports it as `images` from `./cluster`. */

@@ -23,7 +23,7 @@ async function run(env: Readonly<Record<string, string>>): Promise<void> {
 }
 
 async function runWithPackages(): Promise<void> {
-  process.stderr.write('no package of Moult is published: packing those of this checkout, about a minute\n');
+  process.stderr.write('Moult is not published yet: packing this checkout takes about a minute\n');
   await using registry = await publishHere();
   await run({ 'npm_config_@moult:registry': registry.url });
 }

@@ -81,7 +81,7 @@ function refuseUnmatchedPaths({ command, parts, paths }: Request, files: readonl
   for (const path of paths) {
     const jobs = planQueues({ command, parts, paths: [path] }, files).flat();
     if (jobs.every(({ kind }) => kind === 'command'))
-      throw new Error(`${path}: this command has no test there.`);
+      throw new Error(`${path}: no test of this command has a path that starts with it.`);
   }
 }
 

@@ -1,7 +1,7 @@
 import type { ImageDefinitionInput } from './definition.js';
 import type { SourceLock } from './source-lock.js';
 
-/** The choices of a team for the image of a service. */
+/** The image options that a cluster definition sets for its service. */
 export interface ServiceImageRequest {
   /** The exact version of the service. */
   readonly version: string;
@@ -20,8 +20,8 @@ export interface ServiceImages {
   readonly defaultVersion: string;
   /** Checksums of the publisher's files that ship with the recipe. They take precedence over a team's `sources.lock.json`. */
   readonly checksums?: SourceLock['files'];
-  /** The reasons why a request cannot be built. `key` is the key of the cluster definition: `service.version`. */
+  /** Validates a request and returns its problems. `key` is the offending key in the cluster definition, such as `service.version`. */
   problems(request: ServiceImageRequest): readonly { readonly key: string; readonly message: string }[];
-  /** The definition for a request that has no problems. */
+  /** Returns the image definition for a valid request. */
   image(request: ServiceImageRequest): ImageDefinitionInput;
 }

@@ -243,7 +243,7 @@ describe('a plan is refused', () => {
 
   test('when the data cannot be downgraded', async () => {
     expect(await refusals({ intent: 'rollback', running: '2', to: '1' })).toEqual([
-      'Going back from 2 to 1 is not possible: every member has written in the format of 2.',
+      'Rollback from 2 to 1 is not possible: every member has written in the format of 2.',
     ]);
     const mixed = (seen: Writable<Observation>): void =>
       says(seen, 'kv-2', (answer) => (answer.version = '1'));

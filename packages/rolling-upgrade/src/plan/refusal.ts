@@ -90,13 +90,13 @@ const sentences: { readonly [Kind in Refusal['kind']]: Sentence<Kind> } = {
   'version-path': (refusal) =>
     `${refusal.node} runs ${refusal.from}; going to ${refusal.to} is not supported: ${refusal.because}.`,
   'no-way-back': (refusal) =>
-    `Going back from ${refusal.from} to ${refusal.to} is not possible: ${refusal.because}.`,
+    `Rollback from ${refusal.from} to ${refusal.to} is not possible: ${refusal.because}.`,
   'even-count': (refusal) =>
     `${String(refusal.count)} nodes tolerate no more failures (${String(refusal.tolerance)}) than ${String(refusal.count - 1)}: choose an odd count.`,
   'too-many-at-once': ({ asked, allowed, strategy }) =>
     strategy === undefined
       ? `maxUnavailable ${String(asked)} is refused for a quorum service: at most ${String(allowed)} node may be out.`
-      : `maxUnavailable ${String(asked)} is refused for the strategy ${strategy}, which has no waves.`,
+      : `maxUnavailable ${String(asked)} is refused for the strategy ${strategy}, which replaces one node at a time.`,
   'replica-group': (refusal) =>
     `Stopping ${refusal.node} would make data unavailable (${describeTally(refusal)}): ${refusal.unavailable.length === 0 || refusal.of <= refusal.needs ? 'add replicas first' : `bring ${refusal.unavailable.join(', ')} back first`}.`,
   'image-not-releasable': (refusal) =>

@@ -36,7 +36,7 @@ function onRoot(seen: Seen): void {
 describe('replacing root volumes is refused', () => {
   test('if the data is on the root volume', async () => {
     expect(await refused(onRoot)).toBe(
-      'The root volume of kv-1 cannot be replaced: its data lies on vol-root-of-i-001, not on vol-1.',
+      'The root volume of kv-1 cannot be replaced: its data is on vol-root-of-i-001, not on vol-1.',
     );
   });
 

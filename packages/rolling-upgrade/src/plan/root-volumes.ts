@@ -125,5 +125,5 @@ function obstacle(
 function dataElsewhere({ volume }: NodeSpec, { guests }: Observation, { id }: InstanceSeen): string | null {
   const guest = guests.find(({ instance }) => instance === id)?.answer;
   if (guest?.kind !== 'answered' || guest.service === 'stopped' || guest.dataOn === volume) return null;
-  return `its data lies on ${guest.dataOn ?? 'a volume that it does not name'}, not on ${volume}`;
+  return `its data is on ${guest.dataOn ?? 'an unknown volume'}, not on ${volume}`;
 }

@@ -70,7 +70,7 @@ export function drained(here: NodeSite): Verdict {
   if (guest.killed !== true) return holds('drained', 'systemd did not have to kill the service');
   return no(
     'drained',
-    'systemd killed the service before it had drained: abort to start it again, or accept that with `sudo systemctl reset-failed` on its instance and resume',
+    'systemd killed the service before it had drained: abort to start it again, or, to continue without the drain, run `sudo systemctl reset-failed` on its instance and resume',
   );
 }
 

@@ -21,8 +21,8 @@ export const setGuard: Step<Site> = {
       if (plan.forms === 'yes') return holds('guard-on', 'no cluster exists yet');
       if (kind === 'not-needed') return holds('guard-on', 'this service never removes an absent member');
       return kind === 'on'
-        ? holds('guard-on', `the guard is ${kind}`)
-        : notYet('guard-on', `the guard is ${kind}`);
+        ? holds('guard-on', 'the guard is on')
+        : notYet('guard-on', kind === 'off' ? 'the guard is off' : 'the guard could not be read');
     },
   ],
   acts: 'on-this-look',
@@ -90,7 +90,8 @@ function guardRestored(here: Site): Verdict {
       `${out.join(', ')} is out: automatic removal of members stays off until a run brings it back`,
     );
   const { guard } = here.observation.service;
-  if (guard.kind === 'unread' || guard.kind === 'not-needed') return notYet(on, `the guard is ${guard.kind}`);
+  if (guard.kind === 'unread' || guard.kind === 'not-needed')
+    return notYet(on, 'the guard could not be read');
   const same = Object.entries(found).every(([name, value]) => guard.settings[name] === value);
   return same
     ? holds(on, 'the original settings are restored')

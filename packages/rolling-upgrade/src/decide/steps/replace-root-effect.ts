@@ -36,7 +36,7 @@ export function fallbackReady(here: NodeSite): Verdict {
         'state-kept',
         `EC2 rejected the old root volume; waiting for its snapshot ${here.move.was?.snapshot ?? ''}`,
       )
-    : holds('state-kept', 'no snapshot is awaited');
+    : holds('state-kept', 'no snapshot is needed');
 }
 
 /** Whether to stop the service before a rollback: a member on a rejected root volume must not keep voting while the replacement is pending. */

@@ -96,9 +96,9 @@ async function refused(reason: Reason): Promise<string> {
 describe('an upgrade is refused in one sentence, and no instance is touched:', () => {
   test('to 3.6, which is a minor version too far', async () => {
     const { id, sources } = await imageOf('v2');
-    await tag(id, 'moult:sources', sources.replaceAll('3.5.16', '3.6.4'));
+    await tag(id, 'moult:sources', sources.replaceAll('3.5.16', '3.6.16'));
     try {
-      expect(await refused('version-path')).toMatch(/etcd-1 .*3\.4\.23.* 3\.6\.4.* 3\.5\b/);
+      expect(await refused('version-path')).toMatch(/etcd-1 .*3\.4\.23.* 3\.6\.16.* 3\.5\b/);
     } finally {
       await tag(id, 'moult:sources', sources);
     }

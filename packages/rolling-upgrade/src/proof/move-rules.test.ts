@@ -151,6 +151,21 @@ describe('while the volume and address move', () => {
     expect(mounted({})).toMatchObject({ kind: 'pass' });
   });
 
+  test('a mounted volume without an identity file neither halts the run nor starts the service', async () => {
+    const withoutIdentity = async (step: 'mount-volume' | 'start-service'): Promise<Decision> =>
+      (await atStep(step)).decide((seen) => {
+        for (const { instance, answer } of seen.guests) {
+          if (instance === 'i-004' && answer.kind === 'answered')
+            answer.volume = { kind: 'mounted', cluster: '/', node: '' };
+        }
+      });
+    expect(await withoutIdentity('mount-volume')).toMatchObject({ effect: { kind: 'mount-volume' } });
+    expect(await withoutIdentity('start-service')).toMatchObject({
+      kind: 'wait',
+      waits: [{ for: [{ on: 'identity-matches' }] }],
+    });
+  });
+
   test('the service is not started before its address has arrived', async () => {
     const here = await atStep('start-service');
     const decision = here.decide((seen) => {

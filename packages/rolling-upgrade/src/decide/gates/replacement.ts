@@ -65,6 +65,8 @@ export function identityMatches(here: NodeSite): Verdict {
   const volume = guestOf(here)?.volume;
   if (volume === undefined || volume.kind === 'unmounted') return notYet(on, 'the volume is not mounted yet');
   const { cluster, node, data } = volume;
+  // A new volume is mounted before its identity file is written. If the file never appears, the mount itself fails.
+  if (node === '') return notYet(on, 'the volume has no identity file yet');
   if (cluster !== here.plan.cluster || node !== here.node.name)
     return no(on, `the volume belongs to ${node} of ${cluster}`, { cluster, node });
   // An image may mount the volume itself. The mount step still has to run, because it fixes the ownership of the data.

@@ -52,9 +52,10 @@ test('every node gets the image first; then one member converts, and the others 
 
 test('an image without the old version is refused', async () => {
   const scenario = scenarioHere();
+  const refusal = { kind: 'version-path', because: '3 has another data format' };
   expect(await scenario.plan('upgrade', scenario.release('3'))).toMatchObject({
     kind: 'refused',
-    refusals: [{ kind: 'version-path' }, { kind: 'version-path' }, { kind: 'version-path' }],
+    refusals: [refusal, refusal, refusal],
   });
 });
 

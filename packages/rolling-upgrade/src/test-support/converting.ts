@@ -9,7 +9,7 @@ const rules: ServiceRules = {
   versionPath: (from, to) =>
     from === to
       ? { kind: 'allowed' }
-      : { kind: 'refused', because: 'other data', converts: 'It takes a while.' },
+      : { kind: 'refused', because: `${to} has another data format`, converts: 'It takes a while.' },
   wayBack: ({ from, to }) =>
     from === to
       ? { kind: 'allowed' }

@@ -30,8 +30,11 @@ beforeAll(async () => {
 }, 600_000);
 
 afterAll(async () => {
-  await client.stop();
-  await lab[Symbol.asyncDispose]();
+  try {
+    await client.stop();
+  } finally {
+    await lab[Symbol.asyncDispose]();
+  }
 });
 
 /** Runs the certificate rotation, and kills it at the first matching output line after it has recorded the given stage. */
@@ -95,7 +98,10 @@ test('every member refuses certificates of the old CAs and accepts the new ones'
   const [authority = '', operator = ''] = [now.get('client-ca'), now.get('operator')];
   expect(await answers(authority, operator)).toEqual(all('answers'));
   expect(await answers(authority, old.get('operator') ?? '')).toEqual(all('refuses'));
-  expect(await answers(old.get('client-ca') ?? '', operator)).toEqual(all('refuses'));
+  // The old file has two CAs. Members' certificates now come from the applications' one, so that applications keep working.
+  const [operatorCa = '', applicationCa = ''] = (old.get('client-ca') ?? '').split(/(?=-----BEGIN)/);
+  expect(await answers(operatorCa, operator)).toEqual(all('refuses'));
+  expect(await answers(applicationCa, operator)).toEqual(all('answers'));
   for (const [at, node] of nodes.entries()) {
     const from = nodes[(at + 1) % nodes.length] ?? '';
     expect(await hand.asPeer({ from, to: node }, now.get(`peer-${from}`) ?? '')).toBe('answers');

@@ -40,6 +40,10 @@ test('every mutation names a unit test that exists', () => {
   expect(stale).toEqual([]);
 });
 
+test('no mutation names a test by a placeholder, which Vitest replaces before it selects tests', () => {
+  expect(allMutations.filter(({ test: [, name] }) => /\$[a-z]|%[sdijo]/.test(name))).toEqual([]);
+});
+
 test('every engine rule names exactly one test', () => {
   const ambiguous = selectMutations(allMutations, { group: 'engine' }).filter(
     ({ test: [file, name] }) => read(file).split(name).length !== 2,

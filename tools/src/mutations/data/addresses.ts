@@ -81,14 +81,14 @@ export const addressInvariants: readonly DataInvariant[] = [
         file: aws.heldAddresses,
         find: 'use.environment !== site.environment ||',
         put: '',
-        test: [aws.heldAddressesTest, 'an address of $environment/$cluster is reported'],
+        test: [aws.heldAddressesTest, 'is reported as taken, and is not moved'],
       },
       {
         rule: 'an address in another cluster is reported',
         file: aws.heldAddresses,
         find: '|| use.cluster !== site.cluster',
         put: '',
-        test: [aws.heldAddressesTest, 'an address of $environment/$cluster is reported'],
+        test: [aws.heldAddressesTest, 'is reported as taken, and is not moved'],
       },
     ],
     callSites: [

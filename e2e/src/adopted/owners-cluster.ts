@@ -56,9 +56,9 @@ export class OwnersCluster implements AsyncDisposable {
   }
 
   /**
-   * Builds both images unless they exist, and applies the owner's configuration with the first. `service` names a folder beside this file,
-   * whose `.tf` files are added to `main.tf` or replace it. `beside` is an existing cloud to use and leave running; by default a new one is
-   * started.
+   * Creates a cluster with plain Terraform, as a team would have before adopting it. Builds an old and a new image unless they exist, and
+   * starts on the old one. `service` names a folder beside this file, whose `.tf` files are added to `main.tf` or replace it. `beside` is
+   * an existing cloud to use and leave running; by default a new one is started.
    */
   static async make(
     service: string,

@@ -11,8 +11,9 @@ export interface TakenDown {
 }
 
 /**
- * Checks each `take-down` against the members' samples and the journal: every node taken down earlier must have passed `prove`. An
- * unrelated outage that began less than `freshMs` before is tolerated, because the engine may act on observations of that age. Pure.
+ * Checks that no node was stopped while another was down, using the journal and the health polls of the members. Every node stopped earlier
+ * must have passed its health check (the step `prove`). An unrelated outage that began less than `freshMs` before the stop is tolerated,
+ * because the engine may act on observations of that age. Pure.
  */
 export function oneAtATime({ entries, samples, plan }: TakenDown): Check {
   const acts = entries.flatMap(({ at, fact }) =>

@@ -37,7 +37,7 @@ export class InstanceRole extends Construct {
   ) {
     super(scope, id);
     const { name, environment, cluster, region, permissionsBoundary } = props;
-    // IAM lists roles by path and not by tag, so a sweep identifies a role's owner by its path.
+    // IAM lists roles by path and not by tag, so the cleanup of leftover resources identifies a role's cluster by its path.
     const own = `/moult/${environment}/${cluster}/`;
     const path = name === regionalRole({ environment, cluster, region }) ? `${own}${region}/` : own;
     const role = new IamRole(this, 'role', {

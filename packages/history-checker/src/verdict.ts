@@ -8,7 +8,7 @@ import { defaultLimits, type Limits } from './linearizability/limits.js';
 
 /** The combined result of the linearizability check and the lost-write check. */
 export interface Verdict {
-  /** `ok` only if every key was decided and no violation was found. */
+  /** `ok` only if the check completed for every key and found no violation. */
   readonly kind: 'ok' | 'violation' | 'undecided';
   readonly operations: number;
   readonly keys: number;

@@ -1,7 +1,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { Duplex } from 'node:stream';
 
-/** The time (ms) that the program gets to close its connection after its input has ended. */
+/** How long the local proxy command may take to exit after its standard input is closed (ms). */
 const leaveMs = 2_000;
 
 /** A program that carries the bytes of a connection, as `ProxyCommand` of OpenSSH does. */

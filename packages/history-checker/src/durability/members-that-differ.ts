@@ -8,8 +8,8 @@ interface Answer extends Held {
 }
 
 /**
- * Reports members that have different values for a key. A write with an unknown outcome may have been applied between two final reads, so
- * its value is ignored unless two members report different values at the same index.
+ * Reports members whose values for a key differ when each is read after the workload. A write that timed out may still be applied between
+ * those reads, so its value counts only if two members report different values at the same log index.
  */
 export function findDivergentMembers(history: KeyHistory, members: FinalReads): Finding[] {
   const { key } = history;

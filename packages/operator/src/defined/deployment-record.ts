@@ -17,7 +17,10 @@ export interface Deployed {
   readonly imageId: string;
 }
 
-/** The definitions of a cluster in one environment. It is written under the lease, before Terraform changes anything. This is a stored format. */
+/**
+ * The record of a cluster's current and previous definition in one environment. It is written under the lease, before Terraform changes
+ * anything. This is a stored format.
+ */
 export interface DeploymentRecord {
   readonly version: 1;
   /** The definition that was last applied. Its rollout may be unfinished. */

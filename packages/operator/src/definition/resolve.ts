@@ -21,7 +21,7 @@ import { accessOptionKeys, type AccessOptions, isPlainObject } from './settings.
  */
 const maxFileMiB = 64;
 
-/** A cluster of the working tree in one environment. */
+/** A cluster as `moult.config.ts` now defines it, with the overrides of one environment applied. */
 export interface ClusterTarget extends ClusterSource {
   /** The environment's name; null for the base definition without any environment's overrides. */
   readonly environment: string | null;

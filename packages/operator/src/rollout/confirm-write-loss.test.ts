@@ -5,8 +5,8 @@ import { startRun } from './run-rollout.js';
 
 const back = { cautions: ['Writes are lost.'], conversion: { way: 'back', from: '17.2' } } as const;
 
-// Safety rule: the run itself must ask for confirmation, because the earlier prompt is skipped if Terraform has to open SSH before a plan
-// can be made.
+// Safety rule: `startRun` must ask for confirmation itself. The command normally asks when it prints the plan, but it has no plan to print
+// if Terraform must first allow SSH access to the nodes.
 test('a run that discards writes never begins without confirmation', async () => {
   const wanted = { planned: { plan: back } } as unknown as Parameters<typeof startRun>[1];
   await expect(startRun({} as ManagedCluster, wanted)).rejects.toThrow('The confirmation was declined');

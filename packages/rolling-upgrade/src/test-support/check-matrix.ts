@@ -51,7 +51,10 @@ const troubles: readonly Trouble[] = [
   },
 ];
 
-/** Declares one test per misbehaving check. Each kills the runner before and after every chosen I/O call, and then runs it again. */
+/**
+ * Declares one test for each way that a hook, alarm or window can hold up an upgrade. Each kills the runner before and after I/O call
+ * number `first` and every `every`-th call after it, and then resumes the upgrade.
+ */
 export function checkMatrix(what: string, setup: Partial<Setup>, { first, every }: Points): void {
   for (const trouble of troubles) {
     test(`${what} with ${trouble.name} survives kills`, { timeout: 300_000 }, async () => {

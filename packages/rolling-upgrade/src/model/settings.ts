@@ -89,7 +89,7 @@ export const defaultSettings: Settings = {
   pollMs: 1_000,
   // An older status says little about a member's current state.
   freshMs: 5_000,
-  // A healthy follower is only a few entries behind, even under load.
+  // A healthy follower is only a few entries behind. A higher value does not raise the limit in the health check of a driver.
   maxLag: 250,
   // A failure that occurs three times has a cause that a fourth attempt will not fix.
   maxAttempts: 3,

@@ -123,7 +123,10 @@ export const acting: readonly Row[] = [
   },
 ];
 
-/** Reports the members that cannot read the marker key. In a leaderless service, only the node that is about to stop gets one. */
+/**
+ * Reports the members that cannot read the marker key that `saveSnapshot` wrote. In a leaderless service, only the node that is about to
+ * stop gets the key.
+ */
 async function unreadSentinels(subject: Subject): Promise<readonly string[]> {
   const holders = hasLeader(subject.driver.rules.traits) ? subject.nodes : subject.nodes.slice(0, 1);
   const answers = await answersOf(subject);

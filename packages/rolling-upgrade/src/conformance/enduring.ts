@@ -50,7 +50,7 @@ export const enduring: readonly Row[] = [
       const own = answers.get(victim) ?? null;
       const others = [...answers].filter(([node]) => node !== victim);
       const furthest = Math.max(...others.map(([, answer]) => answer?.appliedIndex ?? 0));
-      // Only half the lag is required: writes continue, and members are not queried at the same instant.
+      // Only half of the injected lag has to be reported, because writes continue and members are not queried at the same instant.
       const lag = furthest - (own?.appliedIndex ?? furthest);
       if (own !== null && lag < farBehind / 2)
         problems.push(`the driver reports a lag of only ${String(lag)} entries for ${victim}`);
@@ -69,7 +69,7 @@ export const enduring: readonly Row[] = [
       const outcome = await subject.driver.saveSnapshot('no-quorum', subject.nodes[0] ?? '', call);
       if (outcome.kind !== 'again')
         problems.push(`without a quorum, saveSnapshot returned "${outcome.kind}"; expected "again"`);
-      // Start them in parallel, because none becomes healthy until a majority is up.
+      // Restart the stopped members in parallel, because none becomes healthy until a majority is up.
       await Promise.all(gone.map((node) => subject.start(node)));
       await subject.wait(subject.settleMs);
       return [...problems, ...(await notWell(subject))];

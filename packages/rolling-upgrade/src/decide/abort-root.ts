@@ -21,10 +21,13 @@ const bootMs = 60_000;
 /** A member that serves gets this long (ms) to become healthy before an abort stops waiting for it. */
 const joinMs = 30_000;
 
-/** The `Watch` key that counts consecutive observations in which the member was unreachable. It cannot collide with a node name. */
+/**
+ * The key under which consecutive failed queries of a member are counted, in a map that is otherwise keyed by node name. No node can have
+ * this name.
+ */
 const silenceKey = '(silence)';
 
-/** Resets the count of failed queries that {@link abortToOldRoot} keeps. Used when another function makes the decision. */
+/** Resets the count of consecutive failed member queries. Called whenever a decision does not come from {@link abortToOldRoot}. */
 export function withoutSilences(watch: Watch): Watch {
   if (watch[silenceKey] === undefined) return watch;
   return Object.fromEntries(Object.entries(watch).filter(([key]) => key !== silenceKey));
@@ -74,7 +77,10 @@ export function isLeftToRollback(here: NodeSite): boolean {
   );
 }
 
-/** The node that is down and has reached `replace-root`. A node that was unhealthy before has no working root volume to return to. */
+/**
+ * The node that an abort must roll back: it is down and has reached the step `replace-root`. Nodes that were unhealthy before the run are
+ * excluded, because they have no working root volume to return to.
+ */
 function nodeBeingReplaced(situation: Situation): NodeSite | null {
   const { plan, progress } = situation;
   if (progress.phase.kind !== 'aborting' || plan.strategy !== 'replace-root-volume') return null;
@@ -108,7 +114,10 @@ function isKnownDown(here: NodeSite): boolean {
   return guest.service === 'stopped' || guest.crash !== undefined || guest.volume.kind === 'unmounted';
 }
 
-/** Whether the instance may still be booting into another version. With the same version, a rollback is no downgrade and need not wait. */
+/**
+ * Whether the instance may still be booting a different service version, in which case a rollback must wait. If the version is unchanged, a
+ * rollback is no downgrade and can start at once.
+ */
 function mayBeBooting(here: NodeSite): boolean {
   const { progress, subject, observation, plan, move } = here;
   const replacedAt = subjectOf(progress, subject).steps['replace-root']?.at ?? 0;

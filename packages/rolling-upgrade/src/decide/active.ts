@@ -33,7 +33,10 @@ import {
 export interface Active {
   readonly subject: Subject;
   readonly step: BoundStep | null;
-  /** `ahead`: the replacement is launched before the node's turn, and its failures halt the run only once that turn comes. */
+  /**
+   * `ahead`: the node's new instance is launched while an earlier node is still being replaced. Its failures halt the run only when this
+   * node becomes the current one.
+   */
   readonly turn: 'now' | 'ahead';
 }
 
@@ -87,7 +90,10 @@ function recoverySteps(situation: Situation): readonly Active[] | null {
   return [{ subject: node, turn: 'now', step: bind(step, nodeSite(situation, move), move) }];
 }
 
-/** The nodes that the run has taken down and not finished, except the halted ones. A wave finishes them before it halts. */
+/**
+ * The nodes of the current wave (a batch that is replaced together) that the run has taken down, except those in `halted`. The run finishes
+ * them before it halts.
+ */
 export function startedExcept(situation: Situation, halted: readonly Subject[]): readonly Active[] {
   return unfinished(situation)
     .filter(({ node, wave }) => wave !== undefined && !halted.includes(node))
@@ -115,7 +121,7 @@ function nextWave(situation: Situation, left: readonly Move[]): readonly Active[
 }
 
 /**
- * The current node, or else the first follower. The leader is determined again before every node. An unhealthy leader keeps its turn,
+ * The node to replace next: the one in progress, or else the first that is not the current leader. An unhealthy leader is not postponed,
  * because no other member may stop until it is repaired.
  */
 export function nextMove(situation: Situation, left: readonly Move[]): Move | undefined {
@@ -142,7 +148,8 @@ function whileAborting(situation: Situation): readonly Active[] {
     .filter((move) => !isLeftToRollback(nodeSite(situation, move)));
   if (begun.length > 0 && stuckAt === null) {
     if (!hasPassed(progress, opening, 'set-guard')) return [clusterEnd(situation, opening)];
-    // A new cluster is finished completely: its members become healthy only together, and no plan could complete a partial one.
+    // An abort during cluster creation still finishes every node: members become healthy only together, and no later plan could complete a
+    // partial cluster.
     return (plan.forms === 'yes' ? left : begun).flatMap((move) => whole(situation, move));
   }
   // Resolve launches with an unknown outcome first, or their instances could not be cleaned up.
@@ -217,7 +224,8 @@ function openSteps<Here extends Site>(here: Here, steps: readonly Step<Here>[]):
   const [first, ...later] = steps.filter((step) => !passed(step.name));
   if (first === undefined) return [];
   const parallel = later.filter(({ begins }) => begins !== undefined && passed(begins));
-  // Early steps come last: a rejected call ends the node's turn, so retries of the attach would delay the address move.
+  // Steps that begin early, such as the volume attach, are listed last. A rejected call skips the steps after it, so attach retries would
+  // otherwise delay the address move.
   return [first, ...parallel, ...later.filter(({ beginsEarly }) => beginsEarly?.(here) === true)];
 }
 

@@ -39,11 +39,15 @@ export function appliesTo(check: PlannedCheck, { at, node }: Occasion, situation
   const wave = own === undefined ? [] : waveOf(moves, own);
   if (wave.at(-1)?.node !== node || !wave.every((move) => replaced.includes(move))) return false;
   if (check.nodes === 'first' && replaced.length > wave.length) return false;
-  // Skip the check only after the last node, unless a data conversion follows. Results for earlier nodes are already in the journal.
+  // A check between nodes is skipped once every node is replaced, unless a data conversion follows. Its results for earlier nodes are
+  // already in the journal.
   return replaced.length < moves.length || conversion?.way === 'forth';
 }
 
-/** Whether a runner that lacks these checks of the plan must pause instead of carrying out `decision`. Pure. */
+/**
+ * Whether the run must pause instead of carrying out `decision`, because the plan requires user-defined checks (`lacking`) that this
+ * process was not configured with. Pure.
+ */
 export function needsChecks(
   lacking: readonly PlannedCheck[],
   situation: Situation,
@@ -51,7 +55,8 @@ export function needsChecks(
 ): boolean {
   const { progress } = situation;
   if (lacking.length === 0 || progress.phase.kind !== 'running') return false;
-  // Checks do not run between the nodes of a wave, so pause before stopping any node that is still up.
+  // Checks do not run between nodes that are replaced together (a wave), so a missing check pauses the run before any further node is
+  // stopped.
   if (decision.kind === 'act' && decision.step === 'take-down')
     return subjectOf(progress, decision.subject).stage === 'before';
   const isOwed = (check: PlannedCheck, occasion: Occasion): boolean =>

@@ -3,10 +3,10 @@ import { deadlinesOf } from '../model/settings.js';
 import type { StepName } from '../model/step-name.js';
 import type { Situation } from './site.js';
 
-/** A runner that finds a deadline expired gets this long (ms) to connect and observe. */
+/** A process that resumes a run after a step's deadline has expired gets this long (ms) to connect and observe before the run halts. */
 const graceMs = 60_000;
 
-/** These steps take hours and advance only while a runner drives them, so each runner gets the whole deadline. */
+/** The data conversion steps can take hours and advance only while Moult is running, so their deadline restarts whenever a run is resumed. */
 const drivenSteps: ReadonlySet<StepName> = new Set<StepName>([
   'check-data',
   'convert-data',
@@ -23,13 +23,16 @@ export function isOverdue(
   const { settings } = plan;
   const deadlineMs = deadlinesOf(settings)[step];
   const waitedMs = observation.at - Math.max(state.at, calledAt(state, progress), progress.resumedAt ?? 0);
-  // The bake time starts again with each runner.
+  // The bake time restarts when a run is resumed, so the health check step (`prove`) needs that much longer.
   const neededMs = graceMs + (step === 'prove' ? settings.canaryBakeMs : 0);
   const leastMs = drivenSteps.has(step) ? deadlineMs : Math.min(deadlineMs, neededMs);
   return waitedMs > deadlineMs && observation.at - progress.attachedAt > leastMs;
 }
 
-/** When the step's call returned. If it has not, when the runner that retries it took over the run. 0 if the step makes no call. */
+/**
+ * The time at which the step's call returned, or at which the current process took over the run if it has to retry the call. 0 if the step
+ * has made no call.
+ */
 function calledAt(state: StepState, { attachedAt }: Progress): number {
   if (state.kind === 'intended') return Math.max(state.answeredAt ?? 0, attachedAt);
   return state.kind === 'acted' ? (state.answeredAt ?? 0) : 0;

@@ -8,13 +8,13 @@ import { haltFor } from './halt-for.js';
 import { isSafePoint } from './safe-point.js';
 import { nodesOut, type Situation } from './site.js';
 
-/** The input of `decide`: the situation, the counts of consecutive passes, and the operator's stop request. */
+/** The input of `decide`: the plan, progress and latest observation, the counts of consecutive healthy observations, and any stop request. */
 export interface DecideInput extends Situation {
   readonly watch: Watch;
   readonly wish: StopWish;
   /** In a wave: halts that are not recorded yet, because the wave's other nodes are finished first. */
   readonly heldHalts?: readonly Halt[];
-  /** In a wave: the nodes whose call has to be repeated, and that wait until the others have had their turn. */
+  /** When several nodes are replaced together: those whose call must be retried. They wait until the other nodes have had a chance to act. */
   readonly yielded?: ReadonlySet<Subject>;
 }
 
@@ -56,7 +56,8 @@ function firstDecision(input: DecideInput, subjects: readonly Active[]): Decided
     watch = decided.watch;
     const { decision } = decided;
     if (decision.kind === 'wait') waits.push(...decision.waits);
-    // A failure of a replacement that was launched ahead never halts the current node. It is reported when its own turn comes.
+    // If an instance that was launched early for a later node fails, the current node continues. The run halts only when it reaches that
+    // later node.
     else if (decision.kind === 'halt' && subject.turn === 'ahead' && hasCurrentNode)
       waits.push(deferredHalt(decision));
     else return decided;

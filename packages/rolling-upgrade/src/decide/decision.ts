@@ -31,7 +31,7 @@ export type Decision =
       readonly step: StepName;
       readonly attempt: number;
       readonly because: string;
-      /** The cloud rejected the kept root volume of a rollback plan: the step is retried with its snapshot. */
+      /** Set if EC2 refused to reattach the old root volume during a rollback, so that the step is retried with that volume's snapshot. */
       readonly retry?: 'by-snapshot';
     }
   | { readonly kind: 'wait'; readonly waits: readonly Wait[] }
@@ -59,7 +59,7 @@ export interface Streak {
  */
 export type Watch = Readonly<Record<Subject, Streak>>;
 
-/** A decision, and the updated streaks to pass to the next call. */
+/** A decision, and the updated counts of consecutive successful observations to pass to the next `decide` call. */
 export interface Decided {
   readonly decision: Decision;
   readonly watch: Watch;

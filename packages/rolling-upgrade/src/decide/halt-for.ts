@@ -30,7 +30,8 @@ function nextCommands(situation: Situation, { subject, step }: Stuck): readonly 
     command: 'resume',
     when: 'once the cause is fixed: the run resumes where it stopped',
   };
-  // A member whose conversion fails reverts its data by itself, so that step may be aborted.
+  // Do not suggest an abort while the data is half converted, except in `convert-data`: a member whose conversion fails reverts its data by
+  // itself.
   const half = halfConverted(situation);
   if (step !== 'convert-data' && half !== null)
     return subject === half ? [resume] : [resume, abortWithout(subject)];
@@ -48,7 +49,7 @@ function nextCommands(situation: Situation, { subject, step }: Stuck): readonly 
   if (stage === 'proven' && root?.course === 'back')
     return [{ ...resume, when: `once the cause is fixed: ${subject} gets the new root volume again` }, abort];
   const isCanary = plan.moves.some((move) => move.canary && move.node === subject);
-  // Resuming with a bad image would halt again, so suggest a rollback first. That does not apply to a rollback or a new cluster.
+  // If an upgrade halts while its first node tests the image, suggest a rollback first: resuming with a bad image would halt again.
   const isOnTrial = isCanary && trialSteps.has(step) && plan.forms === 'no' && plan.intent === 'upgrade';
   return isOnTrial ? [rollback, resume, abort] : [resume, abort, rollback];
 }

@@ -1,12 +1,15 @@
 import { subjectOf } from '../journal/progress.js';
 import { nodesOut, type Situation } from './site.js';
 
-/** The first polling interval while a node is down (ms). An observation itself takes several times as long. */
+/**
+ * The first polling interval while a node is down (ms). It adds little delay, because one observation of the cluster takes several times as
+ * long.
+ */
 const firstMs = 100;
 
 /**
- * Caps the first `pauses` polling intervals of a detach at `mostMs`. A detach takes seconds and blocks all progress, whereas the instance
- * performs the steps after the attach by itself.
+ * During a volume detach, the first `pauses` polling intervals are capped at `mostMs`, because nothing can progress until the detach is
+ * noticed. Later steps need no cap: the instance performs them by itself.
  */
 const detaching = { pauses: 30, mostMs: 200 };
 

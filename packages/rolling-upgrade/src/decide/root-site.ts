@@ -33,7 +33,8 @@ export function emptyStartOf(here: NodeSite): string | null {
   const { root, stage } = subjectOf(here.progress, here.subject);
   // Ignore the old root volume, where the service may have run without its data volume long before this run.
   const isNewRoot = root?.course === 'forth' && root.now !== null;
-  // Ignore a node that has passed its health gates: an earlier version of Moult may have accepted it, and its member has served since.
+  // A start without data is ignored once the node has passed its health checks: an earlier version of Moult may have accepted it, and its
+  // member has served since.
   return isNewRoot && stage === 'out' ? (rootGuest(here)?.emptyStart ?? null) : null;
 }
 

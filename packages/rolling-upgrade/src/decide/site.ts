@@ -13,7 +13,7 @@ export interface Situation {
   readonly plan: Plan;
   readonly progress: Progress;
   readonly observation: Observation;
-  /** The steps (see `keyOf`) whose call was made after this observation, which therefore cannot show their results. */
+  /** The steps (as `keyOf` keys) whose call was made after `observation` was taken, so that it cannot show their results yet. */
   readonly called?: ReadonlySet<string>;
   /**
    * The service's downgrade rules. If omitted, a node is never rolled back to its old root volume after another version has written to its
@@ -119,7 +119,7 @@ export function nodesInHand({ subjects }: Progress): ReadonlySet<string> {
   return new Set(begun.map(([subject]) => subject));
 }
 
-/** How many waiting nodes are observed before their turn: the next one, and the one after it in case the next is the leader. */
+/** How many upcoming nodes each observation also covers: the next one, and the one after it in case the next is the leader and is postponed. */
 const shownAhead = 2;
 
 /**
@@ -186,7 +186,10 @@ export function excused({ plan, progress }: Situation): ReadonlySet<string> {
   return new Set([...[...waiting, ...inWave].map((move) => move.node), ...(plan.excused ?? [])]);
 }
 
-/** The journal subject under which a repeated step is recorded: the opening phase for `set-guard`, otherwise the current node or phase. */
+/**
+ * The node or run phase under which the journal records a repeated step. `set-guard` applies to the whole cluster, so it always belongs to
+ * the opening phase.
+ */
 export function ownerOf(step: StepName, here: Subject): Subject {
   return step === 'set-guard' ? opening : here;
 }

@@ -50,7 +50,10 @@ export const strategies: Readonly<Record<StrategyName, readonly Step<NodeSite>[]
   ],
 };
 
-/** Lets a step run in parallel from `after` on. The address and the volume move independently, and each takes seconds. */
+/**
+ * Lets `step` start as soon as the step `after` has passed, in parallel with those in between. This saves seconds, because the address and
+ * the volume can move independently.
+ */
 function beginning(after: StepName, step: Step<NodeSite>): Step<NodeSite> {
   return { ...step, begins: after };
 }
@@ -69,7 +72,7 @@ export function backTo(step: StepName): Step<NodeSite> {
   return { ...startService, before: [], act: () => null, after: [gone] };
 }
 
-/** The first step of `swap` that may not run before the node's turn. */
+/** Under `swap`, the next node's steps before this one (launch and self-test) may run while the current node is still being replaced. */
 export const aheadUntil = 'save-snapshot';
 
 /** The cluster-wide steps before the first node. */

@@ -21,7 +21,7 @@ export function checked(
 
 /** Updates the state of the checks for an entry that is not a check result. */
 export function checksAfter(progress: Progress, { fact, by, at }: Entry): Progress {
-  // Discard results for nodes that have not started, because they may be hours old when another runner continues.
+  // When a process takes over the run, discard the results of checks before a node or a conversion, because they may be hours old.
   if (fact.kind === 'runner-attached') {
     const stops =
       progress.phase.kind === 'halted' || progress.phase.kind === 'paused' ? [] : (['run-halt'] as const);
@@ -48,7 +48,7 @@ function withState(progress: Progress, check: CheckId, state: CheckState): Progr
   return { ...progress, checks: { ...progress.checks, [checkKey(check)]: state } };
 }
 
-/** Discards the check results at these points. A pause or resume is kept until the check that caused the pause has run again. */
+/** Discards the results of the checks that run at `points`. The results `paused` and `resumed` are kept until their check has run again. */
 function without(progress: Progress, points: readonly CheckPoint[]): Progress {
   if (progress.checks === undefined) return progress;
   const kept = Object.entries(progress.checks).filter(

@@ -27,7 +27,10 @@ export type Effect =
       readonly instance: string;
       readonly volume: string;
       readonly root?: string;
-      /** The call does not wait for the service to end, so that the nodes of a wave stop in parallel. It is repeated until it is done. */
+      /**
+       * Makes the call return without waiting for the service to stop, so that several nodes can stop in parallel. The call is repeated
+       * until the service has stopped.
+       */
       readonly background?: true;
     }
   | { readonly kind: 'stop-instance'; readonly instance: string }

@@ -19,7 +19,10 @@ export type Fact =
   | ({ readonly kind: 'effect-done'; readonly attempt: number; readonly result: Result } & At)
   /** `result`: data observed when the step passed, which later steps and runs need. */
   | ({ readonly kind: 'step-passed'; readonly says: string; readonly result?: Result } & At)
-  /** `retry`: `replace-root` is repeated with the plan's snapshot, instead of rolling the node back. */
+  /**
+   * A step must be repeated. With `retry`, the root volume replacement is retried from the snapshot that the plan names, instead of rolling
+   * the node back.
+   */
   | ({
       readonly kind: 'step-reopened';
       readonly attempt: number;
@@ -27,7 +30,10 @@ export type Fact =
       readonly retry?: 'by-snapshot';
     } & At)
   | { readonly kind: 'halted'; readonly halt: Halt }
-  /** The result of a check, if it differs from the previous one. Only notifications are `failed`; other checks pause the run. */
+  /**
+   * A user-defined check returned a different result than before. Only a notification can be `failed`: any other failing check pauses the
+   * run.
+   */
   | {
       readonly kind: 'checked';
       readonly check: CheckId;

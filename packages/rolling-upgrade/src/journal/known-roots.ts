@@ -17,7 +17,7 @@ export function knownRoots(progress: Progress): readonly KnownRoot[] {
   const all = [...plan.moves.flatMap((move) => rootsOf(progress, plan, move)), ...(plan.roots ?? [])];
   return [...groupBy(all, ({ node }) => node)].flatMap(([node, roots]) => {
     const distinct = roots.filter(({ volume }, at) => roots.findIndex((one) => one.volume === volume) === at);
-    // A partly replaced node may still have volumes to delete.
+    // Keep every record of an unfinished node, because its old root volumes may still have to be deleted.
     const isDone = hasPassed(progress, node, 'retire-old');
     return isDone ? distinct.slice(0, remembered) : distinct;
   });

@@ -29,7 +29,7 @@ export interface SubjectProgress {
   readonly attempts: Readonly<Partial<Record<StepName, number>>>;
   /** The attempts made before the last resume, which do not count against the limit. */
   readonly forgiven: Readonly<Partial<Record<StepName, number>>>;
-  /** The first effect of each reopened step. It records the settings from before the run changed them. */
+  /** The first call of each step that had to be repeated. For `set-guard`, it holds the service's settings from before the run changed them. */
   readonly first: Readonly<Partial<Record<StepName, Effect>>>;
   /** Present only while or after the node's root volume is replaced. */
   readonly root?: RootProgress;
@@ -43,7 +43,10 @@ export type Phase =
   | { readonly kind: 'aborting'; readonly because: string; readonly after: Halt | null }
   | { readonly kind: 'finished'; readonly outcome: 'done' | 'aborted'; readonly left: readonly string[] };
 
-/** The last journaled state of a check. After `resumed`, `by` and `says` are the operator and the reason. */
+/**
+ * The last journaled state of a user-defined check. If an operator resumed the run after it, `by` is the operator and `says` is their
+ * reason.
+ */
 export interface CheckState {
   readonly point: CheckPoint;
   readonly result: 'continue' | 'wait' | 'failed' | 'paused' | 'resumed';

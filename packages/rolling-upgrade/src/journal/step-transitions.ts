@@ -78,8 +78,8 @@ function phaseAfterReopening({ phase }: Progress, step: StepName): Progress['pha
 }
 
 /**
- * Repeating a step before `prove` invalidates the health check; repeating a later one does not. A node that was rolled back to its old root
- * volume is healthy, and starts over.
+ * A node's stage after one of its steps is reset. A verified node counts as down again, unless the step comes after the health check
+ * (`prove`). A node that was rolled back to its old root volume is healthy, and starts over.
  */
 function stageAfterReopening({ stage, root, steps }: SubjectProgress, step: StepName): Stage {
   const names = Object.keys(steps);

@@ -10,7 +10,10 @@ export interface GroupTally {
   readonly needs: number;
 }
 
-/** The group of `node` with the smallest margin without it. `isUp` says which other members count. Null if it is in no group. */
+/**
+ * Of the replica groups that contain `node`, the one with the fewest spare members if `node` stops. `isUp` says which other members count.
+ * Null if it is in no group.
+ */
 export function weakestGroup(
   groups: readonly ReplicaGroup[],
   node: string,
@@ -37,8 +40,8 @@ export function describeTally({ group, left, of, needs }: GroupTally): string {
 }
 
 /**
- * The nodes among `names` that are healthy, and that every healthy one among them sees up. A node sees itself up before its peers do, and a
- * peer sends no request to a node that it considers down.
+ * The nodes in `names` that are healthy and that all their healthy peers report as up. A node's own report is not enough: it sees itself up
+ * before its peers do, and they send it no requests until then.
  */
 export function seenUp(
   observation: Observation,

@@ -23,7 +23,7 @@ export interface CloudSeen {
   readonly snapshots: readonly VolumeSnapshotSeen[];
   /** When the credentials in use expire, or `never`. */
   readonly credentialsEnd: Instant | 'never';
-  /** The observation of the `Roots` port. Present only under `replace-root-volume`. */
+  /** The state of the root volumes and their replacement tasks. Present only under the strategy `replace-root-volume`. */
   readonly roots?: RootsSeen;
 }
 
@@ -161,7 +161,7 @@ export interface ServiceSeen {
   readonly members: readonly MemberSeen[];
   readonly guard: GuardSeen;
   readonly unsafe: readonly UnsafeSetting[];
-  /** Which nodes hold the same data. A service without a leader must report them; while it cannot, no node is taken down. */
+  /** The groups of nodes that hold the same data. Required for a leaderless service: while they are missing, no node is taken down. */
   readonly groups?: readonly ReplicaGroup[];
   /** Cluster-wide operations that must finish before a node is stopped or counts as healthy again, such as `a repair runs on kv-2`. */
   readonly waitsFor?: readonly string[];
@@ -226,7 +226,10 @@ export interface MemberAnswer {
   readonly appliedIndex?: number;
   /** Whether this member's own copy of the data has the marker key that was written before the replacement. */
   readonly sentinel: 'readable' | 'missing' | 'unread';
-  /** The hash of the plan that wrote this member's marker key, if the driver cannot tell by itself whether the key is the latest. */
+  /**
+   * The hash of the plan that wrote the marker key (`sentinel`) on this member. Set by drivers that cannot tell whether the key is the
+   * latest one.
+   */
   readonly sentinelOf?: string;
   /** A digest of the replicated data at a revision that all members have. Equal digests mean equal data. */
   readonly digest?: string;

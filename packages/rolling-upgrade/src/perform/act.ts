@@ -28,7 +28,7 @@ export type Acted =
   /** The operator requested an immediate stop before the call was made. */
   | { readonly kind: 'stopped' };
 
-/** The decision to carry out. The stop signal is checked last, right before the call. */
+/** A decision to carry out, with its plan and the operator's stop signal, which is checked right before the call. */
 interface What {
   readonly plan: Plan;
   readonly acceptedAt: number;
@@ -60,8 +60,8 @@ export async function act(ports: Ports, held: Held, what: What): Promise<Acted> 
   const because = outcome.kind === 'refused' ? outcome.because : '';
   const refused = (progress: Progress, observation: Observation): AfterRefusal => {
     const situation = { plan, progress, observation };
-    // The node is down, so a refused replacement rolls it back instead of halting. If the old volume itself is rejected, the next attempt
-    // uses its snapshot.
+    // The node is down, so if EC2 refuses the root volume replacement, roll the node back instead of halting. If EC2 refuses to reattach
+    // the old root volume, the next attempt uses its snapshot.
     const { effect } = decision;
     const isByVolume = effect.kind === 'replace-root' && effect.by.kind === 'volume';
     const isForth = subjectOf(progress, subject).root?.course === 'forth';

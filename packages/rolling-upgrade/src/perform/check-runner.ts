@@ -16,7 +16,7 @@ export type CheckStep = Fact | 'wait' | 'clear';
 
 type Context = Pick<CheckEvent, 'end' | 'plan' | 'progress'>;
 
-/** A check that applies now. */
+/** A user-defined check that is due at the current point of the run. */
 interface Due {
   readonly id: CheckId;
   readonly check: Check;
@@ -42,7 +42,10 @@ export class CheckRunner {
   readonly #clock: Clock;
   /** When each check last finished, by key. */
   readonly #finishedAt = new Map<string, number>();
-  /** The checks that have passed in the current round. Their results expire together, or one would expire while the next slow check runs. */
+  /**
+   * The checks that have passed in the current pass through the due checks. Their results expire together; otherwise one could expire while
+   * the next slow check runs.
+   */
   readonly #round = new Set<string>();
   readonly #skipped = new Set<string>();
   #execution: Execution | null = null;
@@ -105,7 +108,7 @@ export class CheckRunner {
   }
 
   /**
-   * The checks that are due at a point, according to the plan. `run-end` notifications need no entry in the plan, so that repairs and
+   * The checks that the plan schedules for this point of the run. `run-end` notifications need no entry in the plan, so that repairs and
    * rollbacks send them too.
    */
   #dueOn(occasion: Occasion, situation: Situation): readonly Due[] {
@@ -124,7 +127,7 @@ export class CheckRunner {
     const result = this.#poll(next, context);
     if (result === null) return 'wait';
     const fact = this.#factOf(next, result, context);
-    // Only changes are journaled, so that a check can be repeated for hours.
+    // Journal a check's result only when it changes, so that a check that is repeated for hours does not flood the journal.
     const isChange =
       fact.kind !== 'checked' || fact.result !== checkStateOf(context.progress, next.id)?.result;
     if (isChange || fact.result === 'wait') this.#round.clear();

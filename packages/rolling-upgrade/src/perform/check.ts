@@ -14,7 +14,7 @@ export interface CheckEvent {
   readonly now: number;
   /** How the run stopped or is about to end. Only at `run-halt` and `run-end`. */
   readonly end?: RunEnd;
-  /** Present if this check paused the run here, and an operator has resumed it. */
+  /** Present if this check paused the run at this same point earlier, and an operator has resumed the run since. */
   readonly resumed?: { readonly by: string; readonly because: string };
 }
 
@@ -35,7 +35,10 @@ export interface RunningCheck {
   cancel(): void;
 }
 
-/** A condition outside the cluster, or a notification. It may run more than once for the same event. Times are milliseconds. */
+/**
+ * A user-defined check: a condition outside the cluster that a run waits for, or a notification. It may run more than once for the same
+ * event. Times are milliseconds.
+ */
 export interface Check extends PlannedCheck {
   /** The timeout of one execution. */
   readonly deadlineMs: number;

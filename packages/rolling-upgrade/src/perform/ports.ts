@@ -37,8 +37,8 @@ export interface Attachments {
 }
 
 /**
- * The port for operations inside an instance. An effect with `root` targets an image that was not built for this package: its service may
- * have started by itself, on an empty directory if the data volume was not mounted.
+ * The operations inside an instance. A call with `root` set targets an image that was not built for Moult: its service may have started by
+ * itself, on an empty directory if the data volume was not mounted.
  */
 export interface Guests {
   /**

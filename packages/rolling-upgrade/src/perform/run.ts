@@ -184,11 +184,11 @@ class Run {
   async *#recordDecided(fact: Fact): AsyncGenerator<RunEvent, RunEnd | 'again' | 'goes-on'> {
     const before = this.#recorder.progress.next;
     const end = yield* this.#record(fact);
-    // If another writer came first, the decision may be outdated.
+    // If another process appended to the journal meanwhile, observe again: the next decision could be outdated.
     return end === 'again' && this.#recorder.progress.next === before + 1 ? 'goes-on' : end;
   }
 
-  /** Returns `goes-on` if the call was made and independent steps may still be decided on the same observation. */
+  /** Journals and makes a call. Returns `goes-on` if other steps may still be decided without a new observation. */
   async *#act(
     decision: Decision & { kind: 'act' },
     { observation, called }: { readonly observation: Observation; readonly called: Set<string> },
@@ -207,7 +207,7 @@ class Run {
       if (intended.kind === 'overtaken') return { kind: 'overtaken', by: intended.by };
       if (intended.kind === 'moved') return 'again';
       yield { kind: 'recorded', entry: intended.entry };
-      // The next cycle finds the call journaled without an outcome and makes it, exactly as a resumed run would.
+      // Observe once more before a risky call. The next cycle finds it journaled without an outcome and makes it, as a resumed run would.
       if (decision.acts === 'on-a-fresh-look') return 'again';
     }
     const { stop } = this.#request;

@@ -149,7 +149,7 @@ function beyondTolerance({ states, observation, rules }: Request): readonly Refu
 function zoneLost({ states, only, observation, rules }: Request): readonly Refusal[] {
   // An aborted wave leaves several nodes of one zone unhealthy, and a plan must be able to bring them back.
   if (usesGroups({ rules, observation })) return [];
-  // Naming nodes explicitly overrides the zone check.
+  // If the operator named the nodes to replace, several unhealthy nodes in one zone do not block the plan.
   if (only !== undefined) return [];
   const zones = groupBy(
     states.filter((state) => state.health === 'unhealthy'),

@@ -4,7 +4,7 @@ import type { Conversion, Intent } from './plan.js';
 import type { Ruling, ServiceRules } from './service-rules.js';
 import type { NodeState } from './situation.js';
 
-/** The input of the upgrade path rules. */
+/** The input for deciding whether a member can be upgraded to the planned version. */
 interface Asked {
   readonly release: Release;
   readonly rules: ServiceRules;

@@ -5,7 +5,10 @@ import type { NodeSpec } from '../model/release.js';
 /** How a node has lost the data of its member. */
 export type DataLoss = 'volume-missing' | 'volume-blank' | 'volume-restored' | 'directory-empty';
 
-/** Whether all volumes are tagged as part of a cluster whose initial creation has not finished. A replacement for a lost volume never is. */
+/**
+ * Whether the cluster's initial creation is unfinished, according to a tag on all its volumes. A volume that replaces a lost one never has
+ * that tag.
+ */
 export function isFounding(nodes: readonly NodeSpec[], { cloud }: Observation): boolean {
   return nodes.every(({ volume }) => byId(cloud.volumes).get(volume)?.founding === true);
 }

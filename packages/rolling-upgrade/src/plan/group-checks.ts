@@ -24,7 +24,7 @@ export function groupsTooSmall(request: Request): readonly Refusal[] {
     (state) =>
       isSelected(request, state) && state.health !== 'absent' && !(state.isDown && only !== undefined),
   );
-  // Unhealthy nodes are replaced first, so they are back when a healthy one stops.
+  // The plan replaces unhealthy nodes first, so they count as available by the time a healthy node is stopped.
   const healed = new Set(
     states
       .filter((one) => isSelected(request, one) && one.health === 'unhealthy')

@@ -24,7 +24,7 @@ export interface PlanRequest {
   readonly release: Release;
   readonly observation: Observation;
   readonly rules: ServiceRules;
-  /** The settings that the previous run left to be restored (`guardLeft` of its progress), if any. */
+  /** The service's original settings, if an aborted run left automatic member removal disabled (`guardLeft` of its progress). */
   readonly guardLeft?: Plan['guardLeft'] | null;
   /** The root volumes that the previous run recorded (`knownRoots` of its progress), if any. */
   readonly roots?: readonly KnownRoot[];
@@ -64,7 +64,8 @@ export function planUpgrade(request: PlanRequest): Planned {
   const conversion = isWhole ? conversionOf(request, states) : null;
   // If an abort left automatic member removal disabled, a plan is needed to restore it, even if every node is up to date.
   const isIdle = moves.length === 0 && conversion === null && request.guardLeft == null;
-  // Unsafe settings matter only if nodes are replaced. After a conversion, for example, the archive may still need to be reconfigured.
+  // Unsafe settings block only a plan that changes something. An up-to-date cluster may have one, such as an archive that still needs
+  // reconfiguring after a conversion.
   if (refusals.some(({ kind }) => !isIdle || kind !== 'unsafe-setting')) return { kind: 'refused', refusals };
   if (isIdle) return idle(skipped, refusals, cautions);
   const { cluster, image, template, serviceVersion, strategy, nodes, settings } = release;
@@ -162,7 +163,7 @@ function checksOf(
   const isRepair =
     forms === 'yes' || (!converts && moves.length > 0 && skipped.length > 0 && moves.every(isDown));
   if (intent !== 'upgrade' || isRepair || given.length === 0) return {};
-  // Copied field by field, because a runner's checks also have functions and limits.
+  // Copy only the data fields, because the given checks also carry functions and time limits that do not belong in a stored plan.
   return {
     checks: given.map(({ name, at, says, nodes, rollback }) => ({
       name,

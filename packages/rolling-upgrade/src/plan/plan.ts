@@ -102,7 +102,10 @@ export interface Plan {
   readonly nodes: readonly NodeSpec[];
   /** `yes`: no cluster exists yet, so there is no quorum to protect and all nodes start in parallel. */
   readonly forms: 'yes' | 'no';
-  /** Present with `forms: 'yes'` if other members may be running. `creation`: the nodes bootstrap the cluster. `members`: they rejoin it. */
+  /**
+   * Set if all nodes start in parallel (`forms: 'yes'`) although some members may already run. `creation`: the nodes bootstrap the cluster.
+   * `members`: they rejoin it.
+   */
   readonly restart?: 'creation' | 'members';
   /** Unhealthy nodes that the plan does not replace. Health gates ignore them. */
   readonly excused?: readonly string[];

@@ -33,7 +33,7 @@ export type Refusal =
       readonly kind: 'too-many-at-once';
       readonly asked: number;
       readonly allowed: number;
-      /** Present if the strategy imposes the limit, rather than the service. */
+      /** The strategy's name, if it is the strategy and not the service that limits how many nodes may be down at once. */
       readonly strategy?: string;
     }
   | (GroupTally & {
@@ -52,7 +52,7 @@ export type Refusal =
       readonly kind: 'bake-too-short';
       readonly bakeMs: number;
       readonly neededMs: number;
-      /** Present if the service sets the minimum itself. */
+      /** The service's name, if the service sets its own minimum bake time. */
       readonly service?: string;
     }
   | {

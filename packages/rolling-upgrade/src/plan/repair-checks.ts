@@ -6,7 +6,7 @@ import type { ServiceRules } from './service-rules.js';
 
 /** Refuses to give a new instance to a member that has lost its data: that would not help, and it must not vote under its old identity. */
 export function dataLost(request: RepairRequest): readonly Refusal[] {
-  // The volumes of adopted clusters do not have Moult's tags.
+  // Skip adopted clusters (`replace-root-volume`): their volumes lack the tags from which Moult detects data loss.
   if (request.only !== undefined || request.release.strategy === 'replace-root-volume') return [];
   return request.states.flatMap(({ spec, lost }): readonly Refusal[] =>
     lost === null || lost === 'volume-missing' ? [] : [{ kind: 'data-lost', node: spec.name, loss: lost }],

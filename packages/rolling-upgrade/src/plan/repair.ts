@@ -36,7 +36,7 @@ export function isRebuilt(request: Pick<RepairRequest, 'only'>, state: NodeState
   return only.rebuild || state.lost !== null || state.history === 'blank';
 }
 
-/** Decides one node's move in a plan for named nodes. */
+/** Decides whether and how one node is replaced, when the operator has named the nodes to replace. */
 export function planSelectedNode(request: RepairRequest, state: NodeState, traits: ServiceTraits): Fate {
   const { spec, health, role, instance, lost, isDown } = state;
   if (!isSelected(request, state)) return { kind: 'skip', node: spec.name, because: 'it was not named' };

@@ -34,7 +34,7 @@ export function rootOf(
   if (seen === undefined) return undefined;
   const known = roots.filter(({ node }) => node === instance.node);
   const own = known.find(({ volume }) => volume === seen.volume);
-  // Without a record, Moult has replaced nothing yet, so the image id that the cloud reports is still accurate.
+  // If Moult has no record of this node's root volumes, it has never replaced one, so the image id that EC2 reports is still accurate.
   return { volume: seen.volume, image: known.length === 0 ? instance.image : (own?.image ?? null) };
 }
 
@@ -117,7 +117,8 @@ function obstacle(
   if (state.root === undefined) return `the root volume of ${instance.id} was not seen`;
   if (needsId && health === 'healthy' && member === null)
     return 'its member does not report its id, so another member in its place would go unnoticed';
-  // The data was on its volume before the first replacement, so data elsewhere now means a missing mount, which a new root volume may fix.
+  // Moult verified the data's location before the node's first root volume replacement. Data elsewhere now means a missing mount, which a
+  // new root volume may fix, so the plan is allowed.
   const wasInPlace = roots.some(({ node }) => node === spec.name);
   return wasInPlace ? null : dataElsewhere(spec, observation, instance);
 }

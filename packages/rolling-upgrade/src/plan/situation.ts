@@ -86,7 +86,7 @@ function healthOf(
   volume: { readonly history: 'blank' | 'initialised' } | undefined,
 ): NodeState['health'] {
   if (healthy) return 'healthy';
-  // A node with a blank volume and no instance never existed. Any other node did, and is down.
+  // A node with a blank volume and no instance has never been created (`absent`). Any other node that is not healthy has failed.
   return hasInstance || volume?.history === 'initialised' ? 'unhealthy' : 'absent';
 }
 

@@ -60,7 +60,10 @@ export function credentialsWarnings(end: Instant | 'never', now: Instant): reado
   return [`The AWS credentials ${left}: renew them before an upgrade, which takes up to an hour.`];
 }
 
-/** Stop protection is listed first, because the strategy `replace` runs into it before the node is down. */
+/**
+ * Warns about an instance's stop and termination protection. Stop protection is listed first, because the strategy `replace` halts on it
+ * first, while the node is still up.
+ */
 function protectionWarnings({ id, node, protection, stopProtection }: InstanceSeen): readonly string[] {
   const kinds = [
     ...(stopProtection === 'on' ? ['being stopped or terminated'] : []),

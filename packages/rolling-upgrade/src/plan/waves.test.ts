@@ -84,7 +84,7 @@ describe('waves', () => {
   });
 
   test('keep two replicas of one group apart, even within a zone', async () => {
-    // The ring closes between kv-8 and kv-1, so kv-8 and kv-2 share a group.
+    // The ring wraps around from kv-8 to kv-1, so kv-8 and kv-2 hold replicas of the same data and cannot be replaced together.
     const plan = await new Scenario(ringOf(8)).mustPlan('upgrade', '2');
     expect(wavesOf(plan)).toEqual(['1', '4 7', '2 5', '8', '3 6']);
   });

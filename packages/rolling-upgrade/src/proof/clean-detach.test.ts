@@ -40,7 +40,7 @@ interface Stopped extends Situation {
   readonly decideAfter: (change: (seen: Writable<Observation>) => void) => Decision;
 }
 
-/** Stops an upgrade at a journal entry of the first node, appends further facts, and returns the situation. */
+/** Stops an upgrade at a journal entry of the first node, appends further entries, and returns the plan, progress and observation. */
 async function stoppedAt(fact: string, appended: readonly Fact[] = []): Promise<Stopped> {
   const scenario = slowDetach();
   const plan = await scenario.mustPlan('upgrade', '2');
@@ -62,7 +62,7 @@ async function stoppedAt(fact: string, appended: readonly Fact[] = []): Promise<
   const observation = await scenario.observe();
   const decideAfter = (change: (seen: Writable<Observation>) => void): Decision => {
     const seen = structuredClone(observation) as Writable<Observation>;
-    // Hide the moved address, so that its step only waits.
+    // Hide the moved address from the observation, so that the address step keeps waiting and another step makes the decision.
     for (const { answer } of seen.guests) if (answer.kind === 'answered') answer.addresses = [];
     change(seen);
     return decide({ plan, progress, observation: seen, watch: {}, wish: 'none' }).decision;

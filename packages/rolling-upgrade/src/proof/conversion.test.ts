@@ -28,7 +28,7 @@ async function snapshotOfLeftData(scenario: Scenario): Promise<'at rest' | 'none
     ({ name }) => order?.kind === 'convert-data' && name === order.node,
   )?.volume;
   const isFollower = order?.kind === 'convert-data' && order.then.length === 0 && order.act !== 'convert';
-  // Otherwise the cloud would return the older snapshot from the node's replacement.
+  // Without `per: 'attempt'`, the cloud would return the older snapshot that was taken when the node was replaced.
   const isNew = snapshot.per === 'attempt';
   return isFollower && isNew && snapshot.volume === volume ? 'at rest' : 'too early';
 }

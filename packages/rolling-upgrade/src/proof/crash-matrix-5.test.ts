@@ -1,6 +1,6 @@
 import { crashMatrix } from '../test-support/crash-matrix.js';
 
-// With five nodes, every eighth kill point is tested. The three-node matrix and the campaign test all of them.
+// With five nodes, the upgrade is killed only at every eighth I/O call. The three-node test and the long-running campaign cover every call.
 const every = 8;
 const first = Number(process.env['SEED'] ?? 1);
 console.log(`kills at every ${String(every)}th touch: SEED=${String(first)}`);

@@ -32,7 +32,7 @@ for (const strategy of strategyNames) {
     ]);
     expect(service.term - termBefore).toBe(1);
     expect(service.leader).not.toBe(led);
-    // The quorum was sampled on every tick, and `wrongAfter` includes any violation.
+    // Make sure that the quorum was sampled throughout the upgrade, so that the next assertion would report any loss of it.
     expect(sampler.samples - samplesBefore).toBeGreaterThan(60);
     expect(wrongAfter({ scenario, plan })).toEqual([]);
     expect(scenario.world.effects.get('hand-over')).toBeUndefined();

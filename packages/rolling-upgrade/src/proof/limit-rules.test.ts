@@ -84,7 +84,7 @@ describe('a run has limits', () => {
       return Promise.reject(new Error('a dropped packet'));
     };
     await scenario.runOnce(plan, hands, (event) => {
-      // A `prove` step that waits for no gate is in its bake time.
+      // The health check step (`prove`) is in its bake time when it waits although no condition is unmet.
       if (event.kind === 'waiting' && event.waits.some((one) => one.step === 'prove' && one.for.length === 0))
         bakingSince = Math.min(bakingSince, event.at);
       if (passed(event, 'prove') && provedAt === 0) provedAt = scenario.world.time.now;

@@ -82,7 +82,7 @@ test('if no instance can be launched for it, the run can be aborted once another
   expect((await versions(scenario)).filter((version) => version === '2')).toHaveLength(2);
 });
 
-/** Shortens the deadline to ten minutes, because the default of twelve hours takes seconds to simulate. */
+/** A scenario with a ten-minute deadline for `restore-data`, because the default of twelve hours takes seconds to simulate. */
 function impatient(): Scenario {
   const settings = {
     ...setup.settings,
@@ -112,7 +112,8 @@ test('in a rollback, the other members proceed although the instance that got th
   expect(new Set(told).size).toBe(3);
 });
 
-// Safety rule: the leader has already switched back, and accepts no writes until a standby follows it.
+// Safety rule: in a rollback the leader returns to the old data first, and accepts no writes until a standby does too. A lost standby must
+// not delay the other one.
 test.each([
   ['terminate', 'before its turn'],
   ['terminate', 'while it goes back'],

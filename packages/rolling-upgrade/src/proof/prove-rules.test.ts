@@ -5,7 +5,7 @@ import { atStep, longWatched, says, silence, type Writable } from '../test-suppo
 
 type Change = (seen: Writable<Observation>) => void;
 
-/** The decision after a long streak of passes, with one change to the latest observation. */
+/** The decision for a node that has been healthy for longer than its bake time, after `change` is applied to the latest observation. */
 async function afterLongWatch(change: Change): Promise<string> {
   const here = await atStep('prove');
   return here.decide(change, longWatched('kv-1', here)).kind;

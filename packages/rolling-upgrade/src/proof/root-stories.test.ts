@@ -11,7 +11,7 @@ const strategy = 'replace-root-volume';
 
 function threeNodes(): Scenario {
   const scenario = new Scenario({ seed: 2, nodes: 3, strategy });
-  // A manually created file, which is in no image.
+  // Put a file that is in no image on each root volume, to show later whether a rollback restored that volume.
   for (const machine of scenario.world.cloud.machines.values())
     if (machine.root !== null) machine.root = { ...machine.root, files: ['made-by-hand'] };
   return scenario;

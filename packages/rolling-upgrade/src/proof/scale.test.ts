@@ -31,7 +31,7 @@ test('an observation queries as many nodes in a large cluster as in a small one'
       return cloud(cluster, volumes, names);
     };
     expect(await scenario.runOnce(plan, hands)).toMatchObject({ kind: 'finished' });
-    // Two nodes in progress (the next one launches ahead) and two that may follow. The closing step queries all nodes.
+    // An observation covers at most four nodes: two in progress and the two that may follow. Only the run's final step covers all nodes.
     const whole = asked.indexOf(nodes);
     expect(Math.max(...asked.slice(0, whole)), `${String(nodes)} nodes`).toBe(4);
     expect(asked.length - whole).toBeLessThan(5);

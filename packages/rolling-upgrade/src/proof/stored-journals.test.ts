@@ -22,7 +22,7 @@ test.each(stored)('a run stored by a published engine resumes: %s', async (name,
   const forms = name === 'create';
   const scenario = new Scenario({ seed: 2, nodes: 3, strategy, running: forms ? 'nothing' : '1' });
   const hands = scenario.hands();
-  // Bring the simulation to the state in which the old engine stopped.
+  // Run the simulation up to the step at which the stored journal ends, so that the cluster's state matches it.
   await scenario.runOnce(
     await scenario.mustPlan(forms ? 'create' : 'upgrade', forms ? '1' : '2'),
     hands,

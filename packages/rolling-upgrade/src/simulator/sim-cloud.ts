@@ -58,7 +58,7 @@ export class SimCloud {
 
   launch(effect: EffectOf<'launch'>, call: Pick<Call, 'token'>): Outcome {
     const known = this.#byToken.get(call.token);
-    // A token always returns the same instance, even a terminated one.
+    // As on EC2, a repeated idempotency token returns the same instance, even a terminated one.
     if (known !== undefined) return done({ instance: known.id });
     if (this.shortOfCapacity > 0) {
       this.shortOfCapacity -= 1;

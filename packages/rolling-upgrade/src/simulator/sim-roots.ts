@@ -30,7 +30,7 @@ export class SimRoots {
   badSnapshots = 0;
   /** How long a snapshot stays pending (ms); null: as long as a boot takes. */
   snapshotMs: number | null = null;
-  /** The tasks that were started, by token. */
+  /** The root volume replacement tasks that were started, by idempotency token. */
   readonly tasks: Map<string, RootTaskSeen> = new Map<string, RootTaskSeen>();
   /** The image of each started task's new root volume. */
   readonly madeOf: string[] = [];

@@ -16,7 +16,7 @@ export function simRules(traits: Partial<ServiceTraits> = {}): ServiceRules {
   };
 }
 
-/** The same version rules for a service without a leader. A scenario with them simulates a ring. */
+/** The version rules of {@link simRules}, for a service without a leader. A scenario that uses them simulates a Cassandra-like ring. */
 export function ringRules(): ServiceRules {
   return { ...simRules(), traits: { name: 'kv', leadership: 'none', minBakeMs: 2_000, snapshot: 'volume' } };
 }

@@ -53,7 +53,7 @@ export class SimService {
   readonly heldBack: Set<string> = new Set<string>();
   /** The result of verifying a snapshot: `yes`, or the problem. */
   snapshotCheck = 'yes';
-  /** The data operations in progress. Each returns `again` on its first call. */
+  /** The data conversion operations in progress. The first call of each returns `again`, so that the caller has to poll. */
   readonly #atWork = new Set<string>();
   readonly #members: ReadonlyMap<string, Member>;
   readonly #cloud: SimCloud;

@@ -27,7 +27,7 @@ export class World {
   readonly cloud: SimCloud;
   readonly roots: SimRoots;
   readonly service: SimService;
-  /** Present if the service has no leader. The members still run in `service`, but their status is reported through this ring. */
+  /** The simulated replica ring of a leaderless service, or null. Its members still run in `service`, but the ring reports their status. */
   readonly ring: SimRing | null;
   /** Images that do not mount the data volume, so that the service starts on an empty directory. */
   readonly forgetful: Set<string> = new Set<string>();

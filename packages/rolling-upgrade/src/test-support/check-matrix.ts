@@ -85,7 +85,7 @@ interface Outcome {
   readonly wasKilled: boolean;
 }
 
-/** Runs to the pause, fixes its cause, and resumes. I/O calls are counted across both runs. */
+/** Runs an upgrade until a check pauses it, fixes the check, and resumes. The I/O calls for `killAt` are counted across both runs. */
 async function upgrade({ check }: Trouble, setup: Partial<Setup>, { killAt }: Faults): Promise<Outcome> {
   let isFixed = false;
   const answer: Script['answer'] = (event) =>
@@ -117,7 +117,10 @@ async function upgrade({ check }: Trouble, setup: Partial<Setup>, { killAt }: Fa
   return { ...count, problems: [...problems, ...wrongAtEnd(cluster)] };
 }
 
-/** Checks the pause, which every misbehaving check causes between the canary and the second node. */
+/**
+ * Lists what is wrong with a paused run. A misbehaving check must pause it between the first and second node, and a notification must be
+ * sent.
+ */
 async function wrongAtPause(cluster: CheckedCluster, end: Ended): Promise<readonly string[]> {
   const stages = await cluster.stages();
   const isNotified = cluster.executions.some(({ at, state }) => at === 'run-halt' && state === 'finished');

@@ -33,7 +33,7 @@ export const wait: CheckResult = { kind: 'wait', says: 'not yet' };
 /** A result that pauses the run. */
 export const fail: CheckResult = { kind: 'pause', says: 'broken' };
 
-/** A scripted check. By default it is named `hook`, runs at every point of a hook, and passes at once. */
+/** A fake user-defined check. By default it is named `hook`, runs at every point in `hookPoints`, and passes at once. */
 export interface Script extends Partial<Check> {
   /** Returns the check's result when an execution starts, or null to make the execution hang. */
   readonly answer?: (event: CheckEvent) => CheckResult | null;
@@ -166,7 +166,7 @@ export function pointOf({ at, node }: Pick<CheckEvent, 'at' | 'node'>): string {
   return node === undefined ? at : `${at} ${node}`;
 }
 
-/** Answers with `result` at one point, and passes at all others and after `resume`. */
+/** Makes a fake check return `result` at one point of the run. It passes at all other points, and after the run is resumed. */
 export function onlyAt(point: string, result: CheckResult | null): NonNullable<Script['answer']> {
   return (event) => (pointOf(event) === point && event.resumed === undefined ? result : pass);
 }

@@ -6,7 +6,7 @@ import { story } from './story.js';
 /** How long the member stays down: long enough to be noticed, and shorter than any deadline. */
 const awayMs = 30_000;
 
-/** The failures to inject: at every `every`th I/O call, either each member or one member in rotation. */
+/** Which member failures a test injects: at every `every`th I/O call of an upgrade, it tries either each member or just one, in rotation. */
 export interface Losses {
   readonly every: number;
   readonly of: 'each member' | 'the next in turn';

@@ -8,7 +8,7 @@ import { story, type Story, wrongAfter } from './story.js';
 export interface Race {
   readonly faults: Faults;
   readonly lease?: (story: Story) => Lease;
-  /** The second runner's start delay (ms). With 0, the first one is chosen at random. */
+  /** The second runner's start delay (ms). With 0, a random choice decides which runner starts first. */
   readonly laterMs?: number;
 }
 
@@ -51,7 +51,7 @@ export function races(
       for (let seed = 0; seed < count; seed += 1) {
         const strategy = strategies[seed % strategies.length] ?? strategies[0];
         const one = await story('upgrade', { seed, nodes: 3, strategy });
-        // A third of the races run undisturbed; in the others the first runner freezes at some effect.
+        // A third of the races have no fault. In the others, the first runner is suspended before one of its calls.
         const where = seed % 3 === 1 ? 'before-check' : 'before-call';
         const faults: Faults = seed % 3 === 0 ? {} : { freezeAt: { effect: 1 + ((seed * 7) % 34), where } };
         const kinds = await race(one, seed, { faults, laterMs: seed % 4 === 0 ? 0 : 2_000 });

@@ -4,7 +4,7 @@ import { excused, expectedMembers, type NodeSite } from '../site.js';
 
 /**
  * Gate: every other member is healthy, so that at most one is down at a time. Members that were already unhealthy at planning time are
- * exempt until their own turn.
+ * exempt until they are replaced.
  */
 export function othersWhole(here: NodeSite): Verdict {
   const { observation, plan, node } = here;

@@ -36,7 +36,7 @@ export function seenByAll(here: NodeSite, { isBack }: { readonly isBack: boolean
   const checked = new Set<readonly string[]>();
   for (const name of names) {
     const answer = answerOf(observation, name, plan.settings.freshMs);
-    // The health gates report unreachable members.
+    // Skip unreachable members here, because the separate health conditions already report them.
     if (answer === null) continue;
     const { sees = [] } = answer;
     const down = checked.has(sees) ? [] : names.filter((other) => !asSet(sees).has(other));
@@ -64,7 +64,8 @@ export function drained(here: NodeSite): Verdict {
   if (hasLeader(plan.service) || plan.intent !== 'upgrade' || move.place !== 'replica')
     return notApplicable('drained');
   const guest = guestOf(here, move.from);
-  // The instance was stopped because it was unreachable. Its commit log will be replayed, and halting would only keep the node down.
+  // An unreachable instance is stopped without a drain. Continue anyway: its commit log will be replayed, and halting would only keep the
+  // node down.
   if (guest === null)
     return holds('drained', 'the old instance does not answer, so it is unknown whether it drained');
   if (guest.killed !== true) return holds('drained', 'systemd did not have to kill the service');
@@ -74,7 +75,10 @@ export function drained(here: NodeSite): Verdict {
   );
 }
 
-/** Gate: all replacements of the wave have passed their test, so that a bad one stops the wave before any node is down. */
+/**
+ * Gate: the new instances of all nodes that are replaced together have passed their self-test, so that a bad one halts the run before any
+ * of those nodes is down.
+ */
 export function waveReady(here: NodeSite): Verdict {
   const { plan, progress, move } = here;
   const on = 'wave-ready';
@@ -87,7 +91,10 @@ export function waveReady(here: NodeSite): Verdict {
   return notYet(on, `the replacement of ${waiting.join(', ')} is not ready`, { waiting });
 }
 
-/** Whether this node gets no marker key. In a leaderless service the key is written through the node itself, which must be healthy for that. */
+/**
+ * Whether the marker key, which verifies that data survives a replacement, is skipped for this node. A leaderless service writes it through
+ * the node itself, so an unhealthy node gets none.
+ */
 export function hasNoSentinel({ plan, move }: NodeSite): boolean {
   return !hasLeader(plan.service) && move.place !== 'replica';
 }

@@ -187,7 +187,8 @@ export function dataMounted(here: NodeSite): Verdict {
     const isUnordered = mounted.kind === 'holds' && guest?.mountDependency === 'missing';
     return isUnordered ? notYet(on, 'the service does not depend on the mount yet') : mounted;
   }
-  // The mount script has stopped the service, and there is no other root volume to roll back to.
+  // The service started without its data and was then stopped. The node is already on its old root volume, so halt: no rollback is left to
+  // try.
   return guest?.emptyStart !== undefined && guest.service === 'stopped' && guest.volume.kind === 'unmounted'
     ? no(
         on,
@@ -233,7 +234,7 @@ export function newRootKept(here: NodeSite): Verdict {
     return notYet(on, `${left.join(', ')} still ${left.length === 1 ? 'exists' : 'exist'}`, { left });
   const { course = 'forth', because = '' } = rootProgress(here) ?? {};
   if (course === 'forth') return holds(on, 'no other root volume is left');
-  // For an abort, a completed rollback is enough.
+  // An aborted run does not need the new root volume, so a node that was rolled back counts as done.
   if (here.progress.phase.kind === 'aborting') return holds(on, 'it was rolled back to its old root volume');
   return course === 'anew'
     ? reopen(on, 'save-snapshot', 'the run was resumed: the node gets the new root volume again')

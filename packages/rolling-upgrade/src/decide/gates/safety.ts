@@ -41,8 +41,8 @@ export function guardOn({ observation, plan }: Situation): Verdict {
 }
 
 /**
- * Gate: the journal records that the service's snapshot was saved and verified for this node. For a service that relies on volume
- * snapshots, the marker key must have been written instead.
+ * Gate: the journal records that the service's own snapshot was saved and verified for this node. For a service without snapshots of its
+ * own, it must record the write of the marker key that is read back after the replacement.
  */
 export function snapshotInspected(here: NodeSite): Verdict {
   const on = 'snapshot-inspected';

@@ -52,7 +52,10 @@ export function volumeAtRest(here: NodeSite): Verdict {
     : volumeReleased(here);
 }
 
-/** Checked before attaching: a volume found elsewhere after its detach has passed (on a stale read) is detached again. */
+/**
+ * Gate before the attach: the volume is still detached. A stale read can make a detach look complete, so it is repeated if another instance
+ * turns out to have the volume.
+ */
 export function volumeStillReleased(here: NodeSite): Verdict {
   if (isDetachingCleanly(here)) return volumeAtRest(here);
   const attachment = volumeOf(here)?.attachment;
@@ -112,7 +115,7 @@ function justRequestedSnapshot(here: NodeSite): string | null {
   const { called, subject, progress, observation, plan } = here;
   const state = subjectOf(progress, subject).steps['snapshot-volume'];
   if (state === undefined || state.kind === 'started') return null;
-  // A runner that took over did not receive the response itself, and the snapshot may have been deleted since.
+  // Trust the snapshot call's response only if this process received it recently. Otherwise the snapshot may have been deleted since.
   const isRecent = state.at >= progress.attachedAt && observation.at - state.at <= plan.settings.freshMs;
   const isRetrying = unmountedBy(here) !== null && isRecent;
   if (!isRetrying && called?.has(keyOf(subject, 'snapshot-volume')) !== true) return null;

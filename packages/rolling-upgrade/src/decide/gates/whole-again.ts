@@ -53,8 +53,8 @@ export function toleranceRestored(here: NodeSite): Verdict {
 }
 
 /**
- * Whether a member has recovered. An alarm can make every member unhealthy, and no restart clears it. In that case it is enough that the
- * member votes and has a leader.
+ * Whether a member has recovered. A cluster-wide alarm can make every member unhealthy, and no restart clears it. After a repair of such a
+ * cluster, it is enough that the member votes and has a leader.
  */
 function isBack({ observation, plan }: NodeSite, node: string): boolean {
   const { freshMs } = plan.settings;

@@ -95,7 +95,7 @@ function handOverEffect(here: NodeSite): Effect | null {
     .map((one) => one.name)
     .filter((name) => name !== node.name && isHealthyVoter(observation, name, freshMs))
     .filter((name) => answerOf(observation, name, freshMs)?.mayLead !== false);
-  // Prefer a member that is already replaced, so that leadership moves only once per upgrade.
+  // Transfer leadership to a member that is already replaced, if possible, so that it moves only once per upgrade.
   const waiting = new Set(
     plan.moves.map((move) => move.node).filter((name) => subjectOf(progress, name).stage === 'before'),
   );

@@ -37,7 +37,7 @@ export const convertData: Step<Site> = {
   seen: 'once',
 };
 
-/** Copies the converted data to the other members, one at a time. Each keeps the old data until its turn. */
+/** Copies the converted data to the other members, one at a time. Each keeps its old data until its own copy starts. */
 export const copyData: Step<Site> = {
   name: 'copy-data',
   before: [],
@@ -60,15 +60,15 @@ export const restoreData: Step<Site> = {
 };
 
 /**
- * Snapshots the data that the members have stopped using. It uses the last member's volume, because only members that switched after the
- * leader stopped have every commit. This step comes last so that it cannot delay the copies.
+ * Snapshots the data that a conversion or its rollback leaves unused. It takes the volume of the last member to switch data, because only
+ * members that switched after the leader stopped have every commit. This step comes last so that it cannot delay the copies.
  */
 export const snapshotLeft: Step<Site> = {
   name: 'snapshot-volume',
   before: [],
   act: (here) => {
     const node = here.plan.nodes.find(({ name }) => name === lastSwitchedMember(here));
-    // An earlier snapshot from the node's replacement lacks later writes, so this one is taken per attempt.
+    // `per: 'attempt'` forces a new snapshot, because the one taken when the node was replaced lacks later writes.
     return node === undefined
       ? null
       : { kind: 'snapshot-volume', volume: node.volume, plan: here.plan.hash, per: 'attempt' };
@@ -121,8 +121,8 @@ function nextOrder(
 }
 
 /**
- * The command that makes the leader convert. If its recipient has lost leadership while all members are healthy, it has refused, and the
- * command goes to the new leader.
+ * The command that makes the leader convert its data. If the member that last received it is no longer the leader and all members are
+ * healthy, that member has refused it, so it is sent to the new leader.
  */
 function orderToConvert(here: Site): Order | null {
   const [leader] = leaderFirst(here);
@@ -249,8 +249,8 @@ function allBackOnOldData({ plan, observation }: Site): Verdict {
 }
 
 /**
- * Skips these gates once the step is under way, because the step itself leaves the cluster without a leader. They apply again if the
- * converting node has a new instance: it has reverted the interrupted conversion, and the current leader starts over.
+ * Skips the preconditions of a conversion step once it has begun, because the step itself leaves the cluster without a leader. They apply
+ * again if the converting node gets a new instance, which reverts the interrupted conversion so that the current leader starts over.
  */
 function unlessBegun(step: DataStep, gates: readonly Gate<Site>[]): readonly Gate<Site>[] {
   return gates.map((gate) => (here) => {

@@ -128,7 +128,7 @@ function stopUnfenced(here: NodeSite, how: 'service' | 'instance'): Effect | nul
   const guest = byInstance(here.observation.guests).get(loose.id);
   if (how === 'instance' || guest?.answer.kind === 'silent' || loose.state !== 'running')
     return { kind: 'stop-instance', instance: loose.id };
-  // An instance that was not queried is not known to be unreachable. The next observation queries it.
+  // If the instance was not queried (`guest` is undefined), make no call: it may be reachable, and the next observation queries it.
   const wait = here.move.wave === undefined ? {} : ({ background: true } as const);
   return guest === undefined
     ? null

@@ -56,7 +56,10 @@ function previousRoot(here: NodeSite): RootSource | null {
   return snapshot === null ? null : { kind: 'snapshot', snapshot };
 }
 
-/** The plan's image, or the snapshot of a rollback plan. While that snapshot is incomplete, its volume still exists and is tried first. */
+/**
+ * The source of the new root volume: the plan's image or, in a rollback, the old root volume's snapshot. While that snapshot is incomplete,
+ * the old volume itself is tried first.
+ */
 function plannedRoot(here: NodeSite): RootSource {
   const { plan, move } = here;
   const snapshot = move.was?.snapshot;

@@ -95,7 +95,7 @@ export const testRoot: Step<NodeSite> = {
     rollbackUnlessServing(here, `the instance is unreachable on root volume ${rootVolume(here) ?? '(none)'}`),
 };
 
-/** Mounts the data unless the image has, and makes the service depend on that mount. */
+/** Mounts the data volume if the image has not done so at boot, and makes the service's unit depend on that mount. */
 export const mountInPlace: Step<NodeSite> = {
   ...watched,
   name: 'mount-volume',
@@ -200,7 +200,7 @@ function stateKept(here: NodeSite): Verdict {
       ? rootSnapshotComplete('snapshot-root')(here)
       : holds('state-kept', 'no snapshot is needed');
   const called = intendedReplacement(here);
-  // The root volume is already replaced. Repeating the idempotent call only retrieves the task id.
+  // The root volume is already replaced, so the preconditions no longer matter: repeating the idempotent call only retrieves the task id.
   if (called !== null && called.volume !== rootVolume(here))
     return holds('state-kept', 'the old root volume is detached');
   const verdicts = [serviceStopped, dataSnapshotTaken, rootSnapshotTaken].map((gate) => gate(here));

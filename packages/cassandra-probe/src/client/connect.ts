@@ -11,7 +11,7 @@ export const roles = ['moult', 'admin'] as const;
 /** One of Moult's roles. */
 export type Role = (typeof roles)[number];
 
-/** Names of the cluster's secrets. `images/cassandra` reads the first three. */
+/** Names of the cluster's secrets. The nodes read `ca`, `server` and `ring`; see `images/cassandra`. */
 export const secretNames = {
   ca: 'ca',
   server: (node: string): string => `server-${node}`,

@@ -17,7 +17,7 @@ export type Replication = Readonly<Record<string, string>>;
 
 /** The placement of data, as one member knows it. */
 export interface Ring {
-  /** Sorted by token. */
+  /** The ring's tokens in ascending order, each with the node that owns it. */
   readonly entries: readonly RingEntry[];
   readonly keyspaces: ReadonlyMap<string, Replication>;
 }

@@ -11,7 +11,7 @@ export const replication = "{'class': 'NetworkTopologyStrategy', 'replication_fa
 /** The keyspace of the sentinels, the marker rows that prove a node kept its data. It has one replica, so each row is on one node only. */
 export const sentinelKeyspace = 'moult';
 
-/** The keyspace of the write probe and the smoke test. */
+/** The keyspace for Moult's test writes, which the write probe and the smoke test make. */
 export const probeKeyspace = 'moult_probe';
 
 /** Creates Moult's two tables. */

@@ -8,7 +8,7 @@ import { Sentinels } from './sentinels.js';
 
 type Settings = ReadonlyMap<string, string>;
 
-/** The fact that lists the nodes with SSTables of an older format, separated by commas. */
+/** The key in an observation's `facts` whose value lists the nodes with SSTables of an older format, separated by commas. */
 export const oldFilesFact = 'nodesWithOldSSTables';
 
 /** Whether a version is 5.0 in the storage compatibility mode `NONE`. */
@@ -16,7 +16,7 @@ function isLastStage(version: string): boolean {
   return /^5\.0\.\d+$/.test(version);
 }
 
-/** A shell function that prints one live SSTable of an older format below its arguments. 5.0 writes the formats `oa` and `da`. */
+/** A shell function that searches the given directories and prints one live SSTable in a format older than Cassandra 5.0's `oa` and `da`. */
 export const oldFile: string = String.raw`old_file() {
   find -H "$@" -ignore_readdir_race -mindepth 3 \( -name snapshots -o -name backups \) -prune -o -name '[mn][a-z]-*-Data.db' -print -quit
 }`;
@@ -98,7 +98,7 @@ function hasOldFiles(connection: ClusterConnection, node: string): Promise<boole
   );
 }
 
-/** Observes the members and also inspects their files, which is too slow for the polling of a run. */
+/** Creates an observer that also inspects the members' files on disk. That is too slow for the frequent health polling during an upgrade. */
 export function observer(connection: ClusterConnection): Pick<ServiceDriver, 'look'> {
   const sentinels = new Sentinels();
   return {

@@ -9,13 +9,19 @@ const departed: ReadonlySet<string> = new Set(['LEFT', 'removed']);
 /** The gossip states in which a member is not gaining or giving up token ranges. */
 const stationary: ReadonlySet<string> = new Set(['NORMAL', 'shutdown', 'starting', ...departed]);
 
-/** The host id, and a digest of everything else that decides which data a node holds. */
+/**
+ * Builds a member's id from its Cassandra host id and a digest of what else decides which data it holds: cluster, data centre, rack and
+ * tokens.
+ */
 export function memberId({ hostId, cluster, datacenter, rack, tokens }: Identity): string {
   const placement = JSON.stringify([cluster, datacenter, rack, tokens.toSorted()]);
   return `${hostId}/${createHash('sha256').update(placement).digest('hex').slice(0, 8)}`;
 }
 
-/** One member's answer, without its sentinel. `up` are the nodes that it considers up, and `all` the members that responded. */
+/**
+ * Builds one member's health report, without the result of its sentinel (marker row) check. `up` are the nodes that the member considers
+ * up, and `all` the members that responded.
+ */
 export function answerOf(
   facts: MemberFacts,
   up: ReadonlySet<string>,

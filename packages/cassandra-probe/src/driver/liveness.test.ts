@@ -5,7 +5,10 @@ import { probesOf, seenUpBy } from './liveness.js';
 
 const nodes = ['a', 'b', 'c', 'd', 'e', 'f'];
 
-/** The peers that `a` sees up, if its failure detector considers `down` down, and gossip says that `drained` have shut down. */
+/**
+ * The nodes that Moult finds to be up from node `a`'s point of view. `down` are the nodes that `a`'s failure detector considers down, and
+ * `drained` those that gossip reports as shut down.
+ */
 async function seen(
   factor: number,
   down: string[],

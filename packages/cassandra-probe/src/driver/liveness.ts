@@ -4,7 +4,7 @@ import { codes, hasCode } from '../client/refusal.js';
 import type { Ring } from '../client/ring.js';
 import { replicasByRange } from './placement.js';
 
-/** A token of `system_traces`, and its replicas. */
+/** A test read that shows whether certain nodes are up: a token of the keyspace `system_traces`, and the replicas that store it. */
 export interface Probe {
   readonly token: bigint;
   readonly replicas: readonly string[];
@@ -13,7 +13,7 @@ export interface Probe {
 /** The consistency levels that need an exact number of replicas, indexed by that number. */
 const exactly = [undefined, levels.one, levels.two, levels.three] as const;
 
-/** One probe for each distinct replica set of `system_traces`, a keyspace that every cluster has. */
+/** Builds one test read for each distinct replica set of `system_traces`, a keyspace that every cluster has. */
 export function probesOf({ entries, keyspaces }: Ring): readonly Probe[] {
   const replicas = replicasByRange(entries, keyspaces.get('system_traces') ?? {});
   const probes = entries.map(({ token }, at) => ({ token, replicas: replicas[at]?.flat() ?? [] }));
@@ -31,8 +31,8 @@ export async function seenUpBy(
   limits: CallOptions,
 ): Promise<ReadonlySet<string>> {
   const up = new Set([member.node]);
-  // Prefer probes whose replicas are all candidates. Any other replica could be up and answer in a candidate's place, so probes with one
-  // are used only for nodes that have no better probe.
+  // Prefer test reads whose replicas are all among the nodes being checked (`candidates`). Another replica could answer in place of a
+  // candidate that is down, so other reads are only a fallback.
   const exact = all.filter(({ replicas }) => replicas.every((node) => candidates.includes(node)));
   const covered = new Set(exact.flatMap(({ replicas }) => replicas));
   const uncovered = candidates.filter((node) => !covered.has(node));
@@ -53,8 +53,8 @@ export async function seenUpBy(
       if (hasCode(error, codes.unauthorized)) throw error;
     }
   };
-  // A probe fails if any one of its replicas is down. Its other replicas are therefore tested again in a second round, with the remaining
-  // probes.
+  // A test read fails if any one of its replicas is down. Its other replicas are therefore tested again in a second round, with other
+  // reads.
   const first = covering(
     probes,
     candidates.filter((node) => node !== member.node),
@@ -70,7 +70,7 @@ export async function seenUpBy(
   return up;
 }
 
-/** Picks a small set of probes whose replicas together include all of these nodes. */
+/** Picks a small set of test reads whose replicas together include all of `nodes`. */
 function covering(probes: readonly Probe[], nodes: readonly string[]): readonly Probe[] {
   const open = new Set(nodes);
   return probes.filter(({ replicas }) => replicas.filter((node) => open.delete(node)).length > 0);

@@ -37,7 +37,7 @@ export const cassandraRules: ServiceRules = {
   wayBack: ({ from, to, spread }) => ruling(from, to, spread === 'mixed' ? downgradeWhileMixed : downgrade),
 };
 
-/** A version, and its index in {@link stages}. */
+/** A Cassandra version, and its position on the upgrade path from 4.1 to 5.0 (an index into {@link stages}). */
 interface Staged {
   readonly version: string;
   readonly stage: number;
@@ -77,8 +77,8 @@ function upgrade(from: Staged, to: Staged): Ruling {
 }
 
 /**
- * Decides whether a downgrade is allowed. It is within one version and storage compatibility mode, and from the mode `NONE` to `UPGRADING`,
- * which write the same format.
+ * Decides whether a downgrade is allowed. It is allowed between patch versions in the same storage compatibility mode, and from the mode
+ * `NONE` to `UPGRADING`, because both write the same format.
  */
 function downgrade(from: Staged, to: Staged): Ruling {
   if (to.stage === from.stage || to.stage >= 2) return { kind: 'allowed' };

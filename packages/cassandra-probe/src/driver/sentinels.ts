@@ -17,7 +17,7 @@ const mostKeys = 10_000;
 
 /** Reads and writes sentinels: one marker row per node, under a key that only this node stores. */
 export class Sentinels {
-  /** The tokens of the keys `0`, `1`, `2` and so on. */
+  /** The ring tokens of the candidate keys `0`, `1`, `2` and so on, used to find a key that a given node stores. */
   readonly #tokens: bigint[] = [];
 
   async write(member: CqlMember, ring: Ring, plan: string, limits: CallOptions): Promise<void> {
@@ -28,7 +28,10 @@ export class Sentinels {
     );
   }
 
-  /** Reads the member's sentinel (marker row), and returns the plan that wrote it; null if there is none. */
+  /**
+   * Reads the member's sentinel (marker row), and returns its value, which identifies the upgrade plan that wrote it. Null if there is
+   * none.
+   */
   async read(member: CqlMember, ring: Ring, limits: CallOptions): Promise<string | null> {
     if (!ring.keyspaces.has(sentinelKeyspace)) return null;
     const values = [await this.#keyOf(member, ring, limits)];

@@ -28,7 +28,7 @@ export const access: ApplicationAccess = {
   list: async (operators) => [...(await keyspaces(operators))].map(([name, one]) => grantOf(name, one)),
   issue: async ({ reach, operators, description }, { name, prefix, daysSaid }) => {
     const granted = (await keyspaces(operators)).get(name);
-    // CQL reads an unquoted name in lower case.
+    // Convert the keyspace name to lower case, as CQL does with unquoted names.
     const keyspace = prefix?.toLowerCase() ?? granted ?? name.replaceAll('-', '_');
     if (daysSaid === true) return refused('--days: a Cassandra password does not expire.');
     if (!usableKeyspace.test(keyspace))

@@ -35,8 +35,8 @@ function memberProblems({ node, answer }: MemberSeen, nodes: readonly string[]):
 
 /** Adopts all members of a ring. */
 export const adoption: AdoptionSupport = {
-  // The server is identified by an open SSTable. Moult takes the parent of the first `data_file_directories` entry as the data directory,
-  // so that it includes the commit log and the hints.
+  // Moult recognises Cassandra as the Java process that has a system SSTable open. It takes the parent of the first `data_file_directories`
+  // entry as the data directory, so that the commit log and the hints are included.
   server: { process: 'java', openFile: '*/system/local-*/*-Data.db' },
   ports: { usual: [port, 9142], others: [7000, 7001, 7199] },
   tls: { ca: 'SSL_CERTFILE', cert: 'CASSANDRA_TLS_CERT_FILE', key: 'CASSANDRA_TLS_KEY_FILE' },

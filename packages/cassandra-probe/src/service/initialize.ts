@@ -56,8 +56,8 @@ async function canLogIn(member: CqlMember): Promise<boolean> {
 }
 
 /**
- * Rejects unless all nodes have joined the ring. New nodes join without streaming, so a role that is written earlier could be stored on
- * nodes that are no longer its replicas.
+ * Rejects unless all nodes have joined the ring. New nodes join without streaming data, so a database role created before then could end up
+ * stored only on nodes that are no longer its replicas.
  */
 async function requireWholeRing(connection: ClusterConnection, member: CqlMember): Promise<void> {
   const nameOf = await namerOf(connection);

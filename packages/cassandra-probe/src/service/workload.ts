@@ -77,7 +77,7 @@ async function copyOf(node: string, connection: WorkloadConnection): Promise<Rea
 
 /** The rehearsal workload: writes and reads at QUORUM by an application's role, through every member. */
 export const workload: Workload = {
-  // A request to a replica that stops at that moment may wait for Cassandra's write timeout of 2 s.
+  // The longest downtime that a rehearsal accepts. A request to a replica that is just stopping may wait for Cassandra's 2 s write timeout.
   maxOutageMs: 3_000,
   bakes: { bakeMs: minBakeMs, canaryBakeMs: minBakeMs },
   replicas: { factor: 3, copyOf },
@@ -85,7 +85,7 @@ export const workload: Workload = {
     const login = { username: keyspace, password: newPassword() };
     await runAll(memberOf(connection, connection.nodes[0] ?? '', 'admin'), [
       `CREATE KEYSPACE ${keyspace} WITH replication = ${replication}`,
-      // Read repair would hide a write that a replica has missed.
+      // Disable read repair, because it would hide from the rehearsal that a replica has missed a write.
       `CREATE TABLE ${table} (key text PRIMARY KEY, value text) WITH read_repair = 'NONE'`,
       `CREATE ROLE ${login.username} WITH LOGIN = true AND PASSWORD = ${literal(login.password)}`,
       `GRANT SELECT ON ${table} TO ${login.username}`,

@@ -54,7 +54,7 @@ it('a cluster created with ACLs gets tokens for its agents, Moult and operators'
   expect(await write(moult, 'other/a')).toContain('403');
   expect(await moult.raftPeers('own')).toHaveLength(3);
   await moult.receiveSnapshot({ write: () => Promise.resolve() }).catch((error: unknown) => {
-    // Only the permission matters here, not the content of the snapshot.
+    // Check only that the token is permitted to take a snapshot. Any other error is irrelevant to this test.
     expect(String(error)).not.toContain('403');
   });
   const person = as(own.get(operatorSecretNames.operator));
@@ -98,7 +98,7 @@ it('new tokens work alongside the old ones, and after a rollback only the old on
   const old = await stored();
   expect(await storeTokens(place, 'new')).toBe('changed');
   const made = await stored();
-  // Repeat the step, as a resumed command would after a kill. It must store the same tokens again.
+  // Store the new tokens a second time, as a command does when it resumes after a kill. The stored tokens must not change.
   expect(await storeTokens(place, 'new')).toBe('changed');
   expect(await stored()).toEqual(made);
   for (const { management, moult } of [old, made]) {

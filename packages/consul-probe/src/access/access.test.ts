@@ -30,7 +30,7 @@ describe('the servers’ client-facing secrets', () => {
       return (await stores.servers.read(['rpc-tls'])).get('rpc-tls');
     };
     expect(await told('deny', {})).toBe('require');
-    // A cluster whose creation was killed still counts as new.
+    // If `create` was killed after it stored only the ACL mode, the cluster still counts as new and so requires TLS for RPC.
     expect(await told('deny', { 'acl-mode': 'deny' })).toBe('require');
     for (const there of [{}, { 'acl-mode': 'deny' }]) expect(await told('off', there)).toBe('accept');
     expect(await told('deny', { 'rpc-tls': 'accept' })).toBe('accept');
@@ -143,7 +143,7 @@ it('rotated certificates keep their CA and expire later, for every server', asyn
     expect(made.get(`https-${server}`)).toBe(`pair of ${server} by KEY ${authority}`);
 });
 
-/** Fake servers that run with the ACL mode `read`, and a record of the calls to them. */
+/** Builds fake servers, and a record of the calls to them. `mode` is the stored ACL mode, and `read` the one that the servers started with. */
 function place(mode: string, read: string): ConsulAccessPlace & { readonly made: string[] } {
   const made: string[] = [];
   const acl = {

@@ -14,14 +14,14 @@ const setSchema = z.object({
 
 type TokenSet = z.infer<typeof setSchema>;
 
-/** The operator-only secret that holds both token sets until one of them is revoked. */
+/** The name of the operator-only secret that holds the old and the new ACL tokens during a token rotation. */
 const copiesName = 'renewal-tokens';
 const copiesSchema = z.object({ old: setSchema, new: setSchema });
 
 /**
- * Stores the new tokens, or the old ones for a rollback. Both sets stay valid until {@link settleTokens}, so servers may load either. Safe
- * to repeat after a kill. Returns `changed` if every server must restart before the tokens are settled, and `unchanged` if there is no
- * other set.
+ * Stores the new ACL tokens, or the old ones for a rollback. Both sets stay valid until {@link settleTokens} revokes one, so servers may
+ * load either. Safe to repeat after a kill. Returns `changed` if every server must restart before that revocation, and `unchanged` if there
+ * is no other set.
  */
 export async function storeTokens(
   place: ConsulAccessPlace,

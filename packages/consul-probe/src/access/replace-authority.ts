@@ -77,7 +77,7 @@ function stageNamed(name: string | null): Stage {
   );
 }
 
-/** The dependencies for writing a stage. */
+/** The servers and helper functions needed to write the secrets of one stage of a CA rotation. */
 interface Means {
   readonly servers: readonly ServerNamed[];
   readonly certificates: Certificates;
@@ -123,7 +123,7 @@ async function prepare(operators: AccessStore, certificates: Certificates): Prom
   return made;
 }
 
-/** Keeps the signing CA and deletes the other one's key. */
+/** Ends a CA rotation: keeps the CA that now signs certificates, and deletes the other CA's private key. */
 async function settle(operators: AccessStore, deleted: Means['deleted']): Promise<void> {
   const authorities = await readAuthorities(operators);
   if (typeof authorities === 'string') return;
@@ -189,7 +189,8 @@ export async function outdatedApplications(
   { from, to }: RotationStep,
 ): Promise<readonly string[]> {
   const [has, wants]: [State, State] = [stages[stageNamed(from)], stages[stageNamed(to)]];
-  // A rollback may restore the servers' old certificates at once, because files issued by the new CA trust both CAs.
+  // Detect a stage that gives the servers certificates from the CA that also signs for applications. A rollback to the servers' old
+  // certificates locks no application out, because credentials issued by the new CA trust both CAs.
   const isCertified = wants.certified !== has.certified && wants.certified === wants.signs;
   const authorities = await readAuthorities(operators);
   if (to === null || typeof authorities === 'string' || (wants.trusts === 'both' && !isCertified)) return [];

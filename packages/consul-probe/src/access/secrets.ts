@@ -21,7 +21,7 @@ export const serverSecretNames = {
 export const operatorSecretNames = {
   /** The CA's key and certificate. */
   authority: 'https-authority',
-  /** The keys and certificates of both CAs during a replacement. */
+  /** The keys and certificates of the old and the new CA during a CA rotation. */
   replacement: 'https-authority-replacement',
   /** A token with full access. */
   management: 'management-token',
@@ -118,7 +118,7 @@ export async function ensureAccessSecrets(
   await stores.servers.ensure(authority, () => certificateOf(signing));
 }
 
-/** The values that an error message tells the user to store manually for lost secrets, if no running server has a copy. */
+/** Instructions for recreating each lost secret by hand. An error message shows them if no running server has a copy of the secret. */
 const valuesByHand: Readonly<Record<string, string>> = {
   [serverSecretNames.mode]: 'acl-mode is deny if Consul required tokens, else off',
   [serverSecretNames.rpcTls]: 'rpc-tls is require if Consul refused calls without TLS, else accept',
@@ -168,7 +168,7 @@ export async function renewCertificates(
     );
 }
 
-/** A CA replacement: the key and certificate of both CAs, and which one signs for applications. */
+/** A CA rotation in progress: the key and certificate of the old and the new CA, and which one signs applications' certificates. */
 export interface AuthorityReplacement {
   readonly old: string;
   readonly new: string;

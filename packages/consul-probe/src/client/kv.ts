@@ -8,7 +8,7 @@ import { type Answered, ask, askFor, type Caller } from './ask.js';
  */
 export type Consistency = 'default' | 'consistent' | 'stale';
 
-/** How fresh an answer is, from the headers every read carries. */
+/** How up to date a key-value read is, according to Consul's response headers. */
 export interface Freshness {
   /** The Raft index of the last change to the requested keys. */
   readonly index: number;

@@ -94,7 +94,7 @@ const contracts = readdirSync(folder).map((name) =>
 );
 
 const call = { token: 't', notAfter: 60_000 };
-/** The raft id of consul-2 in every file. */
+/** The Raft id that the server consul-2 has in all files of test responses. */
 const idOfSecond = '00000000-0000-0000-0000-000000000002';
 const unread = { version: '', electionTimeoutMs: 1_000 };
 

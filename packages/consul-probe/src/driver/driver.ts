@@ -9,7 +9,7 @@ import { saveSnapshot } from '../snapshot/save.js';
 import { consulObserver } from './look.js';
 import type { ConsulDriverOptions } from './options.js';
 
-/** The number of consecutive query rounds in one observation: first all members, then the leader. */
+/** How many rounds of queries one health check of the cluster takes: first all members, then the leader. They share one call's timeout. */
 const rounds = 2;
 
 /** The Consul driver. It never calls `leave`, which would cost the node its vote. */

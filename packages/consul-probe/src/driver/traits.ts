@@ -3,8 +3,8 @@ import type { ServiceSeen } from '@moult/rolling-upgrade';
 import type { ClusterTraits } from './rules.js';
 
 /**
- * Derives the cluster's traits from an observation. The oldest version counts, because the leader is replaced last. `unread` applies if no
- * member responds, as in a cluster that is about to be created.
+ * Derives the cluster's Consul version and election timeout from the members' reports. The oldest version counts, because the leader is
+ * upgraded last. `unread` holds the fallback values for when no member responds, as before a cluster is created.
  */
 export function traitsOf(seen: ServiceSeen, unread: ClusterTraits): ClusterTraits {
   const versions = seen.members.flatMap(({ answer }) => (answer.kind === 'answered' ? [answer.version] : []));

@@ -10,7 +10,7 @@ const stateOf = ({ answer }: MemberReport): string | undefined =>
 
 const ledAt = whole.members.findIndex((report) => stateOf(report) === 'leader');
 
-/** The observation with a second member that claims leadership, this many terms later. */
+/** Returns the members' reports, changed so that a second member claims to be the leader, in a Raft term that is higher by `terms`. */
 function withAnother(terms: number): readonly MemberReport[] {
   const other = (ledAt + 1) % whole.members.length;
   const { members } = withFacts(whole, other, (facts) => {

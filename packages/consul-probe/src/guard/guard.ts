@@ -4,8 +4,8 @@ import type { AutopilotChange, AutopilotConfiguration } from '../client/autopilo
 import type { ConsulClient } from '../client/client.js';
 
 /**
- * The two autopilot settings that the removal guard changes, as strings for the run journal. The caller must record them before it enables
- * the guard, because nothing else keeps the values to restore.
+ * The two autopilot settings that Moult changes so that Consul does not remove a server during its replacement. They are strings, for the
+ * run journal. The caller must record them before the change, because nothing else keeps the values to restore.
  */
 export interface GuardSettings {
   readonly CleanupDeadServers: 'true' | 'false';
@@ -13,7 +13,7 @@ export interface GuardSettings {
   readonly MinQuorum?: string;
 }
 
-/** Parses the guard's settings from the run journal. */
+/** Parses the autopilot settings that were saved in the run journal, to be restored after the upgrade. */
 export const guardSettingsSchema: z.ZodType<GuardSettings> = z
   .strictObject({
     CleanupDeadServers: z.enum(['true', 'false']),
@@ -24,7 +24,7 @@ export const guardSettingsSchema: z.ZodType<GuardSettings> = z
     ...(MinQuorum !== undefined && { MinQuorum }),
   }));
 
-/** The current state of the removal guard. `on` means that autopilot will not remove an absent server. */
+/** The current state of the removal guard: the autopilot settings that keep Consul from removing an absent server. `on` means that they do. */
 export interface GuardFound {
   readonly kind: 'on' | 'off';
   readonly settings: GuardSettings;
@@ -41,7 +41,7 @@ export type GuardOutcome =
 /** Attempts at the compare-and-set. Five conflicts in a row mean that another client keeps rewriting the settings. */
 const maxAttempts = 5;
 
-/** Reads the state of the removal guard from the leader. */
+/** Reads from the leader whether autopilot is currently configured to keep an absent server (the removal guard). */
 export async function readGuard(client: ConsulClient, options: CallOptions = {}): Promise<GuardFound> {
   const read = await client.autopilotConfiguration(options);
   const settings = settingsOf(read);
@@ -54,8 +54,8 @@ export async function readGuard(client: ConsulClient, options: CallOptions = {})
 }
 
 /**
- * Stops autopilot from removing an absent server, provided that the settings are still `found`. Does nothing if cleanup is already off. As
- * a second safeguard, MinQuorum is set to `voters`, below which autopilot removes no server.
+ * Stops autopilot from removing an absent server, provided that its settings still equal `found`. Does nothing if dead server cleanup is
+ * already off. As a second safeguard, MinQuorum is set to `voters`, below which autopilot removes no server.
  */
 export function setGuard(
   client: ConsulClient,
@@ -69,7 +69,10 @@ export function setGuard(
   });
 }
 
-/** Restores the two settings, whatever their current values, and leaves the others unchanged. Idempotent. */
+/**
+ * Restores autopilot's CleanupDeadServers and MinQuorum, whatever their current values, and leaves its other settings unchanged.
+ * Idempotent.
+ */
 export function restoreGuard(
   client: ConsulClient,
   settings: GuardSettings,
@@ -86,7 +89,7 @@ export function restoreGuard(
 
 type GuardDecision = AutopilotChange | 'already' | 'not-as-found';
 
-/** Reads the settings, decides, and writes with compare-and-set. After a conflict it starts again. */
+/** Reads autopilot's settings, lets `decide` choose new ones, and writes them with compare-and-set. After a conflict it starts again. */
 async function change(
   client: ConsulClient,
   options: CallOptions,

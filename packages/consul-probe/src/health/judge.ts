@@ -45,7 +45,8 @@ function unasked(seen: MembersSeen, names: Names, { voters }: Consensus): readon
   const missing = [...peers.values()].filter(
     (peer) => !answered.has(peer.id) && voters.includes(nameOf(names, peer)),
   );
-  // Count the unreachable members. Their names are unknown, so they may be the voters that seem not to have been queried.
+  // Count the addresses that did not respond. It is unknown which servers they belong to, so that many voters may be missing from the
+  // responses without being reported as "not queried".
   const silent = seen.members.length - facts.length;
   if (missing.length <= silent) return [];
   return missing.map((peer) => ({ kind: 'unasked-voter', node: nameOf(names, peer), address: peer.address }));

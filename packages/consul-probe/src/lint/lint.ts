@@ -35,7 +35,7 @@ export interface LintInput {
   readonly servers: readonly AgentSelf[];
   readonly voters: number;
   readonly autopilot: GuardSettings | null;
-  /** See {@link GuardFound}. */
+  /** Whether autopilot moves votes to servers of a newer version (Consul Enterprise). See {@link GuardFound}. */
   readonly upgradeMigration?: GuardFound['upgradeMigration'];
 }
 
@@ -58,7 +58,7 @@ export function lint({ servers, voters, autopilot, upgradeMigration }: LintInput
 }
 
 /**
- * The finding about autopilot's automated upgrade migration. Source:
+ * The lint finding for Consul Enterprise's automated upgrade migration, in which autopilot moves votes to newer servers. Source:
  * https://developer.hashicorp.com/consul/docs/upgrade/instructions/general ("Enterprise upgrades")
  */
 const migration: Finding = {
@@ -91,7 +91,7 @@ function downgradeIfRenamed(found: Omit<Finding, 'node'>, self: AgentSelf): Omit
   };
 }
 
-/** Checks autopilot's cluster-wide settings. Those that the removal guard changes during an upgrade give only a note. */
+/** Checks autopilot's cluster-wide settings. Those that Moult itself overrides during an upgrade are reported only as a note. */
 function lintAutopilot(settings: GuardSettings | null, voters: number): readonly Finding[] {
   if (settings === null) {
     const because = 'autopilot’s settings could not be read';

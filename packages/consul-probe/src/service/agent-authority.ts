@@ -6,7 +6,10 @@ import { excludesDomain, newKeptAuthority } from '@moult/member-probe/certificat
 import { consulTransport } from '../access/consul-api.js';
 import { leewayMs } from './server-certificates.js';
 
-/** Validity (ms). This CA is never rotated and its key never leaves Consul, so it must outlive the cluster. */
+/**
+ * The validity of the CA that issues agent certificates (ms). It is never rotated and its key never leaves Consul, so it must outlive the
+ * cluster.
+ */
 const validMs = 100 * 365 * 86_400_000;
 
 /** How long to wait for Consul's built-in CA (ms). Consul creates it a few seconds after the first leader election. */

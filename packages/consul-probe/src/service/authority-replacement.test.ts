@@ -123,7 +123,7 @@ test('no round starts that would lock an application out, unless its access is r
     expect(refused).toMatchObject({ exitCode: 4, next: 'npx infra-v3 access issue orders' });
     expect(String(refused)).toContain('would be locked out: orders, shop.');
   }
-  // A rollback is still allowed.
+  // Although the CA rotation cannot go forward without locking applications out, it may still be rolled back.
   expect(await check('authority-signs', 'authority-trusted')).toBeUndefined();
   await there.issue();
   await consulAccess.forget(there.operators, 'orders');

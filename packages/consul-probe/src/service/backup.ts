@@ -75,7 +75,10 @@ async function manager(context: RestoreContext, node = context.reach.nodes[0] ??
   return { transport: await consulTransport(context.reach, node), token, deadlineMs: requestMs };
 }
 
-/** Creates the cluster's stored tokens in the restored data, and revokes the ones that they replace. Applications keep theirs. */
+/**
+ * After a restore, creates this cluster's own ACL tokens in Consul and revokes their counterparts from the backup. Applications keep their
+ * tokens.
+ */
 async function replaceTokens(context: RestoreContext): Promise<void> {
   const { transport, token } = await manager(context);
   if (token === null) return;

@@ -80,7 +80,7 @@ export const gossipRotation: Rotation = {
   says: gossipStageSays,
 };
 
-/** Configures the `consul` command for a tunnel. */
+/** Configures the `consul` command to reach the cluster through an SSH tunnel. */
 export const consulCommandLine: ClientSupport = {
   port: apiPort,
   addresses: 'one',
@@ -99,7 +99,7 @@ export const consulCommandLine: ClientSupport = {
   example: 'consul members',
 };
 
-/** Consul on the images v1 and v2, whose API listens on loopback only. */
+/** The service definition for Consul images v1 and v2, whose API listens on loopback only. */
 export const consulLoopback: ServiceDefinition = {
   contractVersion: 1,
   name: 'consul',

@@ -10,7 +10,7 @@ type Stage = 'both-keys' | 'new-key';
 const forward: Readonly<Record<string, Stage | null>> = { none: 'both-keys', 'both-keys': 'new-key' };
 const back: Readonly<Record<string, Stage | null>> = { 'new-key': 'both-keys' };
 
-/** The next stage; null is the state before and after a rotation. Pure and total. */
+/** Returns the next stage of a gossip key rotation; null is the state before and after a rotation. Pure and total. */
 export const nextGossipStage: Rotation['next'] = (stage, direction) =>
   (direction === 'forward' ? forward : back)[stage ?? 'none'] ?? null;
 
@@ -20,7 +20,7 @@ export function gossipStageSays(stage: string): string {
   return `every agent accepts the old and the new gossip key, and encrypts with the ${sends} one`;
 }
 
-/** Copies of both keys, kept until the rotation ends. Instances do not read them. */
+/** The names of the secrets that keep the old and the new gossip key until the rotation ends. Instances do not read them. */
 const copies = { old: `renewal-old-${gossipKeyName}`, new: `renewal-new-${gossipKeyName}` } as const;
 
 /**
@@ -106,7 +106,7 @@ async function install({ keyrings }: Gossip, key: string): Promise<void> {
   }
 }
 
-/** Removes the unused key from the keyrings, then deletes the copies. */
+/** Ends a gossip key rotation: removes the key that is no longer used from Consul's keyrings, then deletes the stored copies of both keys. */
 async function removeOther(secrets: Secrets, { keyrings }: Gossip): Promise<void> {
   const names = (await secrets.list()).filter((name) => name === copies.old || name === copies.new);
   const current = (await secrets.read([gossipKeyName])).get(gossipKeyName);

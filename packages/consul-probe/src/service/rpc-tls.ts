@@ -6,7 +6,7 @@ import { operatorsOf, renewServerCertificates } from './server-certificates.js';
 
 type Stage = 'rpc-accept' | 'rpc-use' | 'rpc-require';
 
-/** The servers' TLS mode at each stage. */
+/** The servers' RPC TLS mode at each stage of enabling TLS on a running cluster. */
 const told: Readonly<Record<Stage, RpcTls>> = {
   'rpc-accept': 'accept',
   'rpc-use': 'use',

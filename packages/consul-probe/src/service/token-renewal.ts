@@ -3,7 +3,7 @@ import { placeOf } from './consul-access.js';
 import { operatorsOf, renewServerCertificates } from './server-certificates.js';
 import type { RotationContext, Rotation } from '@moult/service';
 
-/** The stage at which servers use the new certificates and tokens, and still accept the old ones. */
+/** The stage of a credential rotation at which servers use the new certificates and tokens, and still accept the old ones. */
 const stage = 'new-tokens';
 
 /** The last stage of the gossip key rotation. */

@@ -13,12 +13,12 @@ interface Held {
   readonly name: string;
   readonly size: number;
   readonly hash: Hash;
-  /** The content of the small text files. The state is only hashed, not kept. */
+  /** The content of `meta.json` or `SHA256SUMS`. The large `state.bin` is only hashed, and not kept in memory. */
   readonly content: Uint8Array[];
 }
 
 const names: ReadonlySet<string> = new Set(['meta.json', 'state.bin', 'SHA256SUMS']);
-/** The size limit of the text files. meta.json grows by about 150 bytes per server. */
+/** The size limit of a snapshot's text files, `meta.json` and `SHA256SUMS`. `meta.json` grows by about 150 bytes per server. */
 const maxTextBytes = 1024 * 1024;
 
 /**

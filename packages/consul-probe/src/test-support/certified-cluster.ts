@@ -14,7 +14,7 @@ const { authority, pair } = consulAccess.secretNames.servers;
 
 const issueShop = 'npx infra-v3 access issue shop';
 
-/** A CA replacement without delays. */
+/** The CA rotation under test, with its waiting time set to zero. */
 export const replacement: Rotation = replaceAuthority(0);
 
 type Direction = 'forward' | 'back';
@@ -190,7 +190,7 @@ export class CertifiedCluster {
     this.everyServerStarts();
   }
 
-  /** Kills the replacement at the nth write, runs `meanwhile`, and resumes from the recorded stage. */
+  /** Simulates a kill of the CA rotation at its nth write of a secret, runs `meanwhile`, and resumes from the recorded stage. */
   async killed(write: number, then: Direction, meanwhile?: () => Promise<void>): Promise<void> {
     this.killedAt = write;
     await this.replace('forward').catch(async (error: unknown) => {

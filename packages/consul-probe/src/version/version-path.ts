@@ -59,8 +59,8 @@ const isEnterprise = ({ from, to }: Step): boolean => from.includes(enterprise) 
 const minorOf = ({ major, minor }: Version): string => `${String(major)}.${String(minor)}`;
 
 /**
- * The intermediate version for a minor series, in the target's edition. Both editions share version numbers, but Enterprise gets patches
- * for longer.
+ * The patch version of a minor series at which a multi-step upgrade should stop, in the edition (Community or Enterprise) of the target
+ * version. Both editions share version numbers, but Enterprise gets patches for longer.
  */
 function stopAt(minor: string, to: string): string | undefined {
   if (!to.includes(enterprise)) return stops[minor];
@@ -80,7 +80,10 @@ function stopBefore(step: Step, old: Version, next: Version): string {
   return `${String(old.major)}.${String(longTerm ?? Math.min(old.minor + maxMinors, lastMinorOfOne))}`;
 }
 
-/** The next long-term support series, if one step reaches it. Only those get fixes for longer than a year. */
+/**
+ * The minor version of Consul Enterprise's next long-term support (LTS) series, or null if one upgrade cannot reach it. Only LTS series get
+ * fixes for longer than a year.
+ */
 function nextLongTerm(old: Version): number | null {
   const minors = Object.keys(longTermStops).map((stop) => Number(stop.split('.')[1]));
   const next = minors.find((minor) => minor > old.minor);

@@ -20,7 +20,7 @@ describe('access to a real cluster of 3.5.16', () => {
   let secrets: MemorySecrets;
   let operators: MemorySecrets;
   let cluster: Cluster;
-  /** The number of connections to allow before simulating a kill. */
+  /** How many more connections to etcd the command under test may open before the test simulates its kill. */
   let left: number;
 
   async function start(login: 'wanted' | 'not-wanted', knows: 'applications' | 'none' = 'applications') {

@@ -17,7 +17,7 @@ export async function endAccess(
     await auth.deleteUser(name);
     await auth.deleteRole(roleOf(name));
   } else if (ends > reach.now()) return { kind: 'open-to-all', ends };
-  // Delete the record last, so that the application stays listed if the command is killed.
+  // Delete the application's access record last, so that the application stays listed if the command is killed.
   await forgetGrant(operators, name);
   return { kind: 'ended' };
 }

@@ -41,7 +41,10 @@ export async function ensureClusterSecrets(
   await trustAccessAuthority(nodes, operators, spec.validity);
 }
 
-/** Issues a new operator certificate. A server's cannot be reused, because with authentication on, members reject one with a common name. */
+/**
+ * Issues a new client certificate for the operator. A server's certificate cannot stand in for it: it has a common name, which etcd's JSON
+ * gateway rejects when authentication is enabled.
+ */
 async function signOperator(
   { nodes, operators }: Stores,
   { validity }: Pick<ClusterSecretsSpec, 'validity'>,

@@ -15,7 +15,7 @@ export interface EtcdAccessPlace {
 
 /** The reason why an access control operation is refused. */
 export type EtcdAccessRefusal =
-  /** These nodes must restart, because they started before the applications' CA existed. */
+  /** These nodes must restart: they started before the CA that signs applications' certificates existed, so they do not trust it yet. */
   | { readonly kind: 'not-read'; readonly nodes: readonly string[] }
   /** The name belongs to a member, to `root`, or to a user that Moult did not create. */
   | { readonly kind: 'name-taken' }

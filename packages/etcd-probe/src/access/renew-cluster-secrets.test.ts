@@ -115,7 +115,8 @@ describe('a cluster with applications', () => {
       signedBy(valueOf(members, 'server-etcd-2'), one),
     );
     expect(signing.map((one) => endOf(one) >= own)).toEqual([true]);
-    // The extended CA keeps the id under which its certificates were recorded.
+    // Rotate once more. The application must keep working, because extending a CA's validity does not change the id that access records use
+    // for it.
     await renew(late + 30 * dayMs);
     expect(agree(application)).toBe(true);
   });

@@ -51,7 +51,10 @@ type More = CallOptions;
  */
 export interface EtcdClient {
   readonly label: string;
-  /** `login` if requests are authenticated, so that a successful one proves authentication is enabled. Undefined for an anonymous client. */
+  /**
+   * `login` if this client's requests carry credentials; a successful request then proves that etcd has authentication enabled. Undefined
+   * for an anonymous client.
+   */
   readonly asks?: 'login' | undefined;
   status(more?: More): Promise<MemberStatus>;
   versions(more?: More): Promise<Versions>;

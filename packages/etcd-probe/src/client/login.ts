@@ -19,7 +19,10 @@ export interface Credentials {
 export interface Login {
   /** Whether requests are authenticated. Default: always. */
   isUsed?(): boolean;
-  /** Calls with a token, which is empty for anonymous access. Retries once with a new token if the member rejects it, which it does before acting. */
+  /**
+   * Runs `call` with an authentication token, which is empty for anonymous access. If the member rejects the token, `call` is retried once
+   * with a new one. That is safe, because etcd checks the token before it acts.
+   */
   with<T>(transport: Transport, signal: AbortSignal, call: (token: string) => Promise<T>): Promise<T>;
 }
 

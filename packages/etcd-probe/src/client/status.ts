@@ -11,13 +11,13 @@ export interface MemberStatus {
   /** The member id of the leader that this member follows; null if it knows none. */
   readonly leaderId: string | null;
   readonly term: number;
-  /** The last Raft index in this member's log. The next field is the last index that it has applied. */
+  /** The index of the last entry in this member's Raft log, whether or not the member has applied it yet. */
   readonly raftIndex: number;
   readonly appliedIndex: number;
   /** The current revision of this member's key-value data. */
   readonly revision: number;
   readonly learner: boolean;
-  /** Active alarms, and an error if the member has no leader, as etcd words them. */
+  /** etcd's own error messages: one per active alarm, and one if the member has no leader. */
   readonly errors: readonly string[];
   /** The size of its database file in bytes. */
   readonly dbBytes: number;

@@ -25,7 +25,7 @@ const contract = z.strictObject({
   ),
   /** The response to a leadership transfer request. */
   handOver: answer,
-  /** Error responses to a change, with the expected outcome of each. */
+  /** etcd's error responses to a write request, each with the outcome that the driver should report: retry (`again`) or `refused`. */
   changes: z.array(
     z.strictObject({ says: z.looseObject({}), status: z.number(), outcome: z.enum(['again', 'refused']) }),
   ),

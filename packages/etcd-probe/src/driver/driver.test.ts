@@ -159,7 +159,7 @@ describe('an observation', () => {
     let hashes = 0;
     const hash = (): typeof sevenOf => {
       hashes += 1;
-      // Each hash round takes one second of simulated time.
+      // Each of the two members takes 500 ms of simulated time to hash its data, so hashing both takes one second.
       now += 500;
       return sevenOf;
     };

@@ -3,7 +3,7 @@ import { hashRound } from '../gather/hash-round.js';
 import type { HashSeen, MemberReport } from '../gather/seen.js';
 import type { DriverContext } from './options.js';
 
-/** One round of hashes with its start and duration. */
+/** The data hashes of all members from one round of queries, with the round's start time and duration. */
 interface Round {
   readonly at: number;
   readonly tookMs: number;
@@ -18,7 +18,7 @@ interface Round {
  */
 const pauseFactor = 20;
 
-/** The maximum age of a reused hash, however expensive a round is. */
+/** The maximum age of a cached hash of a member's data (ms). After that it is computed again, however long that takes. */
 const maxAgeMs = 30_000;
 
 /** Rate-limits the hashing of members' data by reusing the last round's result. */

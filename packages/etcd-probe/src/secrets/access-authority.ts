@@ -17,13 +17,13 @@ export type OperatorSecrets = RenewableSecrets & Pick<SecretStore, 'ensure'>;
 export const operatorSecretNames = {
   /** The CAs that sign for applications, with their keys: the current one, then the previous one. */
   authorities: 'authorities',
-  /** The next CAs during an unfinished rotation. */
+  /** The CAs that will sign for applications once the current certificate rotation has finished. */
   nextAuthorities: 'authorities-next',
   /** Password of the user `root`. Exists if the cluster is to require authentication. */
   rootPassword: 'root-password',
   /** Password of the user `operator`, for interactive logins. */
   operatorPassword: 'operator-password',
-  /** The replacement of one of these passwords during an unfinished rotation. */
+  /** The name of the secret that holds a user's new password while its rotation is unfinished. */
   nextPassword: (name: string): string => `${name}-next`,
   /** The record of an application's grant. Contains no key. */
   application: (name: string): string => `app-${name}`,
@@ -50,9 +50,10 @@ export async function trustAccessAuthority(
 }
 
 /**
- * Prepares the next CA for applications, and returns the trust settings for the members' new secrets. Applications keep working: members
- * still trust the CA of every issued certificate, and their own certificates come from the oldest trusted CA, which every application
- * knows. No CA is added while an application has a certificate from the previous one; `isUsed` checks that, by `nameOfAuthority`.
+ * Prepares the next CA for applications' certificates, and returns the CAs that members must trust and be signed by. Applications keep
+ * working: members still trust the CA of every issued certificate, and the members' own certificates come from the oldest trusted CA, which
+ * every application knows. No CA is added while an application has a certificate from the previous CA; `isUsed` checks that, given the CA's
+ * `nameOfAuthority`.
  */
 export async function prepareAuthorities(
   operators: OperatorSecrets,
@@ -72,15 +73,18 @@ export async function prepareAuthorities(
 }
 
 /**
- * Extends a CA with a second certificate for the same key, because the members' certificates must not outlive it. The first certificate is
- * kept, because records identify the CA by it.
+ * Extends a CA's validity by adding a second certificate for the same key, because the members' certificates must not outlive their CA. The
+ * first certificate is kept, because applications' access records identify the CA by it.
  */
 async function withExtendedCertificate(authority: string, validity: Validity): Promise<string> {
   const [extended = ''] = certificatesIn(await extendKeptAuthority(authority, validity));
   return authority + extended;
 }
 
-/** After a rotation or its rollback: promotes the next CAs if members trust them, and otherwise discards them. */
+/**
+ * Ends a rotation or its rollback: makes the newly prepared CAs for applications the current ones if members trust them, and otherwise
+ * discards them.
+ */
 export async function settleAuthorities(nodes: RenewableSecrets, operators: OperatorSecrets): Promise<void> {
   if (!(await operators.list()).includes(nextAuthorities)) return;
   const next = await valueOf(operators, nextAuthorities);
@@ -95,7 +99,7 @@ export async function authoritiesOfMembers(nodes: Pick<RenewableSecrets, 'list' 
   return together([...(await nodes.read(names)).values()]);
 }
 
-/** A CA's identifier in records: the prefix of its certificate's SHA-256. */
+/** The id by which applications' access records refer to a CA: a prefix of its certificate's SHA-256. */
 export function nameOfAuthority(text: string): string {
   return createHash('sha256')
     .update(new X509Certificate(certificatesIn(text)[0] ?? '').raw)

@@ -8,7 +8,10 @@ export interface SecretStore {
   deleteAll(): Promise<unknown>;
   /** Reads secrets by name. If a store lacks this method, a lost operator certificate is not replaced. */
   read?(names: readonly string[]): Promise<ReadonlyMap<string, string>>;
-  /** Deletes secrets by name. If a store lacks this method, secrets without the operator's certificate count as an unfinished set. */
+  /**
+   * Deletes secrets by name. A store without this method cannot use the marker secret for an interrupted creation, so a missing operator
+   * certificate then indicates one.
+   */
   delete?(names: readonly string[]): Promise<unknown>;
 }
 
@@ -20,7 +23,7 @@ export interface SecretsBeside {
 
 const { operator } = etcdSecretNames;
 
-/** A marker secret that exists while a set is being created. */
+/** The name of a marker secret that exists only while a cluster's secrets are being created, so that an interruption can be detected. */
 const unfinished = 'unfinished';
 
 /** Whether the secrets have never been used: there are none, or their creation was interrupted. Pure. */

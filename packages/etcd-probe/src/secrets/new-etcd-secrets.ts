@@ -1,7 +1,7 @@
 import { isIPv4 } from 'node:net';
 import { type Authority, newAuthority, type Subject, type Validity } from '@moult/member-probe/certificates';
 
-/** A node as certificates name it. */
+/** A node's name and address, which its certificates must contain. */
 export interface NamedNode {
   readonly name: string;
   readonly serviceAddress: string;
@@ -24,7 +24,7 @@ export const etcdSecretNames = {
 export interface EtcdSecretsSpec {
   readonly nodes: readonly NamedNode[];
   readonly validity: Validity;
-  /** Omit if no application is allowed. */
+  /** The CAs by which members and applications trust each other. Omit if no application may connect. */
   readonly applications?: AccessTrust;
 }
 

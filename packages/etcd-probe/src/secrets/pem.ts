@@ -22,7 +22,10 @@ export function trustedIn(text: string): readonly string[] {
   return each.flatMap((one) => certificatesIn(one).slice(-1));
 }
 
-/** Splits a text of stored CAs into each one's key and first certificate, by which records identify it. Pure. */
+/**
+ * Splits a PEM text of several CAs into one text per CA: its key and its first certificate, which identifies the CA in access records.
+ * Pure.
+ */
 export function keptAuthoritiesIn(text: string): readonly string[] {
   return text.match(/-----BEGIN PRIVATE KEY-----[^]*?-----END CERTIFICATE-----\n?/g) ?? [];
 }

@@ -82,7 +82,10 @@ function signedBy(text: string, authorities: string): boolean {
   return each.some((one) => signed.verify(new X509Certificate(one).publicKey));
 }
 
-/** The refused connections among members, with the secrets that they loaded, and an operator with the current ones. */
+/**
+ * Lists the TLS connections that would be refused, between two members or between the operator and a member, given the secrets that each
+ * has loaded.
+ */
 function refusals(members: ReadonlyMap<string, SecretSet>, operator: SecretSet): readonly string[] {
   const { peerAuthority, clientAuthority, peer, server, operator: own } = etcdSecretNames;
   const of = (set: SecretSet, name: string): string => set.get(name) ?? '';

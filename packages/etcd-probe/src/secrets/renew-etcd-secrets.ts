@@ -19,7 +19,7 @@ export interface RenewedSet {
   make(): Promise<SecretSet>;
 }
 
-/** The name prefixes of the copies of both sets, which are kept until the rotation ends. Instances do not read them. */
+/** The name prefixes under which copies of the old and the new secrets are stored until a rotation ends. Instances do not read them. */
 const copies = { before: 'renewal-old-', after: 'renewal-new-' } as const;
 
 /**
@@ -43,7 +43,10 @@ export async function writeRenewalStage(
   return 'changed';
 }
 
-/** Stores copies of the old and the new set. Leftover copies of an earlier rotation are not in use, so they are removed. */
+/**
+ * Begins a rotation by storing copies of the old and the new secrets. Leftover copies of an earlier rotation are not in use, so they are
+ * removed.
+ */
 async function prepare(store: RenewableSecrets, set: RenewedSet): Promise<void> {
   const before = await store.read(secretNamesOf(set.nodes));
   const after = await set.make();

@@ -19,8 +19,8 @@ const { rootPassword, operatorPassword } = operatorSecretNames;
 const maxBytes = 3 * 1024 ** 3;
 
 /**
- * Keeps revisions increasing, also across repeated restores, so that clients' caches do not go stale. It assumes at most 100,000 writes per
- * second since the backup: https://etcd.io/docs/v3.5/op-guide/recovery/
+ * How much a restore adds to etcd's revision, so that revisions keep increasing, also across repeated restores, and clients' caches do not
+ * go stale. It assumes at most 100,000 writes per second since the backup: https://etcd.io/docs/v3.5/op-guide/recovery/
  */
 const revisionBump = (ageMs: number): number => Math.ceil(Math.max(ageMs, 1_000)) * 100;
 

@@ -55,15 +55,15 @@ export const etcdService = {
     now: number,
   ): Promise<void> => ensureClusterSecrets(stores, { nodes, login, validity: validFrom(now) }),
   /**
-   * Rotates these secrets while the cluster runs. Stages are identified by name; null is the state before and after a rotation. A stage may be written
-   * once every node has read the previous one.
+   * Rotates the cluster's certificates while it runs. Stages are identified by name; null is the state before and after a rotation. A
+   * stage's secrets may be written once every node has loaded those of the previous stage.
    */
   renewal: {
     next: (stage: string | null, direction: 'forward' | 'back'): string | null =>
       stageAfter(stageNamed(stage), direction),
     /**
-     * Returns whether nodes have new secrets to read. `now`: as for `ensureSecrets`. `operators` holds the key of the applications' CA, and is required
-     * once that CA exists.
+     * Writes the secrets of a rotation stage, and returns whether nodes have new secrets to load. `now` is in milliseconds since the epoch.
+     * The store `operators` holds the key of the applications' CA, and is required once that CA exists.
      */
     write: (
       store: RenewableSecrets,
@@ -83,7 +83,7 @@ export const etcdService = {
         { from: stageNamed(step.from), to: stageNamed(step.to) },
         { nodes, now, validity: validFrom(now) },
       ),
-    /** Describes the cluster once every node has read a stage. */
+    /** Describes a stage of the certificate rotation for the operator: the cluster's state once every node has loaded that stage's secrets. */
     says: (stage: string): string => stageSays(stage),
   },
   /** Names of the secrets that `EtcdReach.secrets` must return. */
@@ -117,7 +117,10 @@ function validFrom(now: number): Validity {
   return { notBefore: new Date(now - leewayMs), notAfter: new Date(now + validMs) };
 }
 
-/** Warns of an unfinished password rotation. If authentication succeeded, the passwords have been read already. */
+/**
+ * Warns of an unfinished password rotation. It checks only if authentication is enabled, in which case the login has already fetched the
+ * passwords.
+ */
 async function passwordCautions({ facts }: ServiceSeen, reach: EtcdReach): Promise<readonly string[]> {
   if (facts?.['access control'] !== 'on') return [];
   const users = unfinishedPasswords((await reach.operatorOnly?.()) ?? new Map<string, string>());

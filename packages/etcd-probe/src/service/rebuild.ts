@@ -20,7 +20,8 @@ export const etcdRebuild: Rebuild = {
     await askFor(caller, { path: '/v3/cluster/member/remove', body: { ID: old.id } }, z.object({}));
   },
   clear: ['etcd'],
-  // The image joins an existing cluster if it finds a WAL file at any depth. etcd ignores this dummy file and replaces the directory.
+  // Create a dummy WAL file, because the image's start script joins the existing cluster only if it finds one, at any depth. etcd itself
+  // ignores the file and replaces the directory.
   create: ['founded', 'etcd/member/wal/rebuild/join.wal'],
   copy: ['auto-compact'],
   add: async (context) => {

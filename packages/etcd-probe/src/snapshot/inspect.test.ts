@@ -83,7 +83,7 @@ describe('a snapshot', () => {
     );
     if (branch === undefined) throw new Error('a branch was expected');
     const circle = resealed((data) => {
-      // The offset of the branch's first child: 16 bytes of page header, then 8 of position and size.
+      // Make the branch page its own first child. That pointer follows 16 bytes of page header and 8 bytes of key position and size.
       data.writeBigUInt64LE(BigInt(branch), branch * 4096 + 24);
       return data;
     });

@@ -58,7 +58,7 @@ async function contentOf(file: StoredFile): Promise<Omit<SnapshotContent, 'bytes
     hash = crc32c(crc32c(hash, key), value);
     keys += 1;
     if (!bucket.equals(keyBucket)) continue;
-    // The keys of this bucket start with the revision as 8 big-endian bytes, followed by the sub-revision.
+    // In the bbolt bucket that holds etcd's data, each key is an 8-byte big-endian revision followed by a sub-revision.
     if (key.byteLength < 8) throw new BoltDamaged('a database key is not a valid revision');
     revision = Number(key.readBigUInt64BE(0));
   }

@@ -17,7 +17,8 @@ export function versionPath(from: string, to: string, facts?: VersionStep['facts
     const stop = `${String(old.major)}.${String(old.minor + 1)}`;
     return refused(`etcd goes one minor version at a time; go to ${stop} first`, stops[stop]);
   }
-  // Either the cluster's state or its current patch version blocks the step. A newer patch helps only in the second case.
+  // A rule refuses this upgrade because of either the cluster's state or its current patch version. Suggest a newer patch only in the
+  // second case.
   if (rule !== undefined) return refused(rule.because, rule.where === undefined ? stopAt(old) : undefined);
   const warning = rowAbout(versionRows, 'warned', { from, to, facts });
   return warning === undefined ? allowed : { kind: 'allowed', caution: `etcd ${to}: ${warning.because}.` };

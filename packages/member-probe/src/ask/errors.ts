@@ -46,7 +46,7 @@ export class MemberRefused extends Error {
   readonly says: string;
   readonly reason: string;
 
-  /** `shown` is a prefix for the message, such as an HTTP status. */
+  /** `says` is the member's own error text, and `shown` an optional prefix for it, such as an HTTP status. */
   constructor(asked: Asked, says: string, shown = '') {
     const words = says.trim().slice(0, 300);
     const what = [shown, words || (shown === '' ? 'refused without an error message' : 'without a word')];
@@ -57,7 +57,7 @@ export class MemberRefused extends Error {
     this.says = words;
   }
 
-  /** Classifies the error as denied access or a learner's refusal. Subclasses override it. */
+  /** Whether the member refused because it denied access or because it is a non-voting learner; undefined otherwise. Subclasses override it. */
   get heard(): Heard | undefined {
     return undefined;
   }

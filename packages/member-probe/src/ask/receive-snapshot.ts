@@ -13,7 +13,7 @@ export interface SnapshotReceived {
   readonly sha256: string;
 }
 
-/** Consumes the chunks of one response. */
+/** A function that consumes the body of a snapshot download, chunk by chunk. */
 export type Take = (pieces: AsyncIterable<Uint8Array>, asked: Asked) => Promise<SnapshotReceived>;
 
 /**

@@ -26,7 +26,7 @@ export interface ProbeArguments {
   readonly options: Readonly<Record<string, string | undefined>>;
 }
 
-/** The clock, deadline and frequency of an observation. */
+/** The clock, abort signal and deadline for one health check of a cluster, and whether that check is repeated. */
 export interface LookLimits {
   readonly now: () => number;
   readonly signal: AbortSignal;

@@ -39,7 +39,7 @@ export async function watch<Client extends WritingClient, Reason, Numbers extend
   try {
     await Promise.all([looking, writing]);
   } finally {
-    // If one of the two loops failed, stop the other.
+    // If the health polling or the test writes failed, stop the other loop too.
     over.abort();
     await trial?.cleanUp(writeDeadlineMs);
   }

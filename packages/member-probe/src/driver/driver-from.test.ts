@@ -12,7 +12,7 @@ type Operations = MemberOperations<string, { kind: 'answered'; name: string }, n
 const nodes = ['a', 'b', 'c'];
 const call = { token: 't', notAfter: 1_000 };
 
-/** A cluster that `b` leads. It acknowledges transfers without making them. */
+/** A fake cluster whose leader is the member `b`. It acknowledges leadership transfers without making them. */
 class Cluster {
   time = 0;
   leaders = ['b'];

@@ -75,7 +75,10 @@ export function driverFrom<Client, Facts extends Answered, Sentinels, Claim exte
   };
 }
 
-/** Finds the leader. A claim counts only under the node's own name, because a tunnel can lead to the wrong instance. */
+/**
+ * Finds the leader. A member that claims to lead counts only if it also reports the expected node name, because a tunnel can lead to the
+ * wrong instance.
+ */
 function currentLeader<Client, Claim extends LeaderClaim>(
   context: Context<Client>,
   leadership: Leadership<Client, Claim>,

@@ -30,7 +30,7 @@ export type QueriedMember<Client, Facts, Sentinels> =
   | RespondingMember<Client, Facts, Sentinels>
   | { readonly label: string; readonly at: number; readonly answer: Silence; readonly client: null };
 
-/** A service's interpretation of one observation. */
+/** The service-specific evaluation of the members' responses: findings about the cluster, and a function that gives each member's health. */
 export interface Assessment<Member> extends Omit<ServiceSeen, 'members'> {
   /** Called only for members that responded. `index` is the member's position in the observation. */
   readonly answerOf: (member: Member, index: number) => MemberAnswer | MemberSilence;
@@ -49,7 +49,7 @@ export interface Observer<Client, Facts extends Answered, Sentinels> {
     members: readonly QueriedMember<Client, Facts, Sentinels>[],
     query: (node: string) => Promise<QueriedMember<Client, Facts, Sentinels>>,
   ): Promise<readonly QueriedMember<Client, Facts, Sentinels>[]>;
-  /** Evaluates health and settings, and may query members again. No result is older than `at`. */
+  /** Evaluates the members' health and the cluster's settings, and may query members again. `at` is the time at which the queries began. */
   assess(seen: {
     readonly at: number;
     readonly members: readonly QueriedMember<Client, Facts, Sentinels>[];
@@ -68,7 +68,7 @@ export interface LeaderClaim {
 export interface Leadership<Client, Claim extends LeaderClaim> {
   /** Null unless this member reports that it is the leader. */
   claim(client: Client, limits: CallOptions): Promise<Claim | null>;
-  /** Requests the transfer. The driver then verifies it. */
+  /** Asks the leader to transfer leadership to the node `to`. The driver then verifies that it did. */
   transfer(leader: LeaderFound<Client, Claim>, to: string, limits: Limits): Promise<'requested' | NotDone>;
   /** The evidence of a transfer: the old leader gives up its claim, or the new one makes its own. */
   readonly confirmedBy: 'old-leader' | 'new-leader';
@@ -94,7 +94,7 @@ export interface RemovalGuard<Leader> {
 export interface MemberOperations<Client, Facts extends Answered, Sentinels, Claim extends LeaderClaim> {
   readonly observer: Observer<Client, Facts, Sentinels>;
   readonly leadership: Leadership<Client, Claim>;
-  /** Writes the key unless it exists, and returns the position of the first write. */
+  /** Writes a sentinel (marker key) unless it exists, and returns the log position at which it was first written. */
   writeSentinel(
     leader: Client,
     sentinel: { readonly key: string; readonly value: string },
@@ -106,7 +106,7 @@ export interface MemberOperations<Client, Facts extends Answered, Sentinels, Cla
     wanted: { readonly name: string; readonly atLeast: number },
     limits: CallOptions,
   ) => Promise<BackupVerdict>;
-  /** Omit if the service never removes an absent member. */
+  /** Keeps the service from removing a member while its instance is replaced. Omit if the service never removes an absent member. */
   readonly removalGuard?: RemovalGuard<LeaderFound<Client, Claim>>;
   /** Whether a retry can succeed, as during an election. Any other refusal halts the run. */
   readonly isTransient: (refusal: MemberRefused) => boolean;

@@ -36,7 +36,10 @@ export type DriverContext<Client> = Required<DriverOptions<Client>> & DriverLimi
  */
 const defaultCallMs = 15_000;
 
-/** Adds the defaults and the query deadline. `rounds` is the number of consecutive queries in one observation, which must fit into a call. */
+/**
+ * Completes a driver's options with defaults and a per-query deadline. `rounds` is the number of consecutive queries in one health check;
+ * the deadline is chosen so that all of them fit into `callMs`.
+ */
 export function contextOf<Options extends object>(
   options: Options & Pick<DriverOptions<never>, 'callMs' | 'prefix'>,
   rounds: number,

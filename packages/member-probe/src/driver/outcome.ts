@@ -5,8 +5,8 @@ import { MemberRefused, MemberUnreadable, reasonOf } from '../ask/errors.js';
 export const leaseEnded: Error = new Error('the lease expired before this could be sent');
 
 /**
- * Converts the error of a change into an outcome. Without a response, the outcome is `unknown`. `passes` identifies transient refusals,
- * such as those during an election; other refusals are final.
+ * Converts the error of a request that changes the cluster into an `Outcome`, which is `unknown` if the member did not respond. `passes`
+ * identifies transient refusals, such as those during an election; other refusals are final.
  */
 export function outcomeOfError(error: unknown, passes: (refused: MemberRefused) => boolean): Outcome {
   if (error === leaseEnded) return { kind: 'again', because: leaseEnded.message };

@@ -40,7 +40,7 @@ export function answersOf<Facts extends Answered>(seen: {
 
 /** The service-specific rules for evaluating a member's facts. */
 export interface Judging<Facts, Reason, Numbers> {
-  /** When the observation began (milliseconds since the epoch), and how much older an answer may be. */
+  /** When the health check began (milliseconds since the epoch). A response more than `freshMs` older than this is stale. */
   readonly at: number;
   readonly freshMs: number;
   readonly nameOf: (facts: Facts) => string;

@@ -54,7 +54,7 @@ export function describeBy<Reason extends { readonly kind: string }>(
   words: Words<Reason>,
   reason: Reason,
 ): string {
-  // The table's type pairs each kind with its reason; TypeScript cannot follow that through a lookup.
+  // The cast is safe: `words` pairs each kind of reason with a function for that kind, but TypeScript cannot follow that through a lookup.
   return (words[reason.kind as Reason['kind']] as (one: Reason) => string)(reason);
 }
 

@@ -14,7 +14,7 @@ export interface StoredFile extends AsyncDisposable {
 
 /** Where snapshots are kept. */
 export interface SnapshotStore {
-  /** Stores what `fill` writes. The name appears only after all of it is durably stored. */
+  /** Stores the bytes that `fill` writes as a snapshot. It becomes visible under `name` only after all of it is durably stored. */
   keep(name: string, fill: (sink: ByteSink) => Promise<void>): Promise<void>;
   /** Opens the snapshot with this name, or returns null if there is none. */
   open(name: string): Promise<StoredFile | null>;

@@ -1,6 +1,6 @@
 import { untilAborted } from '../ask/until-aborted.js';
 
-/** A client, or the reason why there is none. In that case nothing was sent. */
+/** A connected client, or the reason why connecting failed. After such a failure, the request is known not to have been sent. */
 export type ClientOrError<Client> =
   | { readonly kind: 'client'; readonly client: Client }
   | { readonly kind: 'none'; readonly because: string };
@@ -33,7 +33,7 @@ export class MemberClients<Client> {
       ?.then((one) => {
         if (one === client && this.#current === current) this.#current = null;
       })
-      // `#open` has already discarded a client that failed to connect.
+      // Ignore a failure to connect, because `#open` has already removed that client from the cache.
       .catch(() => undefined);
   }
 

@@ -23,7 +23,7 @@ export class MemberRequests<Client> {
     this.#rules = rules;
   }
 
-  /** A read has no effect, so an error counts as `failed`. Only a timeout stays `unknown`. */
+  /** Sends a read. It cannot have changed data, so an error gives the outcome `failed`. Only a timeout gives `unknown`. */
   async read<Result>(signal: AbortSignal, call: Call<Client, Result>): Promise<Answer<Result>> {
     const answer = await this.write(signal, call);
     return answer.kind === 'unknown' && !signal.aborted ? { ...answer, kind: 'failed' } : answer;
@@ -41,7 +41,7 @@ export class MemberRequests<Client> {
     } catch (error) {
       const isRefusal = this.#rules.isRefusal(error);
       if (isRefusal) this.#answers += 1;
-      // If other requests on this connection got responses meanwhile, reconnecting would not help.
+      // Keep the connection after a timeout if other requests on it got responses meanwhile, because reconnecting would not help.
       const isLate = signal.aborted && this.#answers > before;
       if (!isRefusal && !isLate) this.#members.drop(connection.client);
       return { kind: this.#rules.hadNoEffect(error) ? 'failed' : 'unknown', because: String(error) };

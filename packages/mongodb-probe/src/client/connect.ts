@@ -11,7 +11,7 @@ export const users = ['moult', 'moult-finalize', 'admin'] as const;
 /** One of Moult's users. */
 export type User = (typeof users)[number];
 
-/** Names of the cluster's secrets. `images/mongodb` reads the first three. */
+/** Names of the cluster's secrets. The nodes read `ca`, `keyFile` and `server`; see `images/mongodb`. */
 export const secretNames = {
   ca: 'ca',
   keyFile: 'keyfile',

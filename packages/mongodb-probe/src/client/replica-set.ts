@@ -40,7 +40,7 @@ export interface ReplicaSetView {
   readonly primary: string | null;
   /** The term in which `primary` was last seen writing. A secondary learns of a new term before it learns of the new primary. */
   readonly primaryTerm?: number | undefined;
-  /** This member, and those that answered a recent heartbeat. */
+  /** The names of this member and of the peers that answered one of its recent heartbeats. */
   readonly reachable: readonly string[];
   readonly isTooStale: boolean;
   /** When the primary wrote the last operation that this member has applied, in units of 50 ms. */

@@ -24,7 +24,7 @@ export async function readFacts(member: MongoMember, limits?: CallOptions): Prom
   return { kind: 'answered', ...set.value, ...server.value };
 }
 
-/** Observes each member by its own answers. */
+/** Creates the observer of a replica set. It queries every member directly, instead of relying on what its peers report about it. */
 export function mongodbObserver({
   prefix,
   questionMs,
@@ -69,7 +69,7 @@ export function mongodbObserver({
   };
 }
 
-/** The newest time that all of these members can read at. */
+/** The newest majority-committed timestamp at which all of these members can serve a read. */
 function commonTime(members: readonly MemberFacts[]): Timestamp | undefined {
   const times = members.flatMap(({ committed }) => committed ?? []);
   return times.toSorted((one, other) => one.t - other.t || one.i - other.i)[0];
@@ -85,7 +85,10 @@ function stateOf(
   return appliedIndex <= position ? 'behind' : 'missing';
 }
 
-/** A digest of Moult's own collection only. `dbHash` of the applications' data would block writes, and cannot be taken at a common time. */
+/**
+ * A digest for comparing members' data. It covers only Moult's own collection, because `dbHash` of the applications' data would block
+ * writes, and cannot be taken at the same timestamp on all members.
+ */
 function digestOf({ name, replicaSetId }: MemberFacts, copy: readonly Sentinel[] | null): string {
   // An unread digest includes the member's name, so that it never matches another member's.
   if (copy === null) return `unread on ${name}`;

@@ -7,7 +7,10 @@ export const electionTimeoutMs = 5_000;
 /** The name of the fact with the members' feature compatibility version: `7.0`, or `7.0 to 8.0` while it changes. */
 export const compatibilityFact = 'featureCompatibilityVersion';
 
-/** The release series that may follow each one: https://www.mongodb.com/docs/manual/release-notes/8.0-upgrade-replica-set/ and its siblings. */
+/**
+ * For each MongoDB series, the series that it can be upgraded to directly. Source:
+ * https://www.mongodb.com/docs/manual/release-notes/8.0-upgrade-replica-set/ and the same page for the other series.
+ */
 const successors: Readonly<Record<string, readonly string[]>> = {
   '7.0': ['8.0'],
   '8.0': ['8.2', '8.3', '9.0'],
@@ -16,7 +19,7 @@ const successors: Readonly<Record<string, readonly string[]>> = {
   '9.0': [],
 };
 
-/** The release series of a version: `8.0` of `8.0.23`. Null if the text is not a version. */
+/** The MongoDB series of a version, such as `8.0` for `8.0.23`. Null if the text is not a version. */
 export function seriesOf(version: string): string | null {
   const read = readVersion(version);
   return read === null ? null : `${String(read.major)}.${String(read.minor)}`;

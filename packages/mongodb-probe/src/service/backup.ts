@@ -48,7 +48,10 @@ mv -T ${volume}/mongodb.restored ${volume}/mongodb`,
   },
 };
 
-/** Logs in with the key file, as members do. That needs no password from the time of the backup. */
+/**
+ * Creates clients that log in with the replica set's key file, as members do, so that a restore needs no password from the time of the
+ * backup.
+ */
 async function internalClients({ reach, secrets }: RestoreContext): Promise<readonly MongoMember[]> {
   const password = (await secrets.read([secretNames.keyFile])).get(secretNames.keyFile) ?? '';
   const login = { username: '__system', password: password.replaceAll(/\s/g, ''), source: 'local' };

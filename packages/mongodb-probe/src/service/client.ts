@@ -1,7 +1,10 @@
 import type { ClientSupport } from '@moult/service';
 import { port, secretNames } from '../client/connect.js';
 
-/** The variable for a tunnel: `MONGODB_URI` leads to the primary, and `MONGODB_URI_1` to the first node. */
+/**
+ * The name of the environment variable for a connection string: `MONGODB_URI` for the primary, `MONGODB_URI_1` for the first node, and so
+ * on.
+ */
 export function uriVariable(position: number): string {
   return position === 0 ? 'MONGODB_URI' : `MONGODB_URI_${String(position)}`;
 }

@@ -66,7 +66,7 @@ describe('from 7.0 to 8.0, with real servers', () => {
     await expect.poll(async () => finalization.pending(await set.look())).toBeNull();
     expect(await next()).toBe('allowed');
     expect((await wayBack()).kind).toBe('refused');
-    // The rollback is refused because the old binary exits with code 62 on finalized data.
+    // Show why Moult refuses the rollback: once the feature compatibility version is raised, the old mongod exits with code 62.
     await set.stop(last);
     expect(await once(await set.start(last, '7.0.34'), 'exit')).toEqual([62, null]);
   });

@@ -4,7 +4,10 @@ import { errorMessage } from '@moult/rolling-upgrade';
 import { type ClusterConnection, CommandFailed } from '@moult/service';
 import { tlsInTunnel } from '../client/tunnel-tls.js';
 
-/** Patroni's own environment variables for etcd, by their names in `connection.secrets()`. The first three hold paths. */
+/**
+ * Patroni's own environment variables for etcd, by their names in `connection.secrets()`. Those for the CA, certificate and key hold file
+ * paths.
+ */
 export const etcdVariables = {
   etcdCa: 'PATRONI_ETCD3_CACERT',
   etcdCert: 'PATRONI_ETCD3_CERT',

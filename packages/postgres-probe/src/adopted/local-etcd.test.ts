@@ -12,7 +12,7 @@ import { withLocalEtcd } from './local-etcd.js';
 
 const nodes = ['pg-1', 'pg-2', 'pg-3'];
 
-/** The state of etcd on a node. `unknown`: the node runs no script. */
+/** The simulated state of etcd on a node. `unknown`: the script that looks for etcd processes cannot be run there. */
 type Etcd = 'healthy' | 'none' | 'unknown' | 'no-quorum' | 'denies';
 
 function reply(

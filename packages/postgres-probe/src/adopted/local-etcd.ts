@@ -23,7 +23,10 @@ export interface EtcdFindings {
 /** Prints the number of etcd processes. */
 const countScript = 'cat /proc/[0-9]*/comm 2>/dev/null | grep -cx etcd';
 
-/** Deadline of the script (ms). The engine discards observations that are older than five seconds. */
+/**
+ * The deadline of the script that counts a node's etcd processes (ms). It is short because Moult discards health results older than five
+ * seconds.
+ */
 const scriptMs = 3_000;
 
 /** Observes the etcd members on the database nodes, whose quorum a reboot affects too. */

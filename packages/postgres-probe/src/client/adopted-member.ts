@@ -36,7 +36,7 @@ export async function adoptedMember(connection: ClusterConnection, node: string)
     patroni,
     database: {
       host: node,
-      // Ignored: `dial` chooses the port.
+      // This port is a placeholder. The `dial` function opens the connection and chooses the real one.
       port: 0,
       user: (await connection.secrets()).get('superuser') ?? 'postgres',
       ...(password === undefined ? {} : { password }),

@@ -11,7 +11,10 @@ export const databasePort = 5432;
 /** The port of Patroni's REST API on the images. */
 export const patroniPort = 8008;
 
-/** The names of the password secrets that the image expects. Its certificates have etcd's secret names. */
+/**
+ * The names of the password secrets that the PostgreSQL image expects. Its certificates are stored under the same secret names as in an
+ * etcd cluster.
+ */
 export const passwordNames = {
   superuser: 'superuser-password',
   replication: 'replication-password',

@@ -16,8 +16,9 @@ export type WithSession = <T>(moreMs: number, work: (session: Session) => Promis
 const corrupted = 'XX002';
 
 /**
- * An amcheck error that comes before any comparison, so it says nothing about the order. Since 15.20, it occurs for every index on
- * `char(n)` built by an earlier version: https://www.postgresql.org/message-id/E1xEGHN-00000000cfl-0CKK%40gemulon.postgresql.org
+ * Matches an amcheck error that is raised before any keys are compared, so it says nothing about an index's sort order. Since PostgreSQL
+ * 15.20, it occurs for every index on `char(n)` built by an earlier version:
+ * https://www.postgresql.org/message-id/E1xEGHN-00000000cfl-0CKK%40gemulon.postgresql.org
  */
 const notCompared = /deduplication is safe/;
 

@@ -10,7 +10,7 @@ const call = { token: 't', notAfter: 60_000 };
 const nodes = ['pg-1', 'pg-2', 'pg-3'];
 const asked = { member: 'pg-1', question: 'anything' };
 
-/** The facts of a member when `leader` leads. */
+/** Builds a function that returns each fake member's status, with the member that `leader()` names as the primary. */
 const led =
   (leader: () => string) =>
   (name: string): MemberFacts => {

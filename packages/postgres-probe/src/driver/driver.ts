@@ -12,7 +12,7 @@ import { type GuardOutcome, restoreGuard, setGuard } from '../guard/guard.js';
 import { postgresObserver, withVotes } from './look.js';
 import type { PostgresDriverOptions } from './options.js';
 
-/** The number of consecutive query rounds in one observation. */
+/** How many rounds of queries one health check of the cluster takes. They share one call's timeout. */
 const rounds = 1;
 
 /** The driver of PostgreSQL with Patroni. It never removes a member and never forces a promotion. */

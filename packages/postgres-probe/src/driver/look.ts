@@ -101,7 +101,10 @@ function withOrders(members: readonly Queried[], orders: OrderChecks): Promise<r
   );
 }
 
-/** The databases for which a member's collation version differs from the primary's or, without a primary, from the recorded one. */
+/**
+ * The databases whose collation version on this member differs from that on the primary. Without a primary, it is compared with the version
+ * recorded in the database's catalog.
+ */
 function differingCollations(
   { database: { collations: own } }: MemberFacts,
   leader: MemberFacts | null,
@@ -133,7 +136,7 @@ function digestOf({ database: { system, timeline, history } }: MemberFacts, node
   return `system ${system}, timeline ${String(timeline)}, history ${history.digest}`;
 }
 
-/** Merges in the observation of the store that holds the leader lock. */
+/** Merges the health of PostgreSQL (`own`) with that of the etcd cluster that holds Patroni's leader lock (`votes`). */
 export function withVotes(own: ServiceSeen, votes: ServiceSeen): ServiceSeen {
   return {
     ...own,

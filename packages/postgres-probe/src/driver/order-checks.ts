@@ -5,14 +5,20 @@ import type { MemberFacts } from '../gather/seen.js';
 
 type Order = NonNullable<MemberFacts['order']>;
 
-/** Runs the index check once per member and pair of locale versions. A check spans many observations, during which the order is unknown. */
+/**
+ * Checks that indexes are in a member's sort order, once per member and pair of locale versions. A check runs in the background across many
+ * health polls, which report the order as unknown meanwhile.
+ */
 export class OrderChecks {
   readonly #walks = new Saves<Order>();
   readonly #known = new Map<string, Order>();
   /** The indexes that have passed, by member, locale and database, so that an interrupted check can resume. */
   readonly #passed = new Map<string, Set<number>>();
 
-  /** Starts or joins a member's check. If the signal aborts first, it returns `unread` and the check continues. */
+  /**
+   * Starts the check of a member's index sort order, or waits for the running one. If the signal aborts first, it returns `unread` and the
+   * check continues.
+   */
   async next(
     client: PostgresClient,
     facts: Pick<MemberFacts, 'database' | 'patroni'>,

@@ -43,7 +43,10 @@ function step(from: string, to: string): Ruling {
   };
 }
 
-/** Whether a rollback is allowed. Standbys keep their files from before a major upgrade, up to the last commit before it. */
+/**
+ * Whether a rollback is allowed. A rollback of a major upgrade needs the old version's data files, which standbys keep, and loses every
+ * later write.
+ */
 function back({ from, to, facts }: WayBack): Ruling {
   const ruling = step(from, to);
   const major = majorOf(to);

@@ -87,7 +87,10 @@ function waitingSettings(seen: ClusterSeen): readonly string[] {
   ];
 }
 
-/** Advises rebuilding indexes, but only once every member has the new locales. An earlier rebuild would sort by the old ones. */
+/**
+ * Advises rebuilding indexes after a locale change, but only once every member has the new locale versions. An index rebuilt earlier would
+ * still use the old sort order.
+ */
 function oldIndexes(seen: ClusterSeen, leader: MemberFacts | null): readonly string[] {
   const answers = answersOf(seen);
   if (

@@ -97,7 +97,7 @@ describe('a real cluster', () => {
     );
     const order = (): Promise<unknown> => leader.client.order('texts', { deadlineMs: 10_000 });
     expect(await order()).toEqual({ kind: 'right' });
-    // Swedish sorts ä after z.
+    // Switch the database's locale to Swedish, which sorts ä after z, so that the existing index is out of order.
     await leader.query(`update pg_database set daticulocale = 'sv' where datname = 'texts'`);
     expect(await order()).toMatchObject({ kind: 'wrong', index: 'texts_one_key' });
     await leader.query('drop database texts with (force)');
@@ -178,8 +178,8 @@ describe('a real cluster', () => {
       const said = await victim.client.patroni().catch(() => null);
       return said?.state === 'running' ? true : null;
     });
-    // Poll for the diagnosis: the standby reconnects every five seconds, and pg_stat_wal_receiver briefly shows `streaming` until the
-    // primary rejects it. Its lag keeps it unhealthy during that moment.
+    // Poll until the health check names the cause: the standby reconnects every five seconds, and pg_stat_wal_receiver briefly shows
+    // `streaming` until the primary rejects it. During that moment, only its lag marks it as unhealthy.
     await until('the diagnosis', async () => {
       const said = await sentences();
       expect(said).toContain(`${victim.spec.node} has `);

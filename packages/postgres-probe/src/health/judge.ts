@@ -64,7 +64,7 @@ function unasked(seen: ClusterSeen): readonly ClusterReason[] {
   const answered = new Set(facts.map(({ patroni }) => patroni.name));
   const listed = new Map(facts.flatMap(({ members }) => members.map((one) => [one.name, one] as const)));
   const missing = [...listed.values()].filter(({ name }) => !answered.has(name));
-  // The names of unreachable members are unknown, so they may be the members that seem not to have been queried.
+  // Report no member as "not queried" if the addresses that did not respond could account for all missing members.
   if (missing.length <= seen.members.length - facts.length) return [];
   return missing.map(({ name, address }) => ({ kind: 'unasked', member: name, address }));
 }

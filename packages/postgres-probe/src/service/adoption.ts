@@ -45,7 +45,7 @@ export const postgresAdoption: AdoptionSupport = {
     if (name === undefined) throw new Error(`Patroni ${version} is too old; update it to 3.2 or newer`);
     if (serverVersion < oldestServer)
       throw new Error('PostgreSQL is too old; Moult needs version 15 or newer');
-    // A rejected login is reported here, with the variables to set.
+    // Query Patroni and PostgreSQL now, so that adoption reports wrong credentials and names the environment variables to set.
     const member = await adoptedMember(connection, node);
     await Promise.all([member.patroni(), member.status()]);
     return name;

@@ -4,8 +4,9 @@ import { CommandFailed, type RotationContext, type RotationStep, type Rotation }
 const { next, says, write } = etcd.renewal;
 
 /**
- * PostgreSQL, Patroni and their etcd share certificates, which are rotated like etcd's. Applications verify PostgreSQL with their own copy of the same
- * CA, so the second round waits until the operator confirms that they have the new one.
+ * Rotates the certificates that PostgreSQL, Patroni and their etcd share, in the same stages as for an etcd cluster. Applications verify
+ * PostgreSQL with their own copy of the CA certificate, so the nodes switch to new certificates only after the operator confirms that
+ * applications have the new CA.
  */
 export const postgresRenewal: Rotation = {
   plan: () =>
@@ -41,8 +42,8 @@ function rotationBlocker(folder: string, step: RotationStep, place: RotationCont
       ],
       typed?.other('renew-certificates', '--applications-ready'),
     );
-  // From the third round of a rotation on, the `outputs` command publishes only the new CA, so applications may no longer trust the old
-  // one.
+  // Refuse a rollback once the nodes trust only the new CA. From then on the `outputs` command publishes only that CA, so applications may
+  // no longer trust the old one.
   if (step.from === 'new-trusted' && step.to === 'new-certificates')
     return CommandFailed.of(
       'too-late-to-undo',

@@ -73,7 +73,7 @@ async function prepare(connection: ClusterConnection): Promise<ClientCredentials
 export const workload: Workload = {
   // The longest downtime that a rehearsal accepts. After a switchover, commits wait until a synchronous standby follows the new primary.
   maxOutageMs: 6_000,
-  // The bake time is twice the time that a standby takes to report a lost primary.
+  // The bake time, for which a replaced node must stay healthy. It is twice the time that a standby takes to report a lost primary.
   bakes: { bakeMs: 10_000, canaryBakeMs: 10_000 },
   // The time allowed for a failover. It starts only when the dead primary's leader lock expires, after 20 s.
   takeoverMs: 40_000,

@@ -13,7 +13,7 @@ type Row = Readonly<Record<string, unknown>>;
 
 interface MemberConnection {
   query(text: string, values: unknown[]): Promise<{ readonly rows: readonly Row[] }>;
-  /** An error closes the connection instead of returning it to the pool. */
+  /** Returns the connection to the pool, or closes it if an error is passed. */
   release(error?: Error): void;
 }
 

@@ -46,7 +46,10 @@ function withResult<From, To>(answer: Answer<From>, of: (result: From) => To): A
   return answer.kind === 'ok' ? { kind: 'ok', result: of(answer.result) } : answer;
 }
 
-/** A member's status in one statement. A standby reports the timeline that it receives, or else the one that it has. */
+/**
+ * The SQL query for a member's status. On a standby, the timeline is the one that it is receiving, or else the latest one in its control
+ * file.
+ */
 const ownStatus = `select
   split_part(current_setting('server_version'), ' ', 1) as version,
   split_part(current_setting('listen_addresses'), ',', 1) as address,

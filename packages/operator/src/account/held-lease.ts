@@ -9,7 +9,7 @@ const leaseMs = 60_000;
 /** The renewal interval (ms): a third of the lease's duration, which tolerates two lost heartbeats. */
 const heartbeatMs = leaseMs / 3;
 
-/** The process that acquires a lease, and the commands for its messages. */
+/** The process that acquires a lease, and the commands that its error messages suggest. */
 export interface LeaseHolder {
   readonly holder: string;
   /** Aborts the wait for a dead holder's lease. */
@@ -105,8 +105,8 @@ class Holding {
   }
 
   /**
-   * Rejects if the lease was lost. It renews the lease only once it has expired by the local clock; until then no other process can hold
-   * it, because the store considers it expired later than this process does.
+   * Rejects if the lease was lost. It contacts S3 to renew the lease only after the lease has expired by the local clock. Until then no
+   * other process can hold the lease, because it expires later in S3 than it does locally.
    */
   async still(): Promise<void> {
     this.lost.throwIfAborted();

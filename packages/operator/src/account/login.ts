@@ -72,10 +72,10 @@ function loginWith(
   return file === null ? searched(at, home) : given(at, file, home);
 }
 
-/** The key to search for, and this shell's agent socket. */
+/** The EC2 key pair whose key is searched for, and the socket of this shell's SSH agent. */
 interface Wanted {
   readonly keyPair: string;
-  /** `type base64`; null if EC2 does not return the public key. */
+  /** The key pair's public key as `TYPE BASE64`; null if EC2 does not return it. */
   readonly wanted: string | null;
   readonly own: string | undefined;
 }
@@ -103,7 +103,7 @@ async function given(
   }
   if (key.kind === 'private') {
     const { privateKey } = key;
-    // Instances launched with another key pair may accept one of the agent's keys.
+    // The SSH agent is kept as a fallback, because instances launched with another key pair may accept one of its keys.
     const auth = { kind: 'key', privateKey, file: path } as const;
     return own === undefined ? auth : { ...auth, agent: own };
   }
@@ -150,7 +150,7 @@ async function keyIn(
   return null;
 }
 
-/** Whether an agent holds a key. `because` is set if an agent could not be queried. */
+/** Whether an SSH agent holds a key. `because` is the error if an agent could not be queried. */
 type Held =
   | { readonly kind: 'held'; readonly auth: SshAuth }
   | { readonly kind: 'nowhere'; readonly because?: string };

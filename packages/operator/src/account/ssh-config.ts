@@ -20,8 +20,8 @@ const deepest = 16;
 const usual = ['id_ed25519', 'id_ecdsa', 'id_rsa'];
 
 /**
- * Reads `~/.ssh/config` and its includes. Host patterns are ignored, because only the key that EC2 names is offered. `User` and `Port` are ignored,
- * because the image determines them. Unreadable files count as empty.
+ * Reads `~/.ssh/config` and its includes; unreadable files count as empty. Host patterns are ignored, because only the key that matches the
+ * EC2 key pair is offered. `User` and `Port` are ignored, because the image determines them.
  */
 export async function sshKeyPaths(home: string): Promise<SshKeyPaths> {
   const folder = join(home, '.ssh');

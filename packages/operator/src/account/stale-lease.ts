@@ -13,7 +13,7 @@ export function heldSince(holder: string): Date | null {
   return Number.isNaN(at.getTime()) ? null : at;
 }
 
-/** Whether the holder was a process on this host that has exited. Always false for other hosts. Pure except for `lives`. */
+/** Whether the lease holder was a process on this host that has exited. Always false for other hosts. Pure except for `lives`. */
 export function hasDiedHere(holder: string, host: string, lives: (pid: number) => boolean): boolean {
   const [, where, pid] = /@(.+)-(\d+)-[0-9a-z]+$/.exec(holder) ?? [];
   return where === host && pid !== undefined && !lives(Number(pid));

@@ -116,9 +116,9 @@ function imageLines(cluster: AdoptedCluster): readonly string[] {
 }
 
 /**
- * Completes a survey before data is moved to new volumes, and determines whether Terraform manages the instances.
- * @throws {CommandFailed} if the name is taken or Terraform's state is missing: attaching a volume to an instance whose volumes are declared inside
- * `aws_instance` makes Terraform replace the instance.
+ * Runs the remaining adoption checks before `--move-data` creates volumes, and determines whether Terraform manages the instances.
+ * @throws {CommandFailed} if the name is taken or Terraform's state is missing: attaching a volume to an instance whose volumes are
+ * declared inside `aws_instance` makes Terraform replace the instance.
  */
 export async function checkBeforeMove(
   account: Account,
@@ -126,7 +126,8 @@ export async function checkBeforeMove(
   survey: ClusterSurvey,
 ): Promise<{ readonly survey: ClusterSurvey; readonly terraform: AdoptedCluster['terraform'] }> {
   await freeName(account, request.name);
-  // A volume that already holds a member's data was attached by an interrupted command, or is managed by Terraform.
+  // Excludes volumes that already hold a member's data from the Terraform check: either an interrupted move attached them, or Terraform
+  // already manages them.
   const moved = new Set((survey.found?.nodes ?? []).map(({ volume }) => volume));
   const attached = survey.instances.flatMap(({ data }) =>
     data.flatMap(({ volume }) => (moved.has(volume) ? [] : [volume])),
@@ -275,7 +276,7 @@ async function write(account: Account, cluster: AdoptedCluster, survey: ClusterS
   await saveRoute(account, cluster.name);
 }
 
-/** Pins the verified host keys for the cluster of this name. */
+/** Stores the verified SSH host keys of an adopted cluster in the state bucket. */
 export async function pinHostKeys(
   { clients, stateBucket }: Account,
   name: string,

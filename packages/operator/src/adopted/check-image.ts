@@ -61,8 +61,8 @@ async function startingWithOwnerOf(
 }
 
 /**
- * Reads the node's carried files over SSH, for the trial instance. They cannot come from the data volume's snapshot, which has no archive
- * of them while the node is in service.
+ * Reads, over SSH, the files that the node copies to each new root volume, so that the trial instance gets them too. The data volume's
+ * snapshot lacks them, because they are saved there only while the node is out of service.
  */
 async function filesOfModelNode(account: Account, cluster: AdoptedCluster): Promise<string> {
   const node = modelNode(cluster);

@@ -51,7 +51,7 @@ export function previousTarget({ plan }: Progress): Required<RolloutTarget> {
       4,
       'No upgrade is on record, so there is nothing to roll back.',
     );
-  // After a rollback, the previous image is the rejected one.
+  // A rollback cannot be rolled back, because that would reinstall the image that the operator rejected.
   if (plan.intent === 'rollback')
     throw CommandFailed.of('nothing-to-roll-back', 4, 'The last run was already a rollback.');
   const { image, version: serviceVersion } = first;

@@ -35,7 +35,8 @@ function emptyStartOf(
   subject: Progress['subjects'][string] | undefined,
 ): string | null {
   const guest = guests.find((one) => one.instance === instance)?.answer;
-  // Signs of an empty start count only on a new root volume, because the old one may hold such files from long before the run.
+  // Files that show that the member started without its data count only on a new root volume, because the old one may hold such files from
+  // long before the run.
   if (guest?.kind !== 'answered' || subject?.stage !== 'out' || guest.root === subject.root?.old) return null;
   return guest.emptyStart === undefined ? null : `not healthy: ${guest.emptyStart}`;
 }

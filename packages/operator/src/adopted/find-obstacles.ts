@@ -17,8 +17,8 @@ export async function findObstacles(
 }
 
 /**
- * Refuses to stop a member whose user data has become unsafe since planning, because a run may be paused for days. A rollback is exempt: it restores a
- * root volume on which user data has already run.
+ * Refuses to stop a member if its instance's user data has become unsafe since planning, which may have been days before a paused run
+ * resumes. A rollback is exempt: it restores a root volume on which user data has already run.
  */
 export function refusingChangedUserData(
   guests: Guests,

@@ -1,7 +1,10 @@
 import { type AdoptedNode, savedFilesName } from '@moult/aws';
 import type { AdoptedCluster } from './cluster/record.js';
 
-/** Merges the companion services and carried files of all nodes, because one image has to suit every node. Pure. */
+/**
+ * Merges all nodes' companion services (such as Patroni's etcd) and files to copy to new root volumes, because one image has to suit every
+ * node. Pure.
+ */
 export function ofAllNodes({
   nodes,
 }: Pick<AdoptedCluster, 'nodes'>): Required<Pick<AdoptedNode, 'companions' | 'files'>> {

@@ -11,13 +11,13 @@ export interface ImageVerdict {
   readonly kind: 'safe' | 'unsafe' | 'undecided';
   readonly because: string;
   /**
-   * The files of the image that the node's carried files overwrite. Absent if no files are carried, or the trial instance did not report
-   * them.
+   * The image's files that are overwritten by files copied from the node's old root volume. Absent if no files are copied, or the trial
+   * instance did not report them.
    */
   readonly overwritten?: readonly string[];
 }
 
-/** The stored verdict on one image for one cluster. */
+/** Reads and writes the stored result of one image's trial boot for one cluster. */
 export interface StoredVerdict {
   /**
    * The stored result of the image's trial boot. Null if none is stored, it is damaged, or the user data has changed since; the trial is

@@ -158,7 +158,7 @@ async function namedTarget(
   };
 }
 
-/** Returns the target for `plan`, which runs those checks of {@link prepare} that need no trial instance. */
+/** Returns the upgrade target for the `plan` command. It runs the checks of {@link prepare}, except those that launch a trial instance. */
 function previewed(session: AdoptedSession, wanted: RolloutTarget): Target {
   const { account, cluster } = session;
   const target = adoptedTarget(session, wanted);

@@ -4,7 +4,7 @@ import { CommandFailed } from '@moult/service';
 import type { Account } from './cluster/account.js';
 import type { MemberNode } from './cluster/record.js';
 
-/** The polling interval while a machine moves its data (ms). */
+/** The polling interval while an instance copies its data from the root volume to a new data volume (ms). */
 const everyMs = 1_000;
 
 /**
@@ -25,7 +25,7 @@ export async function moveNode(
     if (outcome.kind === 'done') return;
     if (outcome.kind === 'refused')
       throw CommandFailed.of('data-move-failed', 3, `${node.name}: ${outcome.because}`);
-    // A started move continues on the machine: an interrupt only stops the polling.
+    // An interrupt only stops the polling; a data move that has started continues on the instance.
     interrupts.second.throwIfAborted();
     await sleep(everyMs);
   }

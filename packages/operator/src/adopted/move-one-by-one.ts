@@ -16,11 +16,11 @@ export interface MoveSteps {
   readonly look: Pick<LookPorts, 'clock' | 'driver'>;
   /** All nodes of the cluster, by name. */
   readonly all: readonly string[];
-  /** The shortest time for which all members must be healthy (ms), if the service is slow to report pending writes. */
+  /** How long all members must stay healthy before the next one is stopped (ms). Set for services that are slow to report pending writes. */
   readonly settleMs?: number | undefined;
   /** Rejects if the lease was lost. */
   readonly still: () => Promise<void>;
-  /** Aborts the wait. A stopped member stays stopped until the command is run again. */
+  /** Aborts the wait for healthy members. A stopped member stays stopped until the command is run again. */
   readonly stop: AbortSignal;
   /** Stops a member, moves its data, and starts it again. */
   readonly move: (node: string) => Promise<void>;

@@ -19,7 +19,10 @@ export async function pruneAdopted(
   await removeAll(account, withoutRollbackSnapshots(old, roots));
 }
 
-/** Excludes rollback snapshots: an upgrade that was aborted after one node may be finished months later, and that node still needs its snapshot. Pure. */
+/**
+ * Filters out the snapshots that a rollback still needs, even if expired: an upgrade that was aborted after one node may be finished months
+ * later. Pure.
+ */
 export function withoutRollbackSnapshots<Snapshot extends Pick<KeptSnapshot, 'id'>>(
   snapshots: readonly Snapshot[],
   roots: readonly Pick<KnownRoot, 'snapshot'>[],

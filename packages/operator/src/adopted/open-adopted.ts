@@ -36,7 +36,7 @@ export interface SeenAdopted extends AsyncDisposable {
   readonly connection: ClusterConnection;
   /** The service's rules for the members that were observed. */
   rules(seen: ServiceSeen, version: string): ServiceRules;
-  /** The engine's ports for the named run. `rules` are the service rules of its plan. */
+  /** The engine's interfaces to EC2, SSH and the service for the named run. `rules` are the service rules of its plan. */
   ports(run: string, rules: ServiceRules): Ports;
   /** Opens a client for test writes on a node. Absent if the service lacks the capability `keyValue`. */
   readonly writer?: (node: string) => Promise<Pick<KeyValueClient, 'delete' | 'write'>>;

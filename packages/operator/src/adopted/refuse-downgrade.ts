@@ -56,8 +56,8 @@ export async function writtenVersions(
 }
 
 /**
- * Applies the service's downgrade rules to members that do not respond too, which a plan cannot do. Such a member counts with its
- * version in `written`, or else with the old one.
+ * Applies the service's downgrade rules to all members, including unreachable ones, which the planner cannot check. An unreachable member
+ * is assumed to run its version in `written`, or else the old version.
  * @throws {CommandFailed} (4) if the old version cannot read the data, with `more` as its last lines.
  */
 export function refuseDowngrade(

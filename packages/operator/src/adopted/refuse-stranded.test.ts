@@ -6,7 +6,7 @@ const takenDown = { 'take-down': { kind: 'passed', at: 0, effect: null, result: 
 const subject = { steps: takenDown, attempts: {}, forgiven: {}, first: {} };
 const root = { course: 'forth', old: 'vol-1', now: null, replaced: [] } as const;
 
-// Safety rule: aborting at this point would leave a member stopped, with no snapshot to roll back to.
+// Safety rule: aborting before the old root volume has a snapshot would leave the member stopped, with nothing to roll back to.
 test('a node that is stopped before its old root volume has a snapshot counts as stranded', () => {
   const subjects = {
     a: { ...subject, stage: 'proven' },

@@ -3,8 +3,9 @@ import { CommandFailed } from '@moult/service';
 import type { AdoptedCluster } from './cluster/record.js';
 
 /**
- * Refuses to upgrade an unhealthy node whose files cannot be saved. The engine replaces the root of such a node without stopping it, so its service
- * would start with the image's files. A rollback restores a root that has the node's files.
+ * Refuses to upgrade an unhealthy node whose own files, such as certificates, cannot be saved. Files are saved when the service stops,
+ * which the engine skips for such a node, so it would start with the image's files. A rollback is exempt: the old root volume has the
+ * files.
  * @throws {CommandFailed} (4) with the nodes to repair.
  */
 export function refuseUnsavedFiles(

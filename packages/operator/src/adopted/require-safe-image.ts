@@ -55,8 +55,9 @@ export async function previewImageCheck(account: Account, candidate: Candidate):
 }
 
 /**
- * Boots the image without a data volume and stores the verdict. Call it under the trial lease.
- * @throws {CommandFailed} (1) if the machine cannot be reached, which says nothing about the image.
+ * Boots the image on a trial instance without a data volume, and stores whether the service started. The caller must hold the lease from
+ * `withTrialLease`.
+ * @throws {CommandFailed} (1) if the instance cannot be reached, which says nothing about the image.
  */
 export async function bootWithoutData(account: Account, candidate: Candidate): Promise<ImageVerdict> {
   const { cluster, image } = candidate;
@@ -70,7 +71,7 @@ export async function bootWithoutData(account: Account, candidate: Candidate): P
       if (seen.kind === 'again' || node.files.length === 0) return seen;
       return overwrittenFiles(sessions, node).then(
         (overwritten) => ({ ...seen, overwritten }),
-        // The trial's result is valid without the list of overwritten files.
+        // A failure to list the overwritten files is ignored, because the result of the trial boot is valid without them.
         () => seen,
       );
     });
@@ -88,7 +89,7 @@ export function isUnreachable(error: unknown): boolean {
   return error instanceof CommandFailed && error.reasons.includes('trial-unreachable');
 }
 
-/** The failure for a trial machine that never accepted a login. */
+/** The failure for a trial instance that never accepted an SSH login. */
 export function trialUnreachable(because: string): CommandFailed {
   return CommandFailed.of(
     'trial-unreachable',
@@ -122,7 +123,7 @@ export function applyVerdict(
   for (const line of carriedLines({ cluster, image }, overwritten)) say(line);
 }
 
-/** Lists the carried files, and the image's files that they overwrite once a trial has shown those. */
+/** Lists the files that are copied to each new root volume and, after a trial boot, the image's files that they overwrite. */
 function carriedLines(
   { cluster, image }: Candidate,
   overwritten: ImageVerdict['overwritten'],

@@ -27,7 +27,10 @@ export async function removeSentinels(account: Account, cluster: AdoptedCluster)
   }
 }
 
-/** Tries each member in turn. Rejects with the last member's error, or if the cluster is unreachable. */
+/**
+ * Deletes the keys through the first member that accepts the requests. Rejects with the last member's error, or if the cluster is
+ * unreachable.
+ */
 async function removeKeys(account: Account, cluster: AdoptedCluster, keys: readonly string[]): Promise<void> {
   await using opened = await openAdopted(account, cluster);
   if (opened.writer === undefined) throw new Error(`${cluster.service} lacks the capability "keyValue"`);

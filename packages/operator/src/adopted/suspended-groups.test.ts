@@ -20,7 +20,7 @@ import { withAdoptedLease } from './with-adopted-lease.js';
 
 const all = ['AZRebalance', 'HealthCheck', 'InstanceRefresh', 'Launch', 'ReplaceUnhealthy', 'Terminate'];
 
-/** Three nodes in one group. */
+/** Creates three nodes in one Auto Scaling group. */
 function grouped(healthCheckType = 'EC2') {
   const nodes = ['1', '2', '3'].map((n) => ({
     name: `kv-${n}`,
@@ -49,7 +49,7 @@ test('after a killed command the next one resumes the processes, except those su
   expect([[...group.suspended], await suspensionLines(next, cluster)]).toEqual([['AZRebalance'], []]);
 });
 
-// Safety rule: a node that an aborted run has left out would be terminated by its group.
+// Safety rule: resuming Auto Scaling would terminate a node that an aborted run has left out of service.
 test.each([
   [['kv-1'], true, all],
   [[], false, all],
@@ -130,7 +130,7 @@ test('standby is no blocker, and a policy without the right to list refreshes gi
   expect(account.lines).toEqual([expect.stringContaining('autoscaling:DescribeInstanceRefreshes')]);
 });
 
-/** A simulated cluster in one group, and a plan to upgrade it. */
+/** A simulated cluster in one Auto Scaling group, and a plan to upgrade it. */
 async function simulated() {
   const { scenario, session: plain, stopped } = await adoptedScenario('');
   const nodes = plain.cluster.nodes.map((node) => ({ ...node, group: 'kv' }));

@@ -27,8 +27,8 @@ const noteSchema: z.ZodType<readonly NotedGroup[]> = z.array(
 );
 
 /**
- * The limits of the wait for a load balancer (s). By default a target needs five checks, 30 s apart, to become healthy again. Some groups have
- * a grace period of days, to disable their health checks.
+ * The shortest and longest wait (s) for nodes to pass load balancer health checks. By default a target needs five checks, 30 s apart. The
+ * maximum exists because some Auto Scaling groups have a grace period of days.
  */
 const recovery = { least: 300, most: 900 };
 
@@ -121,7 +121,7 @@ export async function resumeGroups(
   if (noted.length === 0) return;
   using client = new GroupSuspension(account.cloud.client);
   const names = noted.map(({ name }) => name);
-  /** Waits, and returns false if another run has begun meanwhile. The groups then stay suspended, and that run resumes them. */
+  /** Waits, and returns false if another run has begun meanwhile. The Auto Scaling groups then stay suspended, and that run resumes them. */
   const wait = async (seconds: number, reason: string): Promise<boolean> => {
     account.say(`waiting ${String(seconds)} s ${reason}`);
     await pause(seconds * 1000, account.interrupts.first).catch(() => {

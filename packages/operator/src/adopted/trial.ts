@@ -17,10 +17,10 @@ import type { AdoptedCluster } from './cluster/record.js';
 import { machineSessions } from './machine-sessions.js';
 import { withAdoptedLease } from './with-adopted-lease.js';
 
-/** A sweep may remove the machine of a killed trial after this time (ms). */
+/** After this time (ms), `moult sweep` may remove a trial instance that a killed command left behind. */
 const lifeMs = 2 * 3_600_000;
 
-/** Deadline for a trial machine's result (ms). */
+/** Deadline for a trial instance's result (ms). */
 const patienceMs = 300_000;
 
 /** Runs an image's trial boots under a lease, because two concurrent trials would terminate each other's instance. */
@@ -32,13 +32,16 @@ export function withTrialLease<Value>(
   return withAdoptedLease(account, { cluster, lease: 'check-image.json' }, work);
 }
 
-/** The node whose type, subnet and user data a trial machine gets. */
+/** The node whose instance type, subnet and user data a trial instance gets. */
 export function modelNode({ name, nodes: [node] }: AdoptedCluster): AdoptedNode {
   if (node === undefined) throw new Error(`${name} has no node`);
   return node;
 }
 
-/** Runs one trial. Removes the leftovers of a killed trial first, and its own resources afterwards. Call it under {@link withTrialLease}. */
+/**
+ * Runs `work`, which boots an image on a trial instance. Removes the resources of an earlier, killed trial first, and its own afterwards.
+ * Call it under {@link withTrialLease}.
+ */
 export async function withTrial<Value>(
   account: Account,
   { cluster, image }: { readonly cluster: AdoptedCluster; readonly image: Image },
@@ -77,13 +80,13 @@ export async function withTrial<Value>(
   }
 }
 
-/** Repeats a check on a trial machine until it has a result or time is up. `wasReached`: whether any login succeeded. */
+/** Repeats a check on a trial instance until it has a result or times out. `wasReached`: whether any SSH login succeeded. */
 export async function pollTrial<Answer extends { readonly kind: string }>(
   account: Account,
   cluster: AdoptedCluster,
   check: (sessions: RootSessionSource) => Promise<Answer>,
 ): Promise<{ readonly answer: Answer; readonly wasReached: boolean }> {
-  // A trial machine's host keys are read from its console, and are not stored.
+  // A trial instance's SSH host keys are read from its console, and are not stored.
   const nothingKept: Pins = { keysOf: () => Promise.resolve(null), pin: (_, keys) => Promise.resolve(keys) };
   await using sshPool = await machineSessions(account, cluster, nothingKept);
   const seen = { wasReached: false };

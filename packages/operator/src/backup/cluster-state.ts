@@ -36,10 +36,11 @@ export async function settledStack(session: ClusterSession): Promise<ClusterDesc
   );
 }
 
-/** Opens SSH to this machine if its address has changed. Call it before taking the lease. */
+/** Updates the security group to allow SSH from this machine, if its address has changed. Call it before taking the lease. */
 export async function openSsh(session: ClusterSession): Promise<void> {
   const { situation, stack } = await readProvisioned(session);
-  // Terraform is applied only for the cluster's own release, because applying another one would change the launch template.
+  // Terraform is applied only if this command's release is the one that the cluster runs, because any other would change the launch
+  // template.
   if (stack?.release !== session.release.name || isOngoing(situation)) return;
   if (await isLockedOut(session, stack)) await applyStack(session);
 }

@@ -13,10 +13,13 @@ export type Member = ClusterDescription['nodes'][number] & {
 /** A cluster whose SSH sessions are shared between the engine's ports and scripts. */
 export type PooledTarget = ClusterTarget & { readonly sshPools: SshPools };
 
-/** The engine's limit for one call (ms), which is well within the lease. */
+/** The timeout of one remote call (ms). It equals the engine's, and is much shorter than the lease. */
 export const callMs = 20_000;
 
-/** The deadline of one step (ms): ten minutes, and two for each GiB. A new volume reads its snapshot from S3, at some 10 MiB/s at worst. */
+/**
+ * The deadline of one backup or restore step (ms): ten minutes plus two per GiB, because a new volume may read its snapshot from S3 at only
+ * 10 MiB/s.
+ */
 export function stepMs(sizeGiB: number): number {
   return 600_000 + sizeGiB * 120_000;
 }

@@ -78,7 +78,10 @@ export class RestoreStages implements AsyncDisposable {
     this.#cluster = openCluster({ ...this.#target, ...run });
   }
 
-  /** Checks that every instance is reachable, and healthy if the loader needs that, so that a restore fails before any member is stopped. */
+  /**
+   * Checks that every instance is reachable, so that a restore fails before any member is stopped. If the service loads backups while
+   * running, all members must also be healthy.
+   */
   async check(): Promise<void> {
     for (const member of await this.#members()) await this.#scripts(member).open();
     if (this.#support.loader.kind === 'offline' || (await this.#unhealthy()).length === 0) return;
@@ -86,7 +89,7 @@ export class RestoreStages implements AsyncDisposable {
     throw CommandFailed.of('member-unhealthy', 4, because, this.#leased.session.typed.other('status'));
   }
 
-  /** Safety rule: every node verifies a volume snapshot while the members still run. */
+  /** Safety rule: if the backup is a volume snapshot, every node verifies it before any member is stopped. */
   async prepare(): Promise<void> {
     const [support, { data }] = [this.#support, this.#job.manifest];
     if (support.method !== 'volume' || data.kind !== 'volume') return;
@@ -200,7 +203,7 @@ export class RestoreStages implements AsyncDisposable {
     return reach.nodes.filter((node) => !seen.some((one) => one.node === node && one.healthy));
   }
 
-  /** Safety rule: every node takes part, because a member that was left out would keep the old data. */
+  /** Returns the members to restore. Safety rule: every node must have a running instance, because a skipped member would keep the old data. */
   async #members(): Promise<readonly Member[]> {
     const { description } = this.#target;
     const members = await runningMembers(this.#cluster.ports, description);

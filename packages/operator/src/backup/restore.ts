@@ -119,7 +119,8 @@ async function checkTarget(
 ): Promise<(Creator & { readonly isNew: boolean }) | null> {
   const { situation, last } = await readProvisioned(session);
   const isNew = ['nothing-yet', 'stack-unfinished', 'no-machines'].includes(situation.kind);
-  // Safety rule: a restore finishes only its own creation, and never rolls out an edit or a newer image to a running cluster.
+  // Safety rule: a restore resumes creating the cluster only if it began that creation itself. It never rolls out an edit or a newer image
+  // to a running cluster.
   const isCreating = request.unfinished?.stage === 'create' && last.pointer.record?.intent === 'create';
   if (!isNew && !isCreating) {
     await checkCluster(session, backup);
@@ -136,7 +137,10 @@ async function checkTarget(
   return { ...creator, isNew };
 }
 
-/** Whether the new cluster will require authentication. Secrets that remain from an earlier cluster decide; without any, the release does. */
+/**
+ * Whether the new cluster will require authentication. If secrets remain from an earlier cluster, they determine this; otherwise the
+ * release's `access` setting does.
+ */
 async function willRequireLogin(session: ClusterSession): Promise<boolean> {
   const { nodes: secrets, operators } = secretsOf(session);
   const { service, access } = session.release;

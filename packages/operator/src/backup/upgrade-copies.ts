@@ -64,8 +64,8 @@ export async function upgradeCopies(
 }
 
 /**
- * Builds the manifest of a safety copy. Its service version is the one that the previous run installed; the version that its own run
- * installed can read it too. Pure.
+ * Builds the manifest for a copy of the data that a run took before replacing a node. It names the service version from before that run,
+ * but the version that the run installed can read the copy too. Pure.
  */
 function describeCopy(
   { plan, node, at, data }: Copy,

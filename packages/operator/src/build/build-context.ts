@@ -25,7 +25,7 @@ export interface BuildContext {
   readonly account: string;
   /** Returns an EC2 client for a region. It retries, which is safe because every call that `build` makes with it is idempotent. */
   readonly ec2: (region: string) => Promise<EC2Client>;
-  /** Builds and boot-tests the image of a definition, or finds it unchanged. */
+  /** Builds and boot-tests the image of a definition, or reuses an image with the same inputs. */
   readonly bake: (
     cluster: DefinedCluster,
     settings: BakeSettings,

@@ -24,7 +24,7 @@ const optionsSchema = z.object({
 });
 
 /**
- * Builds and boot-tests an image from a base image and an install script, or finds it unchanged. Returns its id.
+ * Builds and boot-tests an image from a base image and an install script, or reuses an image with the same inputs. Returns its id.
  * @throws {CommandFailed} (1) for invalid options or an unknown base image.
  */
 export async function buildFromScript(

@@ -7,8 +7,8 @@ import { type BuildContext, locationOf } from './build-context.js';
 import { imageTagsFor, type Recipe, requireUsableKey } from './recipes.js';
 
 /**
- * Builds a recipe's image in the region of `builder`, and writes its pin to the lock file.
- * @throws {CommandFailed} before an instance is launched, if the image could not be shared or would hold another version.
+ * Builds an image in the region of the environment `builder`, and records its id in the lock file.
+ * @throws {CommandFailed} before an instance is launched, if the image could not be shared or would hold another service version.
  */
 export async function pinImage(
   context: BuildContext,

@@ -9,7 +9,7 @@ import { type CopyRequest, ensureCopy } from './copy-image.js';
 import { requireKeyIn } from './recipes.js';
 
 /**
- * Makes a pinned image available to an environment that the credentials cover, with a copy if it is in another region or account.
+ * Makes the lock file's image available to an environment in the caller's AWS account, copying it from another region or account if needed.
  * @throws {CommandFailed} (4) if the original or the copy is missing or revoked.
  */
 export async function provideImage(context: BuildContext, request: CopyRequest): Promise<void> {
@@ -45,7 +45,7 @@ export async function shareWith(context: BuildContext, request: CopyRequest): Pr
   context.say(`${placeOf(cluster)}: shared ${pinned.imageId} with the account ${account}`);
 }
 
-/** Safety rule: a missing or revoked original is not used, copied or shared. */
+/** Returns the image that the lock file pins. Safety rule: a missing or revoked image is not used, copied or shared. */
 async function usableOriginal(context: BuildContext, { cluster, pinned }: CopyRequest): Promise<Image> {
   const { imageId, account, region } = pinned;
   const image = await publishedImage(await context.ec2(region), imageId, context.signal);

@@ -35,8 +35,8 @@ export function isInstalled(folder: string): boolean {
 }
 
 /**
- * Whether a recipe's image has to be built. Safety rule: only `--refresh` replaces a pin. Pure.
- * @throws {CommandFailed} (4) if it has to be, but the lock file must not change.
+ * Whether an image has to be built. Safety rule: only `--refresh` replaces an image that the lock file already pins. Pure.
+ * @throws {CommandFailed} (4) if a build is needed but the lock file must not change.
  */
 export function needsBuild([first]: Recipe, { refresh, locked }: PinOptions): boolean {
   const { pinned, imageFolder, definition, hints } = first;
@@ -84,7 +84,10 @@ function keyOf({ environment }: DefinedCluster): string {
   return `environments.${environment ?? ''}.kmsKey`;
 }
 
-/** The tags of an environment's image. Environments in one region and account share the image, and the first one's value wins. Pure. */
+/**
+ * The tags of an environment's image. Environments in one region and account share the image; if their tags conflict, the first environment
+ * wins. Pure.
+ */
 export function imageTagsFor(recipe: Recipe, { access }: DefinedCluster): Readonly<Record<string, string>> {
   const sharing = recipe.filter(
     (one) => one.access.region === access.region && one.access.account === access.account,

@@ -18,7 +18,7 @@ const killAfterMs = 2_000;
 /** After a hook has exited, its output is read for at most this long (ms): a background process may hold the pipes open. */
 const drainMs = 500;
 
-/** The cluster that a hook is told about. */
+/** The cluster and environment that a hook's JSON input names. */
 export interface HookSubject {
   readonly environment: string;
   readonly cluster: string;

@@ -96,8 +96,8 @@ function minutesOf(time: string): number {
 }
 
 /**
- * Estimates how long the next node or conversion takes: the configured time plus the bake time, or the slowest node measured by this
- * process if that is longer. Earlier nodes are ignored, because their times may include a halt.
+ * Estimates how long the next node replacement or data conversion takes: the configured time plus the bake time, or the slowest replacement
+ * so far if that is longer. Replacements from before a resume are ignored, because their times may include a halt.
  */
 function expectedMs(
   { nodeMinutes = 10, conversionMinutes = 60 }: MaintenanceOptions,

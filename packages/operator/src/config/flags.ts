@@ -68,7 +68,7 @@ export function withConfigFlags(
   return command;
 }
 
-/** The settings among a command's options, by their keys in the configuration. */
+/** Extracts the settings from a command's parsed options, keyed by their names in the configuration file. */
 export function configFlags(options: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
   return Object.fromEntries(
     (Object.keys(sources) as (keyof Config)[]).flatMap((key) => {

@@ -25,7 +25,7 @@ export interface ConfigModule {
 }
 
 /**
- * Reads the flat settings of a folder's `moult.config.ts`. A missing file counts as empty.
+ * Reads the settings that a folder's `moult.config.ts` exports outside any cluster definition. A missing file counts as empty.
  * @throws {ConfigUnreadable} if it does not compile, throws, or exports no object.
  */
 export async function loadConfigFile(folder: string): Promise<Layers['file']> {

@@ -81,7 +81,7 @@ export function adoptedChange(cluster: DefinedCluster, adopted: Adopted, managed
   };
 }
 
-/** Runs `check-image` in place of a rehearsal, and records a pass. `copy` is a second path for the record. */
+/** Runs `check-image` in place of a rehearsal, and writes a rehearsal record if it passes. `copy` is a second path for the record. */
 export async function rehearseAdopted(
   { definition, home }: DefinedCluster,
   { account, record }: Adopted,

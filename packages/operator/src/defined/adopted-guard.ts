@@ -40,7 +40,8 @@ export function withChecksOf(account: Account, target: ClusterTarget): Account {
 }
 
 /**
- * Safety rule: `moult cluster` uses the checks of the folder's definition of an adopted cluster, if there is one.
+ * Safety rule: if the folder's `moult.config.ts` defines this adopted cluster, `moult cluster` also obeys its hooks, alarms and other
+ * checks.
  * @throws {CommandFailed} (1) if the definition is invalid.
  */
 export async function withDefinedChecks(account: Account, name: string, folder: string): Promise<Account> {
@@ -53,7 +54,7 @@ function definedAs({ definition, environment }: ClusterTarget): NonNullable<Acco
   return { cluster: definition.name, environment: environment ?? '' };
 }
 
-/** The environments of the folder's definitions that name an adopted cluster. */
+/** Finds the environments in the folder's `moult.config.ts` that refer to this adopted cluster. */
 async function definitionsOf(
   { name, account, region }: Pick<AdoptedUpgrade, 'account' | 'name' | 'region'>,
   folder: string,

@@ -19,7 +19,7 @@ import type { CommandHints } from '../render/command-hints.js';
 import { noMembersSeen } from '../rollout/members.js';
 import { type CommandLine, definedHints } from './hints.js';
 
-/** A command for defined clusters. */
+/** The invocation of a command for clusters that are defined in `moult.config.ts`. */
 export interface DefinedInvocation extends CommandLine {
   readonly services: readonly ServiceEntry[];
   /** The folder of the configuration file. */
@@ -38,7 +38,7 @@ export interface DefinedCluster extends ClusterTarget {
 }
 
 /**
- * Resolves a definition for an environment, or without overrides for null, and checks it against its service.
+ * Applies an environment's overrides to a definition (none if `environment` is null), and validates the result against its service.
  * @throws {CommandFailed} (1) with every mistake.
  */
 export async function definedCluster(
@@ -119,8 +119,8 @@ async function checkedImages(
 }
 
 /**
- * The settings for running a definition in the cluster's environment. For the access settings, a flag overrides the definition, which overrides
- * a variable. `fallbacks` apply to those that are still unset.
+ * Builds the settings for a definition in one environment. For access settings such as the region, a flag overrides the definition, which
+ * overrides an environment variable; `fallbacks` come last.
  * @throws {CommandFailed} (1) with every problem.
  */
 export function definedConfig(

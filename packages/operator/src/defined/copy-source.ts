@@ -37,7 +37,7 @@ export interface CopySource {
 }
 
 /**
- * Reads the inputs for a copy of the session's environment. Takes no lease and changes nothing.
+ * Reads the backup, definition and images for a rehearsal on a copy of an environment's data. Takes no lease and changes nothing.
  * @throws {CommandFailed} (4) without a backup that the running image can load, or without the working tree's image.
  */
 export async function readCopySource(cluster: DefinedCluster, session: ClusterSession): Promise<CopySource> {

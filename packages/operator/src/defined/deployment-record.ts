@@ -65,7 +65,7 @@ export function settledDeployment(record: DeploymentRecord, releases: readonly s
   return releases.every((one) => one === releaseName(current)) ? current : previous;
 }
 
-/** The deployment that the cluster's infrastructure was last moved to. Pure. */
+/** The definition and image that Terraform last applied: the previous ones if a rollback has begun, otherwise the current ones. Pure. */
 export function appliedDeployment({ current, previous, direction }: DeploymentRecord): Deployed {
   return direction === 'back' ? (previous ?? current) : current;
 }

@@ -49,7 +49,7 @@ export function definedHints(
   return {
     again: [moult, ...line.args.map(shellWord)].join(' '),
     other,
-    // A hint to run a release's `create`, which repairs its cluster, becomes `repair`. It is not `apply`, which would also roll out pending
+    // A ready-made release repairs its cluster with `create`, so that hint becomes `repair` here. `apply` would also roll out pending
     // edits.
     by: (_, command, more) => other(command === 'create' ? 'repair' : command, more),
     build: () => other('build'),

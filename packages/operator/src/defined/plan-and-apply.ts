@@ -12,7 +12,7 @@ export interface Change {
   readonly say: (line: string) => void;
   /** The inputs of the plan when the change was read, for detecting a stale plan. */
   readonly basis: PlanBasis;
-  /** Whether an unfinished run already leads to this definition. */
+  /** Whether an unfinished run is already rolling out this definition, so that `apply` resumes it. */
   readonly isResume: boolean;
   /** The digest of an approved plan for this definition whose rollout has not ended. */
   readonly unfinishedPlan?: string | undefined;
@@ -65,7 +65,7 @@ export async function planChange(change: Change, { out, rehearsal, answer }: Pla
   return code;
 }
 
-/** Shows a change, has it approved, and makes it. */
+/** Prints the plan, obtains approval from a prompt or a saved plan, and applies it. */
 export async function applyChange(change: Change, options: ApplyOptions): Promise<ExitCode> {
   const { cluster, say, basis, isResume } = change;
   const next = cluster.hints.other('plan');
@@ -113,7 +113,10 @@ function sayStatus({ say, cluster }: Change, status: RehearsalStatus | null): vo
   else say(`rehearsal: ${cluster.requireRehearsal ? 'required' : 'none'}. ${status.because.join(' ')}`);
 }
 
-/** Safety rule: an environment that requires a rehearsal gets no upgrade without one. Returns the override's reason if it was needed. */
+/**
+ * Safety rule: an environment with `requireRehearsal` refuses an unrehearsed upgrade. Returns the reason given with `--skip-rehearsal` if
+ * it was used.
+ */
 function admit(
   change: Change,
   status: RehearsalStatus | null,

@@ -28,7 +28,7 @@ import { readRunning, type Running } from './running.js';
 import type { PlanBasis } from './saved-plan.js';
 import { deployedSession, wantedDeployment } from './sessions.js';
 
-/** The part of a change that follows from the deployment record alone. */
+/** The decisions of `apply` that need only the stored record of the cluster's current and previous definitions. */
 export interface ChangeDecision {
   /** The last deployment that reached every node. Null if there is no cluster, or it was not created from a definition. */
   readonly from: Deployed | null;
@@ -36,7 +36,7 @@ export interface ChangeDecision {
   readonly upgrade: Change['upgrade'];
 }
 
-/** Decides which record an `apply` writes, and whether it is an upgrade that needs a rehearsal. Pure. */
+/** Builds the deployment record that `apply` will store, and decides whether the change is an upgrade that needs a rehearsal. Pure. */
 export function decideChange(
   { record, releases, exists }: Running,
   wanted: Deployed,

@@ -33,8 +33,8 @@ export async function rollBackDefined(
   });
   await openSsh(cluster, opened);
   const beforeApply = async (leased: ClusterSession): Promise<void> => {
-    // Records the rollback only when the previous release is applied. The current one may be applied first, but only to open SSH for a
-    // stopped run.
+    // Records the rollback only when Terraform applies the previous definition. Terraform may apply the current one first, only to allow
+    // SSH from this machine for a stopped run.
     if (leased.release === session.release) return;
     await recordDeployment(leased, { ...record, direction: 'back' });
   };
@@ -60,8 +60,8 @@ export async function repairDefined(cluster: DefinedCluster, opened: ClusterSess
   }
   const beforeApply = async (leased: ClusterSession): Promise<void> => {
     const { current, previous } = record;
-    // Corrects the recorded direction to match the release being repaired, because an upgrade or a rollback may have stopped before it
-    // replaced a node.
+    // Updates the deployment record to say whether the repair uses the current or the previous definition. The record may be wrong if an
+    // upgrade or a rollback stopped before it replaced a node.
     if (previous === null || releaseName(previous) === releaseName(current)) return;
     const direction = leased.release.name === releaseName(current) ? 'forward' : 'back';
     if (direction !== record.direction) await recordDeployment(leased, { ...record, direction });
@@ -77,8 +77,8 @@ export async function replaceDefined(
 ): Promise<ExitCode> {
   const { current, previous } = await requireRecord(opened);
   const recorded = await recordedSession(cluster, opened);
-  // A node may have run the current or the previous definition. If they differ, this uses the current definition's session, which holds
-  // both.
+  // A node may have run the current or the previous definition. If they differ, the session is built with both, so that each node keeps its
+  // own.
   const hasTwo = previous !== null && releaseName(previous) !== releaseName(current);
   const running = await withRunningKeyPair(cluster, opened);
   return replace(
@@ -98,7 +98,7 @@ export async function finalizeDefined(
   return finalizeCluster(await readProvisioned(await recordedSession(cluster, opened)), confirm);
 }
 
-/** Opens SSH to this machine without changing the definition, so that the members are checked before anything else is changed. */
+/** Allows SSH from this machine without changing the definition, so that the members can be checked before anything else is changed. */
 async function openSsh(cluster: DefinedCluster, opened: ClusterSession): Promise<void> {
   const session = await recordedSession(cluster, opened);
   const { stack, situation } = await readProvisioned(session);

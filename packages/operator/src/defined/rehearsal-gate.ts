@@ -16,8 +16,8 @@ export type RehearsalStatus =
 export const unknownStart = 'unknown-start';
 
 /**
- * Looks for a record of a change: in `file`, or else below Moult's local folder `home`.
- * @throws {CommandFailed} (1) if `file` is not a record.
+ * Looks for the rehearsal record of a change: in `file`, or else below Moult's local folder `home`.
+ * @throws {CommandFailed} (1) if `file` is not a rehearsal record.
  */
 export async function rehearsalStatus(
   change: RehearsedChange | typeof unknownStart,

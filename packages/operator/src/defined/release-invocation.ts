@@ -6,8 +6,8 @@ import { rollBackDefined } from './recover.js';
 import { recordedSession } from './sessions.js';
 
 /**
- * The invocation of a release's command for a defined cluster. With `recorded`, the command works on the definition that the environment
- * runs, so that edits in the working tree cannot affect it.
+ * Adapts a command of the ready-made releases to a cluster from `moult.config.ts`. With `recorded`, it uses the definition that the
+ * environment runs, so that edits in the working tree cannot affect it.
  */
 export function releaseInvocation(
   cluster: DefinedCluster,

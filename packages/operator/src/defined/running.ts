@@ -10,7 +10,7 @@ import {
   settledDeployment,
 } from './deployment-record.js';
 
-/** An environment's record, instances and data. */
+/** The deployed state of an environment: its stored definitions, and whether it has instances or data. */
 export interface Running {
   readonly record: DeploymentRecord | null;
   /** The release of each instance. */

@@ -37,14 +37,14 @@ const subjects: Readonly<Record<keyof PlanBasis, string>> = {
   instances: 'The set of instances',
 };
 
-/** Saves a plan's basis, with the plan itself for reviewers. This is a stored format. */
+/** Saves the inputs of a plan, which `apply` compares, and the plan itself for reviewers. This is a stored format. */
 export function savePlan(path: string, basis: PlanBasis, plan: unknown): Promise<void> {
   return writeJsonFile(path, { version: 1, basis, plan });
 }
 
 /**
- * Reads the basis of a saved plan.
- * @throws {CommandFailed} (1) if the file is missing or something else.
+ * Reads the inputs that a saved plan was made from.
+ * @throws {CommandFailed} (1) if the file is missing or is not a saved plan.
  */
 export async function readSavedPlan(path: string): Promise<PlanBasis> {
   const saved = await readJsonFile(path, schema, 'a saved plan');

@@ -5,7 +5,7 @@ import { readJsonFile, writeJsonFile } from './stored-json.js';
 /** The name of the lock file, which belongs in version control. */
 export const lockFileName = 'moult.lock.json';
 
-/** The image that was built for a recipe. Other regions and accounts run copies of it. */
+/** An image that `moult build` recorded in the lock file. Other regions and accounts run copies of it. */
 export interface PinnedImage {
   readonly imageId: string;
   readonly account: string;

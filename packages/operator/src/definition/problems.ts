@@ -22,7 +22,7 @@ export function invalidDefinition(where: string, problems: readonly Problem[]): 
   return CommandFailed.of('invalid-definition', 1, sentences);
 }
 
-/** The issues of a schema as problems. Pure. */
+/** Converts Zod's validation issues to problems, each with the path of its key. Pure. */
 export function problemsOf({ issues }: z.ZodError): readonly Problem[] {
   return issues.map(({ path, message }) => ({
     key: path
@@ -38,7 +38,7 @@ export function resolvedProblems(
   definition: ResolvedCluster,
   place: { readonly environment: string; readonly access: AccessOptions; readonly isAdopted: boolean },
 ): readonly Problem[] {
-  // Placeholders for the two settings that may come from variables.
+  // Placeholders for the region and the key pair, which may come from environment variables instead of the definition.
   const settings = { region: 'us-east-1', keyPair: 'any', ...accessSettings(place.access) };
   const { error } = configSchema.safeParse({ ...settings, ...settingsOf(definition, place.environment) });
   return [

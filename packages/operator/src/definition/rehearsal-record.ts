@@ -24,7 +24,7 @@ export interface RehearsalRecord {
   /** The name of the scenario, or `check-image`. */
   readonly scenario: string;
   readonly cloud: 'aws' | 'local';
-  /** The parts of the definitions that the rehearsal replaced to run on its cloud, a sentence each. */
+  /** The settings that the rehearsal had to replace in order to run on its cloud, one sentence each. */
   readonly substitutions: readonly string[];
   /** When the rehearsal passed, in ISO 8601 format. */
   readonly passed: string;
@@ -65,7 +65,7 @@ function changeOf({ from, to, adopted }: RehearsalRecord): RehearsedChange {
   return { from: from?.definition ?? null, to: to.definition, adopted };
 }
 
-/** The default path of a change's record, below Moult's local folder. Pure. */
+/** The default path of the rehearsal record for a change, below Moult's local folder. Pure. */
 export function rehearsalPath(home: string, change: RehearsedChange): string {
   return join(home, 'rehearsals', `${change.to.name}-${startKey(change)}-${rehearsalKey(change.to)}.json`);
 }
@@ -87,7 +87,10 @@ export function readRehearsalRecord(path: string): Promise<RehearsalRecord | nul
   return readJsonFile(path, schema, 'a rehearsal record');
 }
 
-/** Removes the record of a change from its default path. The user chose `copy`, so that file is removed only if it is a record of this change. */
+/**
+ * Deletes the rehearsal record of a change from its default path. `copy` is a path that the user chose, so that file is deleted only if it
+ * is a record of this change.
+ */
 export async function removeRehearsalRecord(
   home: string,
   change: RehearsedChange,
@@ -100,7 +103,7 @@ export async function removeRehearsalRecord(
   if (found !== null && rehearsalPath(home, changeOf(found)) === path) await rm(copy);
 }
 
-/** The reasons why a record does not cover a change, a sentence each. Empty if it does. Pure. */
+/** The reasons why a rehearsal record does not cover a change, one sentence each. Empty if it does. Pure. */
 export function recordObjections(
   record: RehearsalRecord,
   change: RehearsedChange,

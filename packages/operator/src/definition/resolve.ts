@@ -77,7 +77,10 @@ async function withPin(
   };
 }
 
-/** A cluster's access options, with placeholders for the rest. It reads no file, for commands that work on the recorded definition. Pure. */
+/**
+ * Resolves only the options for reaching a cluster, such as its region, with placeholders for the rest. It reads no file, and is for
+ * commands that use the definition stored in the state bucket. Pure.
+ */
 export function resolveAccess(
   written: ClusterDefinition,
   environment: string,

@@ -9,7 +9,7 @@ export interface ResolvedFile {
   readonly sha256: string;
 }
 
-/** An image's recipe, apart from the service. */
+/** The inputs of an image other than the service: base image, architecture, files, scripts and tests. */
 export interface ResolvedImage {
   readonly base?: { readonly name: string; readonly owners?: readonly string[] };
   readonly architecture: 'x86_64' | 'arm64';
@@ -121,7 +121,7 @@ export function digestOf(value: unknown): string {
   return createHash('sha256').update(text).digest('hex');
 }
 
-/** Identifies the input of an image, and so its entry in the lock file. Source paths and refreshes do not count. Pure. */
+/** A digest of an image's inputs, which is its key in the lock file. Source paths and the time of the last `--refresh` are excluded. Pure. */
 export function recipeDigest({ service, image }: Pick<ResolvedCluster, 'image' | 'service'>): string {
   const { base, architecture, id, files, scripts, tests } = image;
   return digestOf({
@@ -135,7 +135,7 @@ export function recipeDigest({ service, image }: Pick<ResolvedCluster, 'image' |
   });
 }
 
-/** The name and version that an image is tagged with. A refresh changes the version. Pure. */
+/** The name and version that an image is tagged with. `build --refresh` changes the version. Pure. */
 export function imageIdentity(definition: Pick<ResolvedCluster, 'image' | 'service'>): {
   readonly name: string;
   readonly version: string;

@@ -34,8 +34,8 @@ export const definitionKeys: Readonly<Partial<Record<keyof Config, string>>> = {
 };
 
 /**
- * The settings that a definition determines, unvalidated. Defaults are explicit, because an omitted setting would keep the cluster's current
- * value. Pure.
+ * Converts a definition to command settings, not yet validated. Defaults are written out, because an omitted setting would keep the
+ * cluster's current value. Pure.
  */
 export function settingsOf(
   definition: ResolvedCluster,

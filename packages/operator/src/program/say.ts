@@ -29,28 +29,28 @@ export function say(line: string): void {
   recorder?.onMessage(text);
 }
 
-/** Prints one JSON document to standard output. While output is recorded, the document becomes the result's data instead. */
+/** Prints one JSON document to standard output. With `--json` or `--events`, it becomes the `data` of the command's result instead. */
 export function printJson(value: unknown): void {
   if (recorder === undefined) process.stdout.write(`${spelledOut(JSON.stringify(value, undefined, 2))}\n`);
   else recorder.onData(value);
 }
 
-/** Prints a result as text to standard output, or to standard error while output is recorded. */
+/** Prints a result as text to standard output, or to standard error while `--json` or `--events` reserves standard output. */
 export function printText(text: string): void {
   (recorder === undefined ? process.stdout : process.stderr).write(text);
 }
 
-/** Adds an object's fields to the result's data, if output is recorded. Lists of the same name are concatenated. */
+/** Adds an object's fields to the `data` of the `--json` result, if there is one. Lists of the same name are concatenated. */
 export function recordResult(data: unknown): void {
   recorder?.onData(data);
 }
 
-/** Sets the result's message, if output is recorded. Otherwise the last message that was printed is used. */
+/** Sets the `message` of the `--json` result, if there is one. Without this call, the result uses the last printed message. */
 export function recordFailure(message: string): void {
   recorder?.onFailure(message);
 }
 
-/** Passes on an event of the engine, if output is recorded. */
+/** Passes an engine event to the recorder for `--events`, if one is active. */
 export function recordEvent(event: RunEvent): void {
   recorder?.onEvent(event);
 }

@@ -102,7 +102,7 @@ function describeInWords(end: RunEnd, typed: CommandHints, recoveryHint: string)
   }
 }
 
-/** Describes who took over the lease. Even if it has no holder now, another run may have started and finished in the meantime. */
+/** Describes who took over the lease. Even if the lease is free now, another run may have started and finished in the meantime. */
 function overtaker(by: string): string {
   return by === 'nobody' ? 'the lease has expired, and another run may have taken over' : `${by} took over`;
 }

@@ -8,7 +8,10 @@ import {
   spanText,
 } from '@moult/rolling-upgrade';
 
-/** Formats a plan for approval: the order with its reasons, the changes, the gates before and after each node, and the bake times. Pure. */
+/**
+ * Formats a plan for approval: the order of the nodes and its reasons, the changes, the checks before and after each node, and the bake
+ * times. Pure.
+ */
 export function planLines(plan: Plan, seen: Observation): readonly string[] {
   return [...printedPlan(plan), ...changeLines(plan, seen), ...gateLines(plan)];
 }

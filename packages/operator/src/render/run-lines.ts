@@ -13,18 +13,21 @@ import { type Leadership, leadershipLine, leadershipOf } from './leadership.js';
 export interface Shown {
   /** When the first event came, milliseconds since the epoch; `null` before it. */
   readonly since: number | null;
-  /** The latest time shown. An observation is older than the facts recorded after it, but timestamps must not go backwards. */
+  /**
+   * The latest timestamp printed. It keeps timestamps from going backwards when an observation is older than a journal entry that was
+   * already printed.
+   */
   readonly latest: number;
-  /** When each step under way started, by `subject step`. */
+  /** The start time of each step in progress, keyed by node and step name. */
   readonly started: Readonly<Record<string, number>>;
   /** The last message of each waiting step. */
   readonly waiting: Readonly<Record<string, string>>;
   /**
-   * The steps, by `subject step`, that have performed an action; an optional step without one is shown as skipped. Absent at the start of a
-   * resumed run, whose current step may have acted earlier.
+   * The steps that have performed an action, keyed by node and step name; an optional step without one is shown as skipped. Absent at the
+   * start of a resumed run, whose current step may have acted earlier.
    */
   readonly acted?: readonly string[];
-  /** Whether the run creates a cluster. Half of the steps are then idle, and are shown only if they waited. */
+  /** Whether the run creates a cluster. Half of the steps then have nothing to do, and are printed only if they had to wait. */
   readonly forms: Plan['forms'];
   /** The leadership last shown; null before the first observation. */
   readonly leadership: Leadership | null;

@@ -5,8 +5,8 @@ import type { NodeSpec, Observation, Plan } from '@moult/rolling-upgrade';
 export type NodesSeen = ReadonlyMap<string, NodeSeen>;
 
 /**
- * Extracts each node's instance, data volume, service address and version from an observation. A volume or address of another node is reported as found.
- * Observations lack member ids, so `nodeId` is null. Pure.
+ * Extracts each node's instance, data volume, service address and version from an observation, even if the instance holds another node's
+ * volume or address. Observations lack member ids, so `nodeId` is null. Pure.
  */
 export function nodesSeen(nodes: readonly NodeSpec[], seen: Observation): NodesSeen {
   return new Map(nodes.map((node) => [node.name, nodeSeen(node, nodes, seen)]));

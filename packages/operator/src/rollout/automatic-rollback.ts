@@ -15,8 +15,8 @@ export async function rollBackAutomatically(
 ): Promise<ExitCode | null> {
   const { runner, records } = cluster;
   if (cluster.rollBack === undefined) return null;
-  // Safety rule: a run that does not change the image is not rolled back, because returning to an image would either complete this run or
-  // undo the previous upgrade.
+  // Safety rule: a run that does not change the image, such as a change of instance type, is not rolled back automatically. A rollback
+  // would either complete this run or undo the previous upgrade.
   if ((await currentRun(records)).pointer.record?.keepsImage === true) {
     runner.say('no automatic rollback: this run does not change the image');
     return null;

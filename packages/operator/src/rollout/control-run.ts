@@ -9,7 +9,10 @@ import { resumeRun } from './run-rollout.js';
 /** A request to pause, resume or abort a run, with the reason for the journal. */
 export type ControlRequest = Pick<Ask, 'kind' | 'because'>;
 
-/** Records a request in the journal. A live runner reads it before its next step; without one, this command resumes or aborts the run. */
+/**
+ * Records a request to pause, resume or abort in the journal. A live runner reads it before its next step; without one, this command
+ * resumes or aborts the run itself.
+ */
 export async function controlRun(cluster: ManagedCluster, request: ControlRequest): Promise<ExitCode> {
   const { runner, records } = cluster;
   const { kind, record } = decideAction(request.kind, cluster);

@@ -58,8 +58,8 @@ export function executeRun(
 }
 
 /**
- * Returns the configured checks for a run. Safety rule: neither an invalid configuration nor a `run-end` hook delays a rollback. An upgrade
- * whose checks are missing pauses between nodes.
+ * Returns a run's hooks, alarms and other checks. Safety rule: they never delay a rollback, so `run-end` hooks are skipped before one, and
+ * an invalid configuration is only a warning. An upgrade that lacks its planned checks pauses between nodes.
  */
 function checksFor(runner: Runner, { precedesRollback }: RunToExecute): readonly Check[] {
   try {

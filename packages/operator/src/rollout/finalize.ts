@@ -22,13 +22,16 @@ import {
 import type { ManagedCluster, Members } from './managed-cluster.js';
 import { describeRun } from './next-action.js';
 
-/** The default time for the change to reach every member (ms). Afterwards the command stops, and can be run again. */
+/** The default time for a finalization to reach every member (ms). Afterwards the command stops, and can be run again. */
 const deadlineMs = 300_000;
 
 /** The timeout of one request (ms), shorter than the lease so that the request ends while the lease is held. */
 const callMs = 30_000;
 
-/** The polling interval (ms) is a share of the time waited so far, within these bounds. The upper bound is shorter than the lease. */
+/**
+ * The polling interval (ms) is the fraction `share` of the time waited so far, between `least` and `most`. `most` is shorter than the
+ * lease.
+ */
 const pollMs = { least: 1_000, most: 15_000, share: 1 / 300 } as const;
 
 /** A cluster with open connections to its members. */
@@ -102,7 +105,7 @@ function changeLines({ serviceVersion, resumed, pending }: Assessment): readonly
   ];
 }
 
-/** Reads the records and observes the members. Changes nothing. */
+/** Reads the run and finalization history and observes the members, to decide whether the cluster can be finalized. Changes nothing. */
 async function assess(finalizing: Finalizing): Promise<Assessment> {
   const { records, runner, members, finalization } = finalizing;
   const last = await currentRun(records);
@@ -210,7 +213,8 @@ async function carryOut(
     throw changedMeanwhile('other-plan', 3, finalizing);
   const end = await applyAndVerify(finalizing, { target, serviceVersion }, still);
   if (end.kind === 'verified') return record({ kind: 'finished', target, serviceVersion });
-  // A refused finalization is abandoned, which allows a rollback again, only if no earlier request can have had an effect.
+  // If the service refuses the very first request, the finalization is abandoned, which allows a rollback again. A resumed one is not,
+  // because an earlier request may have had an effect.
   if (end.kind === 'refused' && resumed === null) {
     await record({ kind: 'abandoned', target, serviceVersion, because: end.because });
     throw CommandFailed.of('call-refused', 4, `The service refused to finalize: ${end.because}`);
@@ -233,7 +237,7 @@ type End =
   | { readonly kind: 'verified' }
   | { readonly kind: 'refused' | 'unfinished'; readonly because: string };
 
-/** Requests the change until it is acknowledged, then observes until every member is healthy and reports it. */
+/** Requests the finalization until the service acknowledges it, then polls until every member is healthy and reports it. */
 async function applyAndVerify(
   { members, finalization, runner }: Finalizing,
   { target, serviceVersion }: Pick<FinalizationEntry, 'serviceVersion' | 'target'>,

@@ -38,13 +38,16 @@ export interface ManagedCluster {
   preview(): Promise<Preview>;
   /** Runs the checks that precede any change. Null if the nodes cannot be planned yet. */
   check(request: RolloutRequest): Promise<Target | null>;
-  /** Makes the changes that precede a run. If it returns another target than the checked one, the nodes are planned again. */
+  /**
+   * Makes the changes that precede a run, such as applying Terraform. If the returned target differs from the checked one, the nodes are
+   * planned again.
+   */
   prepare(checked: CheckedRollout | null): Promise<Target>;
   /** Returns this cluster with the image from before the last upgrade as its target. Rejects if there is no such image. */
   previous(): Promise<ManagedCluster>;
   /** Reads the cluster again and rolls it back, unless that would discard writes. Absent if this command must not roll back. */
   readonly rollBack?: (() => Promise<ExitCode>) | undefined;
-  /** Returns the deployment on which an unfinished run continues. */
+  /** Returns the nodes and connections on which an unfinished run continues. */
   resume(record: RunRecord): Promise<Deployment>;
   /** Rejects if aborting the unfinished run would leave a node without a way to recover. */
   checkAbort?(): Promise<void>;
@@ -68,7 +71,7 @@ export interface RepairAdvice {
   readonly comesFirst?: boolean;
 }
 
-/** The members' part of a status. */
+/** The fields of `status --json` that describe the members. */
 export type Described = object & { readonly repair?: RepairAdvice | undefined };
 
 /** A service's finalization, and the members that it applies to. */
@@ -132,7 +135,7 @@ export type PlannedRollout = { readonly seen: Observation } & (
     }
 );
 
-/** A target, and its plan before anything was changed. */
+/** A rollout's target, and the plan that was made for it before any change. */
 export interface CheckedRollout {
   readonly target: Target;
   readonly planned: PlannedRollout;

@@ -14,7 +14,10 @@ type Roll = { readonly kind: 'roll' };
 /** Write the request into the journal, then continue the run unless another runner does. */
 type RecordAndResume = { readonly kind: 'record-and-resume'; readonly record: RunRecord };
 
-/** The actions of each command. `status`, `journal` and `destroy` do the same in every situation. */
+/**
+ * The actions that each command can take, depending on the cluster's state. `status`, `journal` and `destroy` are omitted, because they do
+ * not depend on it.
+ */
 export interface Actions {
   /** `make`: apply Terraform, then create or repair the nodes. */
   readonly create: { readonly kind: 'make'; readonly intent: 'create' | 'heal' } | Resume;
@@ -50,7 +53,7 @@ export interface CommandContext extends RecoveryContext {
   readonly state: string;
 }
 
-/** Every situation in which some command can act. */
+/** Every cluster state except a lost Terraform state, in which all these commands are refused. */
 type Known = Exclude<Situation, { readonly kind: 'stack-lost' }>;
 
 /**
@@ -233,8 +236,8 @@ function control(
       context.typed.by(record.release, kind, reasonPlaceholder),
     );
   }
-  // Nothing is written to the journal if the run is already aborting, which cannot be revoked, or if a resumed run was never paused because
-  // its process died.
+  // The request is not written to the journal if the run is already aborting, which cannot be revoked, or if `resume` continues a run whose
+  // process died without a pause.
   const isRecorded = situation.kind === 'aborting' || (kind === 'resume' && situation.kind === 'under-way');
   return { kind: isRecorded ? 'resume' : 'record-and-resume', record: situation.record };
 }

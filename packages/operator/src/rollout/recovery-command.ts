@@ -5,7 +5,7 @@ import type { CommandHints } from '../render/command-hints.js';
 export interface RecoveryContext {
   readonly release: string;
   readonly typed: CommandHints;
-  /** The command that completes an aborted rollback to a release. Omit if `rollback` or `upgrade` of that release does. */
+  /** The command that completes an aborted rollback to a release. Omit to suggest the release's `rollback` or `upgrade` command. */
   readonly finishRollback?: (release: string) => string;
 }
 
@@ -21,7 +21,7 @@ export function recoveryCommand(
 ): string {
   const { typed, finishRollback } = context;
   if (intent === 'create' || intent === 'heal') return typed.by(release, 'create');
-  // A rollback within one release records its own target, so running it again continues it.
+  // A rollback to an earlier image of the same release records that image, so running `rollback` again continues it.
   if (intent !== 'rollback' || from !== undefined) return typed.by(release, 'rollback');
   if (finishRollback !== undefined) return finishRollback(release);
   // A rollback to the previous release is run as a command of the newer release that it rolls back from.

@@ -23,7 +23,7 @@ export async function rollBackCluster(
   const back = await cluster.previous();
   if (action.kind === 'roll') return rollOut(back, { intent: 'rollback', last }, confirm);
   const { record, abort } = action;
-  // Prepares the stopped run's deployment first, because that opens SSH to the nodes, which the checks below need.
+  // Prepares to resume the stopped run first, because that allows SSH to the nodes, which the rollback checks need.
   const deployment = await cluster.resume(record);
   if (abort === 'to-record') await cluster.checkAbort?.();
   await checkBeforeAbort(back, confirm);

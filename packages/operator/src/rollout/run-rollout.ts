@@ -69,7 +69,10 @@ interface CurrentRollout extends RunToExecute {
   readonly before: Observation | null;
 }
 
-/** Executes a run and concludes it. However it ends, it gets a report if this command added to its journal. */
+/**
+ * Executes a run, then verifies it or prints why it stopped. A report is written however it ends, provided that this command added to its
+ * journal.
+ */
 async function runToEnd(
   cluster: ManagedCluster,
   deployment: Deployment,

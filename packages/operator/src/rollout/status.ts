@@ -62,7 +62,7 @@ export function repairLines(
   return repair?.next === undefined ? problems : [...problems, `next: ${repair.next}`];
 }
 
-/** The lines about a situation that the journal does not show. Pure. */
+/** The status lines for states that the journal does not show, such as a cluster that does not exist yet. Pure. */
 export function situationLines(
   situation: Situation,
   context: Pick<CommandContext, 'environment' | 'finishRollback' | 'release' | 'typed'>,

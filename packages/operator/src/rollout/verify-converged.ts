@@ -20,7 +20,7 @@ export async function verifyConverged(
   { plan, last }: { readonly plan: Plan; readonly last: RunSeen },
 ): Promise<Observation> {
   const { target, pending } = await deployment.recheck(plan);
-  // A rollback is exempt from checks that only an upgrade needs, such as free disk space.
+  // The check after a rollback plans as a rollback too, so that it skips requirements of an upgrade, such as free disk space.
   const intent = plan.intent === 'rollback' ? 'rollback' : 'heal';
   const again = await planRollout(target, { intent, last, maxObservations }).catch(asNotConverged);
   await deployment.finish(plan, last);

@@ -40,7 +40,7 @@ export async function withWriteProbe<Value>(
 
 async function writeUntil(over: AbortSignal, trial: WriteTrial, say: (line: string) => void): Promise<void> {
   let said: WritesSaid = 'nothing';
-  // Reports on a separate timer, because connecting to a member may take as long as the gap itself.
+  // Write outages are printed from a separate timer, because the write loop may block on a connection for as long as the outage lasts.
   const telling = setInterval(() => {
     const told = lineOnChange(said, trial.seen());
     said = told.said;

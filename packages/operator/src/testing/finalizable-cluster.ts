@@ -20,7 +20,7 @@ interface TestService {
   /** Handles a finalization request. By default, the request succeeds. */
   onRequest: (target: string) => Promise<Outcome>;
   deadlineMs: number;
-  /** Overrides in the answer of `kv-2`. */
+  /** Overrides of what the member `kv-2` reports; `silent` makes it unreachable. */
   fault: Partial<MemberAnswer> | 'silent';
   unsafe: ServiceSeen['unsafe'];
 }

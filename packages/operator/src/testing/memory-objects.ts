@@ -19,7 +19,7 @@ interface Answer {
 /** An in-memory S3 bucket behind a real client: get, list, delete and put, including conditional writes. Bucket names are ignored. */
 export class MemoryObjects {
   readonly objects: Map<string, string> = new Map<string, string>();
-  /** The exact bytes of binary objects, by their text. */
+  /** The exact bytes of each binary object, keyed by the object's content as text. */
   readonly #bytes = new Map<string, Uint8Array>();
 
   client(): S3Client {

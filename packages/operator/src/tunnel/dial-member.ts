@@ -51,7 +51,7 @@ export function dialLeader(members: readonly Dial[], findLeader: () => Promise<n
   };
 }
 
-/** The position of the node whose member reports that it is the leader, or -1. Of two such members, the one in the higher term counts. */
+/** The index in `nodes` of the member that reports itself as the leader, or -1. If two do, the one with the higher term wins. */
 export async function leaderPosition(
   observer: Pick<ServiceDriver, 'look'>,
   nodes: readonly string[],

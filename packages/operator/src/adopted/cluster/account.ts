@@ -71,7 +71,7 @@ export interface AccountInvocation {
   readonly interrupts?: 'unsaid';
 }
 
-/** Reads the configuration, opens the account, does the work, and closes it again. */
+/** Reads the configuration, creates the AWS clients, runs `work` with them, and closes them. */
 export async function withAccount<Code extends number>(
   invocation: AccountInvocation,
   work: (account: Account) => Promise<Code>,

@@ -43,8 +43,8 @@ export function connectionOf(reach: MemberReach): ClusterConnection {
 const noMembersSeen: ServiceSeen = { members: [], guard: { kind: 'unread' }, unsafe: [] };
 
 /**
- * Creates an observer of the members for use outside a run. If a driver serves as the observer, it gets placeholder rules and no snapshot
- * folder, because observing uses neither.
+ * Creates a client that reads the members' health outside a run. A service without its own observer uses its driver, with placeholder rules
+ * and no snapshot folder, because reading health needs neither.
  */
 export function memberObserver(
   service: ServiceDefinition,

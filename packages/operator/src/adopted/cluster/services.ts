@@ -22,8 +22,8 @@ export interface AdoptableService extends ServiceDefinition {
 }
 
 /**
- * Loads a service from the program's list. The name may come from the state bucket, so it is never used as a path.
- * @throws {CommandFailed} (1) if the list lacks the service, or the service lacks the capability.
+ * Loads a service by name from `services`. The name may come from the state bucket, so it is never used as a path.
+ * @throws {CommandFailed} (1) if the service is unknown, or does not support adoption.
  */
 export async function adoptableService(
   services: readonly ServiceEntry[],
@@ -40,8 +40,8 @@ export async function adoptableService(
 }
 
 /**
- * Loads all services of the list, and keeps those that can be adopted. An invalid description is passed to `skipped`, so that a draft does not
- * block the clusters of other services.
+ * Loads the services that support adoption. An invalid YAML service description is reported to `skipped` and ignored, so that a draft does
+ * not block the clusters of other services.
  */
 export async function adoptableServices(
   services: readonly ServiceEntry[],

@@ -44,7 +44,7 @@ function accessDenied({ login }: AdoptionSupport, node: string, says: string): F
 /** The kind of client that the service allows to read a key; `unknown` if no member responded. */
 export type Readers = 'everybody' | 'with-certificate' | 'who-logs-in' | 'unknown';
 
-/** The members, and the findings that make it unsafe to stop one. */
+/** The members' health, and any problems that make it unsafe to stop a member. */
 export interface MembersAsked {
   readonly members: ClusterHealth['members'];
   readonly readers: Readers;

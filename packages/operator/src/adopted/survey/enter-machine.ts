@@ -23,7 +23,10 @@ export interface Attempt {
 /** A source of known host keys. */
 export type KeySource = () => Promise<readonly HostKey[]>;
 
-/** Returns a session, the login error, or `unknown-key` if no source has a host key. After a key mismatch, tries the next source. */
+/**
+ * Logs in over SSH. Returns the session, the login error, or `unknown-key` if none of `sources` has a host key. After a host key mismatch,
+ * it tries the next source.
+ */
 export async function enterMachine(
   { target, users, signal }: Attempt,
   sources: readonly KeySource[],

@@ -126,7 +126,7 @@ function judgeInstance(instance: InstanceSurvey): readonly Finding[] {
   ];
 }
 
-/** Warns of other managers of the instance, identified by the tags that AWS sets. */
+/** Warns if an Auto Scaling group, a CloudFormation stack or an EC2 Fleet manages the instance, according to the tags that AWS sets. */
 function owners({ tags }: InstanceSurvey): readonly Finding[] {
   const group = groupOf(tags);
   const stack = tagOf(tags, 'aws:cloudformation:stack-name');

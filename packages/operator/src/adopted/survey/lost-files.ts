@@ -35,7 +35,7 @@ const neverCarried =
 
 const isSystemFile = (file: string): boolean => systemFiles.some((pattern) => pattern.test(file));
 
-/** The paths that a node takes to each new root volume: the needed files unless the image has them, and those of `--carry`. Pure. */
+/** The paths to copy to each new root volume: the files that the member needs, unless the new image has them, and those of `--carry`. Pure. */
 export function carriedFiles(
   { own, needed, carriable = {} }: Omit<NodeFiles, 'node'>,
   { files, carry = [] }: FileOptions,
@@ -84,7 +84,7 @@ export function judgeLostFiles(nodes: readonly NodeFiles[], options: FileOptions
   const proposal: Finding = {
     kind: 'fact',
     says: 'these files are carried over to each new root volume:',
-    // The operator confirms this list, so it is never shortened.
+    // The list of files to copy is never truncated, because the operator has to confirm it.
     next: listed(carried, nodes.length, Infinity).join('\n'),
   };
   return [

@@ -23,7 +23,10 @@ export interface ServiceChoice {
   readonly wanted: string | null;
 }
 
-/** Refuses machines that differ in service or systemd unit, because a record holds only one of each. */
+/**
+ * Refuses machines that differ in service or systemd unit, because the adoption record stores one service and one unit for the whole
+ * cluster.
+ */
 export function unitsDiffer(machines: readonly SurveyedMachine[]): readonly Finding[] {
   const servers = machines.flatMap(({ machine }) => machine.server ?? []);
   const differing = (what: string, values: readonly string[]): readonly Finding[] => {
@@ -70,7 +73,7 @@ export function judgeMachine(
   }));
   const userData = instance.userData === null ? '' : userDataText(instance.userData);
   const unit = judgeUnit(server, services.find(({ name }) => name === server.service)?.adoption.leaveCommand);
-  // The data checks are skipped if the unit was refused, for example because the server runs in a container and sees different paths.
+  // The data directory is not checked if the systemd unit is unsupported, because the paths may be wrong, as for a server in a container.
   const data = unit.some(({ kind }) => kind === 'refused')
     ? []
     : (judgeStorage(server) ?? judgeData(server, instance, rootData));

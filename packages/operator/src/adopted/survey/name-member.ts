@@ -21,7 +21,10 @@ export interface NamedMachine extends SurveyedMachine {
 
 const unnamed = { name: '' } as const;
 
-/** Builds a machine's node, with the name that its member reports. Machines without a server already have a finding. */
+/**
+ * Builds the node record for an instance, under the name that its member reports. An instance without a server process is skipped, because
+ * that is reported elsewhere.
+ */
 export async function nameMember(
   account: Account,
   surveyed: SurveyedMachine,

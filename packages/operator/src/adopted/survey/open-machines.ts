@@ -28,7 +28,7 @@ export interface OpenMachine {
   readonly session: SshSession;
 }
 
-/** The open machines, and findings for the failed logins. */
+/** The instances with an open SSH session, and an explanation of each failed login. */
 export interface Opened {
   readonly machines: readonly OpenMachine[];
   readonly findings: readonly Finding[];

@@ -52,8 +52,8 @@ export interface ClusterSurvey {
 }
 
 /**
- * Inspects EC2, the machines and the members without changing anything. Anything that cannot be determined becomes a finding. Rejects with the reason of
- * the first interrupt. Tests replace `logIn`.
+ * Inspects EC2, the instances and the members without changing anything. Anything that cannot be determined is listed in `findings`.
+ * Rejects if the user interrupts it. Tests replace `logIn`.
  */
 export async function surveyCluster(
   account: Account,
@@ -78,7 +78,7 @@ export async function surveyCluster(
     const inside = await surveyInside(account, open, asked);
     interrupt.throwIfAborted();
     const { known } = inside;
-    // If all members were identified, findings use their names, as the table of nodes does.
+    // If all members were identified, messages name each node after its member instead of its instance, to match the printed table.
     const named =
       known.length < instances.length
         ? inside.machines

@@ -35,7 +35,7 @@ export function surveyLines({
   ];
 }
 
-/** Names the nodes of findings as the table does: by their members, where all of those are known. Pure. */
+/** Replaces the instance labels in findings with member names, where those are known, to match the printed table of nodes. Pure. */
 export function withMemberNames(
   { found, instances }: Pick<ClusterSurvey, 'found' | 'instances'>,
   findings: readonly Finding[],

@@ -12,7 +12,7 @@ export interface DataPlace {
 
 /** A command that would damage a member with existing data. */
 interface Harm extends UserDataHazard {
-  /** Matches a check, before the command or in an enclosing `if`, that protects such a member. */
+  /** Matches a shell condition, before the command or in an enclosing `if`, that skips the command if the member already has data. */
   readonly guard: RegExp;
 }
 
@@ -90,7 +90,7 @@ function harmOf(line: GuardedLine, place: DataPlace, harms: readonly Harm[]): Fi
     const found = pattern.exec(line.text);
     if (found === null) continue;
     const before = line.text.slice(0, found.index);
-    // Preceding text counts as a check only if it is a condition, or is joined by && or ||.
+    // Text before the destructive command on its line counts as a safeguard only if it contains `if`, && or ||.
     const checks = [...line.conditions, ...(/\|\||&&|\bif\b/.test(before) ? [before] : [])];
     return checks.some((check) => guard.test(check))
       ? {

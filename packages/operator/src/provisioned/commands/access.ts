@@ -27,7 +27,7 @@ export interface AccessDialog {
   readonly answer: ((data: unknown) => void) | undefined;
 }
 
-/** The session, and the service's access capability with its context. */
+/** The session, the service's operations for application credentials, and the context that they take. */
 interface At {
   readonly session: ClusterSession;
   readonly given: ApplicationAccess;
@@ -160,7 +160,7 @@ async function end({ session, given, place }: At, name: string): Promise<ExitCod
   return 0;
 }
 
-/** Prints the remaining steps with their commands. */
+/** Prints the steps that the operator still has to take, each with its command. */
 function saySteps({ say, typed }: ClusterSession, steps: readonly AccessStep[] = []): void {
   for (const { says, next } of steps)
     say(next === undefined ? says : `${says}: ${typed.other(next.command, next.args)}`);

@@ -24,7 +24,7 @@ export interface ClusterResources {
   readonly unplacedRoles?: readonly string[];
   /** Names of secrets, by their cluster: `consul/gossip-key`. */
   readonly secrets: readonly string[];
-  /** Keys of objects in the state bucket: states, locks, journals, pins, leases. */
+  /** Keys of objects in the state bucket: Terraform states and locks, journals, pinned SSH host keys and leases. */
   readonly objects: readonly string[];
 }
 

@@ -53,7 +53,8 @@ export async function create(
   const planned = await planRollout(target, request);
   if (planned.kind === 'nothing-to-do') {
     session.say(`nothing to do: ${planned.because.join('; ')}`);
-    // Runs the final steps anyway, because a command that was killed right after creating the nodes has not done them.
+    // Runs the final steps, such as enabling authentication, even with an empty plan, because an earlier command may have been killed
+    // before them.
     untimed(await finishCreation(session, applied.description));
     return 0;
   }

@@ -15,7 +15,7 @@ export interface CreationTime {
   readonly restMs: number;
 }
 
-/** The phase that a step in progress counts towards. `watched`: the service was already observed healthy. */
+/** The phase of a creation that a step's time counts towards. `watched` is the bake time. */
 type Share = 'boot' | 'service' | 'watched';
 
 /** The steps in progress, by node and step. */

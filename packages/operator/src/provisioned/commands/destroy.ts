@@ -163,7 +163,7 @@ export async function destroyStackResources(
     deleteData,
   }: { readonly state: Pick<StackState, 'addresses' | 'role'>; readonly deleteData: boolean },
 ): Promise<void> {
-  // Plans first, so that a conflict on the state lock shows before the instances are terminated. If data is kept, it is a normal plan,
+  // Terraform plans first, so that a state lock conflict shows before the instances are terminated. If data is kept, this is a normal plan,
   // because Terraform cannot plan a destroy while protected volumes are in its state.
   const first = await stack.plan({ destroy: deleteData });
   await terminateInstances(session, signals.leave);
@@ -175,7 +175,7 @@ export async function destroyStackResources(
   await stack.destroy(plan);
 }
 
-/** The spec of the existing stack, from its own description, so that flags cannot change what is destroyed. */
+/** Rebuilds Terraform's input from the existing stack's outputs, so that flags cannot change what is destroyed. */
 function currentSpec(
   session: ClusterSession,
   description: ClusterDescription,
@@ -183,7 +183,7 @@ function currentSpec(
 ): ClusterSpec {
   const { config, release, stateBucket } = session;
   const { cidr, nodes, imageId, region, choices } = description;
-  // Only a throwaway environment's volumes are unprotected, so deleting data treats the environment as one.
+  // To delete data, the environment is marked as throwaway, because only then do its volumes lack deletion protection.
   const ending = { kind: 'throwaway', expires: session.now().toISOString() } as const;
   return {
     ...clusterId(session),
@@ -204,7 +204,7 @@ function currentSpec(
   };
 }
 
-/** The optional fields of the spec. */
+/** The stack's network, client and DNS settings, each omitted if it has none. */
 function optionalSpecFields(
   description: ClusterDescription,
 ): Pick<ClusterSpec, 'network' | 'clients' | 'names'> {
@@ -257,7 +257,10 @@ async function clearRunPointer(session: ClusterSession, deleteData: boolean): Pr
   if (record !== null) await withClusterLease(session, (leased) => endRunPointer(leased.session, deleteData));
 }
 
-/** Clears the current run for the next cluster. Old journals are kept unless the data is deleted. */
+/**
+ * Clears the pointer to the current run, so that the next cluster of this name starts without one. Old journals are kept unless the data is
+ * deleted.
+ */
 async function endRunPointer(session: ClusterSession, deleteData: boolean): Promise<void> {
   const pointer = new S3CurrentRun(session.clients.s3, recordsLocation(session));
   const { record } = await pointer.read();

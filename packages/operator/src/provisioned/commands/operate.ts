@@ -26,8 +26,8 @@ export async function upgrade(session: ClusterSession): Promise<ExitCode> {
 }
 
 /**
- * Returns the cluster to the image that its last run started from, in this release or the previous one. Without such a record, or with
- * `to` set to `previous-release`, it goes to the previous release. `ask` confirms a rollback that discards writes.
+ * Rolls the cluster back to the image that its last run started from. If that image was not recorded, or `to` is `previous-release`, it
+ * goes to the previous release. `ask` confirms a rollback that discards writes.
  */
 export async function rollback(
   session: ClusterSession,

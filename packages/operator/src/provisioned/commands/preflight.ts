@@ -64,7 +64,7 @@ export async function findingsOf(
       need,
     ),
     asked('state bucket', async () => {
-      // A local cloud gets its bucket with the first command that changes something.
+      // The state bucket is required only on AWS. On a local cloud, the first command that changes something creates it.
       if (cloud.kind === 'aws')
         await requireBucket(clients, { name, from, region: config.region, cloud: cloud.kind });
       return { subject: 'state bucket', state: 'fine', says: name };

@@ -67,7 +67,10 @@ async function removeResources(
   }
 }
 
-/** Removes state, lock, journals and pins. The lease is kept for its holder unless the whole environment is removed. */
+/**
+ * Deletes the Terraform state and lock, the journals and the pinned SSH host keys. The lease is kept for its holder unless the whole
+ * environment is removed.
+ */
 async function removeRecords({
   clients,
   stateBucket: bucket,

@@ -61,7 +61,8 @@ function renewalFor(
 ): Rotation {
   const { service } = release;
   const current = renewalUnderWay(service, note);
-  // Safety rule: the next stage of an unknown rotation would be mistaken for its end, leaving nodes without the trust that later stages need.
+  // Safety rule: an unfinished rotation that this release does not support is refused. It would be treated as finished, and nodes would
+  // lack the certificates that its later stages need.
   if (current === undefined && !isSettled(note)) {
     const because = `${release.name} does not support the unfinished rotation: continue it with the release that started it.`;
     throw CommandFailed.of('unknown-renewal', 4, because);

@@ -74,8 +74,8 @@ function knownNodes(asked: readonly string[], { nodes }: ClusterDescription): re
 }
 
 /**
- * Simulates the blank volumes that Terraform will create for the named nodes, so that the repair can be planned first. They use the ids of
- * the missing volumes.
+ * Simulates the blank volumes that Terraform will create for the named nodes, so that the repair can be planned before Terraform runs. Each
+ * has the id of the missing volume.
  */
 function blankVolumes(
   { nodes }: ClusterDescription,

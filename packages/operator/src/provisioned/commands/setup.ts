@@ -37,8 +37,8 @@ export interface SetupParts {
 }
 
 /**
- * Creates an account's state bucket and default instance profile. The state starts in a local folder and moves into the bucket once that exists. After a
- * kill in between, the bucket is imported.
+ * Creates an account's state bucket and default instance profile. Terraform's state starts in a local folder and moves into the bucket once
+ * that exists. If the command is killed in between, the next run imports the bucket.
  */
 export async function setup(parts: SetupParts): Promise<0> {
   const { cloud, region, say } = parts;
@@ -52,7 +52,7 @@ export async function setup(parts: SetupParts): Promise<0> {
     const { permissionsBoundary } = parts;
     const bounded = permissionsBoundary === undefined ? {} : { permissionsBoundary };
     const spec = { region, stateBucket: bucket, ...bounded };
-    // The role and profile are global and the bucket is regional, so another region's setup may have created them.
+    // Looks for an existing IAM role and instance profile to import: IAM is global, so the setup of another region may have created them.
     const global = state === null ? await existing(clients) : [];
     if (global.length > 0) say(`${defaultProfile} exists, but is not in this Terraform state: importing it`);
     if (exists) {

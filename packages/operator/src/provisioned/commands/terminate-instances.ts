@@ -3,7 +3,10 @@ import { type ClusterSession, clusterId } from '../session/cluster-session.js';
 import { CommandFailed } from '@moult/service';
 import { lastAnswer } from '../../program/last-answer.js';
 
-/** Terminates every instance. First it preserves any volume that EC2 would delete on termination, even one that is deleted later. */
+/**
+ * Terminates the cluster's instances. It first turns `DeleteOnTermination` off for their data volumes, even if the command deletes those
+ * later.
+ */
 export async function terminateInstances(session: ClusterSession, signal: AbortSignal): Promise<void> {
   const { ec2, ec2Reads } = session.clients;
   const instances = await clusterInstances(ec2Reads, clusterId(session));

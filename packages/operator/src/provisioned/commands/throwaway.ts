@@ -51,8 +51,8 @@ export function throwawayName(): string {
 }
 
 /**
- * Derives a throwaway environment's configuration. It has no DNS records, which would overwrite production's, and no address reservations;
- * neither has tags that `sweep` could find. Pure.
+ * Derives a throwaway environment's configuration, without DNS records or address reservations: `sweep` cannot find either by tags, and the
+ * records would overwrite production's. Pure.
  */
 export function throwawayConfig(from: Config, environment: string, expires: string): Config {
   const config: { -readonly [Key in keyof Config]: Config[Key] } = {

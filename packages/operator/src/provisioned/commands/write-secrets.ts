@@ -25,8 +25,8 @@ interface Renewal {
 }
 
 /**
- * Writes stages until nodes have new secrets to load or the rotation is finished. Every node must have loaded the recorded stage. Holds the lease, so
- * that no other command replaces a node or writes a stage.
+ * Advances a secret rotation until nodes have new secrets to load or it is finished. Every node must already have loaded the current
+ * secrets. Holds the lease, so that no other command replaces a node or writes secrets.
  */
 export async function writeSecrets(from: ClusterSession, what: Renewal): Promise<SecretsNote> {
   const write = (): Promise<SecretsNote> =>
@@ -69,7 +69,8 @@ async function writeStage(
     description,
     reach: opened.reach,
     operators: () => allowedOperatorSecrets(secretsOf(session)),
-    // Safety rule: `--applications-ready` counts only for the stage at which it was given, and not for files that did not exist yet.
+    // Safety rule: `--applications-ready` counts only for the rotation stage at which it was given, because applications cannot have the
+    // certificate files of a later stage yet.
     applications: from !== null && what.readyAt === from ? ('ready' as const) : ('unknown' as const),
     typed: session.typed,
     now: session.now().getTime(),

@@ -191,7 +191,7 @@ async function operatorOnly({
 }
 
 /**
- * Forwards to a member's API, which listens on loopback. The member is the instance that has the node's volume. A closed session is reopened on the next
+ * Tunnels over SSH to a member's API, which listens on the instance's loopback address. A closed SSH session is reopened on the next
  * connection.
  */
 async function forwarding(sshPool: SshPool, instance: string, port: number): Promise<() => Promise<Duplex>> {

@@ -16,7 +16,7 @@ export function isOut({ place, rebuild }: Move): boolean {
   return rebuild === true || place === 'unhealthy' || place === 'absent';
 }
 
-/** The engine's port that rebuilds a member of this plan. */
+/** Creates the operation with which the engine rebuilds a member's data from its peers. */
 export function memberRebuilder(
   { rebuild, layout, connection: all, guests, instanceOf }: RebuildParts,
   { excused = [], moves }: Pick<Plan, 'excused' | 'moves'>,

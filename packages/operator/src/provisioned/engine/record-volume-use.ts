@@ -2,8 +2,8 @@ import { type Clients, volumeUseCommand } from '@moult/aws';
 import { errorMessage, type Outcome, type Plan, type Ports } from '@moult/rolling-upgrade';
 
 /**
- * Wraps a run's ports to tag each data volume with the image that uses it, for later repairs. A rebuilt node's volume is tagged only after
- * its old data is gone, because until then a volume restored from a snapshot must remain recognisable by its copied tag.
+ * Makes a run tag each data volume with the image that uses it, for later repairs. A rebuilt node's volume is tagged only after its old
+ * data is gone, because until then the old tag is what identifies a volume restored from a snapshot.
  */
 export function withVolumeUse(ports: Ports, ec2: Clients['ec2Reads'], plan: Plan): Ports {
   const { belongings, rebuildMember } = ports;

@@ -7,7 +7,7 @@ import {
   type StrategyName,
 } from '@moult/rolling-upgrade';
 
-/** The parts of a release that Terraform's description lacks. */
+/** The engine's inputs that Terraform's outputs do not contain, such as the image and the strategy. */
 export interface ReleaseParts {
   readonly image: Image;
   /** The version every member itself must report afterwards. */
@@ -22,8 +22,8 @@ export interface ReleaseParts {
 }
 
 /**
- * Builds the engine's target release.
- * @throws {z.ZodError} if a part is invalid, each issue naming its field.
+ * Builds the engine's description of what to roll out: image, launch template and nodes.
+ * @throws {z.ZodError} if a field is invalid, with an issue that names it.
  */
 export function releaseOf(description: ClusterDescription, parts: ReleaseParts): Release {
   return releaseSchema.parse({
@@ -41,7 +41,7 @@ export function releaseOf(description: ClusterDescription, parts: ReleaseParts):
   });
 }
 
-/** The nodes of a stack as the engine knows them. */
+/** Converts the nodes in Terraform's outputs to the engine's format. */
 export function nodesOf({ nodes }: Pick<ClusterDescription, 'nodes'>): readonly NodeSpec[] {
   return nodes.map(({ name, zone, volumeId, serviceAddress }) => ({
     name,

@@ -41,7 +41,7 @@ export async function needHere(
   });
 }
 
-/** Computes the remaining need from the existing resources. Pure. */
+/** Computes how many more VPCs and instances the cluster needs, given those that exist. Pure. */
 export function needBeside(
   asked: Pick<Config, 'nodes' | 'instanceType' | 'subnets'>,
   { vpcs, instances, description }: Has,

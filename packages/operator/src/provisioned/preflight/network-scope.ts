@@ -4,7 +4,7 @@ import type { Config } from '../../config/config.js';
 
 type Has = Pick<ClusterDescription, 'vpcId' | 'nodes' | 'network' | 'names'>;
 
-/** The policy scope for an existing VPC and a hosted zone. `vpc` applies if no cluster records one. Pure. */
+/** The existing VPC and the hosted zone that the operator's IAM policy must cover. `vpc` is used unless an existing cluster has one. Pure. */
 export function networkScope(
   { subnets, hostedZone, reserveAddresses }: Pick<Config, 'subnets' | 'hostedZone' | 'reserveAddresses'>,
   has: Has | null,

@@ -22,7 +22,7 @@ const curedByRepair: ReadonlySet<Refusal['kind']> = new Set<Refusal['kind']>([
   'other-node-out',
 ]);
 
-/** The version refusals that `replace` avoids, because it keeps the version that a node ran. */
+/** The refusals of a version change that the `replace` command avoids, because it keeps the version that a node ran. */
 const avoidedByReplace: ReadonlySet<Refusal['kind']> = new Set<Refusal['kind']>([
   'version-path',
   'no-way-back',
@@ -62,7 +62,7 @@ function adviseOtherwise(
   const { phase } = last.progress;
   if (record !== null && phase.kind === 'finished' && phase.left.length > 0)
     return { sentences: [], next: recoveryCommand(record, { release: release.name, typed }) };
-  // Some services change their version only while all members are up, so the previous release repairs the cluster first.
+  // Some services change version only while all members are up, so the advice is to repair the cluster with the previous release first.
   const needsRepair = isMemberDown && refusals.every(({ kind }) => kind === 'version-path');
   return {
     sentences: [],

@@ -49,8 +49,8 @@ export interface AppliedStack extends Pick<ChosenSpec, 'image' | 'strategy'> {
 }
 
 /**
- * Brings the stack to the release: plan, guard, apply, read back. Holds the lease, so that no rollout runs meanwhile, and first clears leftover
- * resources of a killed run.
+ * Applies the release's Terraform configuration after checking the plan for destructive changes, and reads the outputs. It first removes
+ * leftover resources of a killed run, and holds the lease so that no rollout runs meanwhile.
  */
 export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
   const applied = await withClusterLease(from, async (leased) => {
@@ -155,8 +155,8 @@ export interface StackPlan extends Pick<ChosenSpec, 'image' | 'strategy' | 'isSs
   /** Changes to the existing cluster, and warnings, as lines to print. */
   readonly differs: readonly string[];
   /**
-   * The Terraform addresses of tainted volumes. While any exist, nothing is planned, because Terraform would replace them, which a
-   * permanent environment forbids. `create` untaints them first.
+   * The Terraform addresses of tainted volumes. While any exist, Terraform is not asked to plan, because it would replace them, which is
+   * forbidden in a permanent environment. `create` untaints them first.
    */
   readonly partlyCreated: readonly string[];
 }
@@ -203,7 +203,7 @@ async function chooseWithKept(
   return { chosen: { ...chosen, spec, changes: [...chosen.changes, ...grownLines(spec)] }, holdsData };
 }
 
-/** Adjusts the spec to existing resources: volume sizes and the role name. */
+/** Adjusts Terraform's input to existing resources: the actual volume sizes and the IAM role's name. */
 async function withExisting(
   clients: Clients,
   wanted: ChosenSpec['spec'],

@@ -26,8 +26,8 @@ export async function finishCreation(
   await using opened = await openObservedCluster(session, description);
   const refusal = await enableAuthentication(session, description, opened);
   if (refusal !== null) throw CommandFailed.of('access-refused', 3, refusal, session.typed.other('status'));
-  // Checks the stored shared secret against the members: it was generated before the first instance, and members on kept volumes may use
-  // another one.
+  // Compares the stored shared secret (such as Consul's gossip key) with the members', because members that reuse data from a destroyed
+  // cluster may have another one.
   await restoreSharedSecret(session, description);
   // The members are observed before the test write, because an observation opens all SSH sessions in parallel.
   const summary = await describeCluster(session, description, opened);

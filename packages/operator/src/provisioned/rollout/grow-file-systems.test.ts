@@ -12,7 +12,10 @@ test.each([
   expect(growthOf(seen, wanted)).toEqual(expected);
 });
 
-/** Grows kv-1 and kv-2 of three members, whose kernels answer online growth with `online`, and then with its last entry. */
+/**
+ * Grows the file systems of kv-1 and kv-2 in a cluster of three. `online` lists the results of successive online attempts; its last entry
+ * repeats.
+ */
 async function grown(online: readonly ('again' | 'done' | 'refused')[], { mayStop = false, down = '' }) {
   const [calls, said, answers] = [[] as string[], [] as string[], [...online]];
   const health = new Map(['kv-1', 'kv-2', 'kv-3'].map((node) => [node, node !== down]));

@@ -97,7 +97,7 @@ export async function growFileSystems(
   });
 }
 
-/** The operations that growing needs. */
+/** The operations needed to grow the nodes' file systems. */
 export interface GrowthPorts {
   /** Whether a member may be stopped if its kernel cannot grow a mounted file system, as on the local cloud. */
   readonly mayStop: boolean;

@@ -9,8 +9,8 @@ export interface IntermediateVersion {
 }
 
 /**
- * Advises which intermediate service version to build, if an unsupported version step is the only blocker. A cluster first changes release
- * at its current version, which can be rolled back, and then changes version. Null if no other version helps.
+ * Advises which intermediate service version to build, if an unsupported version jump is the only blocker; null if none helps. If the
+ * release changes too, it advises doing that first at the current version, which can be rolled back.
  */
 export function intermediateVersion(
   { release, typed }: { readonly release: ClusterRelease; readonly typed: CommandHints },

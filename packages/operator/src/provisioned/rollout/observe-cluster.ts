@@ -3,7 +3,10 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import type { LookPorts, Observation, Release } from '@moult/rolling-upgrade';
 import { neededMs, observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
 
-/** Observes a cluster for a plan or a status. Adds the checks that matter before a rollout and that a run does not poll. */
+/**
+ * Observes a cluster for `plan` or `status`. It also reads what a run does not poll, such as the credentials' expiry and the instances'
+ * stop protection.
+ */
 export async function observeCluster(
   { ec2Reads }: Pick<Clients, 'ec2Reads'>,
   ports: LookPorts,

@@ -74,8 +74,8 @@ async function previewGrowths(
 }
 
 /**
- * Discards an observation with unhealthy members, so that the planner observes again: Terraform, running at the same time, may have used up
- * the CPU.
+ * Returns null if a member was unhealthy, so that the planner observes again: the query may have timed out because Terraform was using all
+ * of this machine's CPU.
  */
 function healthyOrNull(seen: Observation | null): Observation | null {
   return seen === null || isWaitedFor(seen) ? null : seen;

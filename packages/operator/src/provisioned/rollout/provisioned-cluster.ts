@@ -165,7 +165,7 @@ async function resume(
 ): Promise<Deployment> {
   const session = sessionOfRun(typed, record);
   const stack = required(known.stack);
-  // If the operator's address has changed, the run's own release opens SSH to it.
+  // If the operator's address has changed, Terraform is applied with the resumed run's release to allow SSH from the new address.
   const applied = (await isLockedOut(session, stack)) ? await applyStack(session) : { description: stack };
   known.stack = applied.description;
   return stackDeployment(session, { ...applied, onCreated, isResumed: true });

@@ -3,8 +3,8 @@ import { CommandFailed } from '@moult/service';
 import type { PlannedChange } from '../terraform/messages.js';
 
 /**
- * A pending change to the launch template replaces every node, even if none is outdated yet. Applies that rollout's refusals before anything is changed.
- * Pure.
+ * Refuses a change to the launch template, before Terraform applies it, if the rollout that it causes would be refused. Such a change
+ * replaces every node, even if none is outdated yet. Pure.
  * @throws {CommandFailed} (4) with every reason.
  */
 export function refuseHiddenRoll(

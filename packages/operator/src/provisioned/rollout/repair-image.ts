@@ -15,13 +15,13 @@ interface Candidates {
   /** The nodes that keep their data. */
   readonly keeping: readonly string[];
   readonly running: readonly RunningImage[];
-  /** The target of the last Terraform apply. */
+  /** The image and release that Terraform last applied. */
   readonly applied: Pick<RunningImage, 'imageId' | 'release'>;
 }
 
 /**
- * The image for a repair: the one that the nodes ran last, and of several the newest version, so that it is never older than their data.
- * Without such a record it is the one that most instances run. Pure.
+ * Picks the image for a repair: the newest that the nodes' volumes were last used with, so that it is never older than their data. If the
+ * volumes record none, it picks the image that most instances run. Pure.
  */
 export function repairImage({ uses, keeping, running, applied }: Candidates): Candidates['applied'] {
   const [newest] = uses.toSorted((one, other) =>

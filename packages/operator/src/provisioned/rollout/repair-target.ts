@@ -19,7 +19,10 @@ interface Repair {
   readonly observed: Observation;
 }
 
-/** The target of a repair. Its image does not depend on the newest build or on Terraform's template. */
+/**
+ * Returns the rollout target of a repair. It uses the image that the nodes ran, instead of the newest build or the one in Terraform's
+ * launch template.
+ */
 export async function repairTarget(
   typed: ClusterSession,
   stack: ClusterDescription,
@@ -53,7 +56,7 @@ export async function repairTarget(
   return stackTarget(session, { description, before: stack, image, strategy, origin, observed });
 }
 
-/** Applies the stack with its own release and image, to open SSH or to replace a missing volume. */
+/** Applies Terraform again without changing the release or the image, to allow SSH from this machine or to replace a missing volume. */
 export async function reapplyStack(
   typed: ClusterSession,
   stack: ClusterDescription,

@@ -7,7 +7,7 @@ import type { ClusterRelease } from '../release/cluster-release.js';
 import type { ClusterSession } from '../session/cluster-session.js';
 import type { ReleaseImage, RunOrigin } from './run-origin.js';
 
-/** Returns the session that performs a rollback, and the origin image to record with its run. */
+/** Returns the session that performs a rollback, and the image to record as the target of any later rollback. */
 export async function rollbackSession(
   session: ClusterSession,
   has: ClusterDescription,
@@ -16,7 +16,7 @@ export async function rollbackSession(
   const { name, previous } = session.release;
   if (image?.release === name) {
     const back = await pinnedTo(sessionOfPrevious(session, session.release), has, image);
-    // The rollback records its target image as its own origin, so that a repeated `rollback` goes no further back.
+    // Records the rollback's target as the image that it started from, so that a repeated `rollback` goes no further back.
     if (back !== null) return { back, origin: { from: image } };
     throw CommandFailed.of(
       'image-not-found',
@@ -54,7 +54,8 @@ async function pinnedTo(
 /** The session for the release that a run goes to: the command's own, or in a rollback the previous one. */
 export function sessionOfRun(session: ClusterSession, { intent, release }: RunRecord): ClusterSession {
   const { name, previous } = session.release;
-  // The intent is checked too, because two definitions that differ only in settings that keep the instances have the same release name.
+  // The release name alone does not identify a rollback, because two definitions have the same name if they differ only in settings that
+  // keep the instances.
   if (previous?.name === release && (intent === 'rollback' || name !== release))
     return sessionOfPrevious(session, previous);
   return intent === 'rollback' ? sessionOfPrevious(session, session.release) : session;

@@ -27,16 +27,16 @@ export function runOrigin(
   );
   const count = ({ imageId }: ReleaseImage): number => others.filter((one) => one.imageId === imageId).length;
   const [commonest] = [...others].sort((one, other) => count(other) - count(one));
-  // If no instance changes, the previous run's origin is kept. A data conversion that replaces no node counts as completing that previous
-  // upgrade.
+  // If the run changes no instance's image, a rollback keeps the target that the previous run recorded. A data conversion that replaces no
+  // node counts as completing that previous upgrade.
   if (commonest === undefined)
     return plan.conversion === undefined ? { ...carried, keepsImage: true } : carried;
   return originOfAborted(last) ?? { from: commonest };
 }
 
 /**
- * Returns the origin of the last run if that was an aborted upgrade, because a rollback must not return to the image that it left on some
- * instances.
+ * If the last run was an aborted upgrade, returns the image that it started from, because a rollback must not return to the new image that
+ * it left on some instances.
  */
 function originOfAborted(last: LastRun): RunOrigin | undefined {
   const { record } = last.pointer;

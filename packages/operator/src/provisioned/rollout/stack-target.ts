@@ -112,7 +112,7 @@ export function stackDeployment(session: ClusterSession, stack: RunStack): Deplo
           plan.nodes.map(({ volume }) => volume),
           'begun',
         );
-      // A repair launches the release that its nodes ran, which may not be the applied one.
+      // A repair launches instances with the release that the nodes ran, which may differ from the one that Terraform last applied.
       const launched = plan.intent === 'heal' ? { ...description, release: plan.release } : description;
       const rules = rulesForRun(service, plan);
       await using opened = await openRun(session, { description: launched, rules, run, plan });

@@ -53,7 +53,7 @@ export interface ClusterSummary {
   readonly repair?: RepairAdvice;
 }
 
-/** The readings that a summary is made of. */
+/** The inputs of a cluster summary: an observation, the instances and any warnings. */
 interface Readings {
   readonly seen: Observation;
   readonly instances: readonly ClusterInstance[];

@@ -9,7 +9,7 @@ const limitMs = 45_000;
 /** Maximum delay between attempts (ms). */
 const againMs = 500;
 
-/** The clock for retries, and a signal that stops them. Stopping leaves no work unfinished. */
+/** The clock for retrying test writes and reads, and a signal that stops the retries, which is safe at any time. */
 export interface Patience {
   readonly clock: Clock;
   readonly stop: AbortSignal;

@@ -8,7 +8,7 @@ interface SubnetSpace extends Pick<SubnetFound, 'id' | 'block'> {
   readonly reserved: readonly string[];
 }
 
-/** The nodes' previous placements, from their volumes' tags. */
+/** The subnet and address that each node had before, from the tags of its data volume. */
 export interface NodePlacements {
   readonly places: Readonly<
     Record<string, { readonly volume: string; readonly subnet: string; readonly address: string }>

@@ -9,7 +9,7 @@ import { movedBlock } from './resolve-settings.js';
 import { checkAwsRoute, type RouteNeeds } from './aws-route.js';
 import type { CloudAccess } from '../../account/cloud-access.js';
 
-/** The previous placement of nodes, as recorded on retained volumes. */
+/** The network location that the nodes had before, from the tags of the data volumes that `destroy` kept. */
 export interface KnownPlacement {
   /** The CIDR block of the member addresses stored in the volumes' data; null if they hold no data. */
   readonly block: string | null;

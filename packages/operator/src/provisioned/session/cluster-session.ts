@@ -128,7 +128,7 @@ export function operatorSecrets(session: SecretsAccess): ClusterSecrets {
   return secretsOf(session).operators;
 }
 
-/** The cluster's stores, with the session's clients. */
+/** Returns the clients and locations for the cluster's EC2 resources, S3 records and SSM secrets. */
 export function storesOf(session: ClusterSession): ClusterStores {
   const ec2 = session.clients.ec2Reads;
   return { id: clusterId(session), ec2, records: recordsOf(session), secrets: secretsOf(session) };

@@ -10,7 +10,10 @@ export interface ClientsRequest {
   readonly ports: readonly ClientPort[] | undefined;
 }
 
-/** Resolves the allowed clients: those of the flag, else the current ones, on the target release's ports. Undefined if clients were never allowed. Pure. */
+/**
+ * Resolves who may connect: the value of `--clients`, else the cluster's current clients, on the target release's ports. Undefined if
+ * clients were never allowed. Pure.
+ */
 export function clientsOf({ asked, has, ports = [] }: ClientsRequest): ClusterClients | undefined {
   const before = has?.clients;
   if (asked === undefined) {

@@ -102,7 +102,7 @@ export function volumesIn(state: Pick<StackState, 'addresses'> | null): Readonly
 }
 
 /**
- * Whether every resource in the description is still in the state. Terraform's outputs alone prove nothing, because they outlive their
+ * Whether every resource that Terraform's outputs name is still in its state. The outputs alone prove nothing, because they outlive their
  * resources.
  */
 function isWhole(

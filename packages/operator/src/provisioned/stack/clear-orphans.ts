@@ -81,7 +81,7 @@ export function reclaimedLines({ volumes, block }: ReclaimedData): readonly stri
 async function clearRole(session: ClusterSession, state: StackState | null): Promise<void> {
   const { clients, say } = session;
   const { own, unplaced } = await findClusterRoles(clients, clusterId(session));
-  // A role in the state belongs to this region, regardless of its policy.
+  // An IAM role in this cluster's Terraform state counts as this region's, whichever region its inline policy names.
   const known = new Set([state?.role, state?.profile]);
   for (const line of unplacedLines(unplaced.filter((name) => !known.has(name)))) say(line);
   for (const name of [...own.map((one) => one.name), ...unplaced.filter((one) => known.has(one))]) {

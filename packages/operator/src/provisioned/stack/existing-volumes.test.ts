@@ -40,7 +40,7 @@ test('an imported volume is tagged with the current CIDR block', async () => {
   expect(sent).toEqual([{ Resources: ['vol-1'], Tags: [{ Key: 'moult:block', Value: '10.7.0.0/16' }] }]);
 });
 
-// Safety rule: a killed creation may have tagged its volumes with another block than the next creation chooses.
+// Safety rule: the CIDR block tag of a volume must be corrected, because a killed creation may have chosen a different block.
 test('a volume of the state that names another block is corrected, and the others are left alone', async () => {
   const tagged: object[] = [];
   const volume = (VolumeId: string, Value: string) => ({ VolumeId, Tags: [{ Key: 'moult:block', Value }] });

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { type HeldLock, isStaleLock, noteOwner, readOwner } from './terraform-owner.js';
 import { readObject } from '../session/read-object.js';
 
-/** The locations of the owner record and of the state that it refers to. */
+/** The S3 locations of a Terraform state, and of Moult's record of the processes that work on it. */
 export interface LockRecordOptions {
   readonly s3: S3Client;
   readonly records: { readonly bucket: string; readonly prefix: string };
@@ -69,7 +69,10 @@ export class LockRecord {
     return notes;
   }
 
-  /** Records a started Terraform. One that takes the lock is watched until the lock is observed. Rejects if the record cannot be written. */
+  /**
+   * Records a Terraform process that has started. If it will lock the state, polls for the lock to record its id. Rejects if the record
+   * cannot be written.
+   */
   async add(pid: number, does: 'takes-lock' | 'takes-none'): Promise<void> {
     const running = {
       terraform: ownerOf(pid),
@@ -83,8 +86,8 @@ export class LockRecord {
   }
 
   /**
-   * Marks the most recent Terraform as exited. A killed one may have left its lock, and stays recorded. Any other has released its lock, or was refused
-   * because another process holds it.
+   * Marks the most recent Terraform process as exited. A killed process stays recorded, because it may have left its state lock behind. Any
+   * other has released the lock or never obtained it.
    */
   ended(how: 'by-itself' | 'killed'): void {
     if (how === 'killed' && this.#running !== undefined) this.#running.killedAt = this.#at.now().getTime();
@@ -107,7 +110,7 @@ export class LockRecord {
     this.#earlier = [];
   }
 
-  /** Clears the record, except for killed and earlier processes. */
+  /** Removes this run's processes from the record. Killed ones and those of earlier runs stay, because they may have left a state lock. */
   async end(): Promise<void> {
     this.#running?.ended.abort();
     await this.#watched;
@@ -116,9 +119,8 @@ export class LockRecord {
   }
 
   /**
-   * Polls the state's lock file until this Terraform's lock appears, and once more if Terraform was killed, because it may have taken the
-   * lock since the last poll. A lock older than the process belongs to another one. Another process's lock taken in the second before this
-   * Terraform's attempt counts as ours until this Terraform is refused and exits.
+   * Polls the state's lock file to record this Terraform's lock, with one more poll if it was killed. Locks older than the process are
+   * ignored. A lock that another process took just after this one started is mistaken for ours until this one is refused and exits.
    */
   async #watch(running: Running): Promise<void> {
     const { terraform: by, startedAt, ended } = running;

@@ -15,7 +15,7 @@ const options: Readonly<Record<string, string>> = { rpc: '--rpc-tls', authority:
 
 type Rotations = Pick<ServiceDefinition, 'rotations'>;
 
-/** The unfinished rotation that a note records. Undefined if there is none, or if the service does not have it. */
+/** Returns the secret rotation that is recorded as unfinished. Undefined if there is none, or if the service does not support it. */
 export function renewalUnderWay(
   { rotations = {} }: Rotations,
   { stage: at, writing }: Pick<SecretsNote, 'stage' | 'writing'>,

@@ -92,8 +92,8 @@ const questions = {
 } as const satisfies Record<string, Question>;
 
 /**
- * For each resource type, the requests of the AWS provider's refresh and the attribute with the id. See the `Read` functions in
- * https://github.com/hashicorp/terraform-provider-aws/tree/v5.100.0/internal/service. A test compares the requests of both.
+ * For each Terraform resource type, the AWS requests that refresh it and the attribute that holds its id. A test compares them with the
+ * provider's. See the `Read` functions in https://github.com/hashicorp/terraform-provider-aws/tree/v5.100.0/internal/service.
  */
 const asked: Readonly<Record<string, readonly [keyof typeof questions, attribute: string]>> = {
   aws_ebs_volume: ['volumes', 'id'],

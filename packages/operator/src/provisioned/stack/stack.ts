@@ -101,7 +101,7 @@ export class Stack implements AsyncDisposable {
     }
   }
 
-  /** Applies a plan that has passed the guard. */
+  /** Applies a plan that has been checked for destructive changes. */
   async apply(plan: SavedPlan): Promise<void> {
     // A plan that changes only outputs is applied too, because the next command reads the cluster's settings from them.
     if (plan.changes.length > 0 || plan.outputs.length > 0) await this.#carryOut(plan);
@@ -167,8 +167,8 @@ function terraformOn(
     backend: cloud.backend,
     ...(cloud.kind === 'aws' && account !== undefined ? { account } : {}),
     onMessage: (message) => progress.hear(message),
-    // Records the Terraform process, or stops it if that fails: an unrecorded process could never be proved dead. It needs seconds to lock
-    // the state, so it is stopped in time.
+    // Records the Terraform process, so that a lock that it leaves can later be proved stale. If recording fails, Terraform is stopped
+    // during the seconds before it locks the state.
     onProcess: (pid, does) => void notes.add(pid, does).catch((error: unknown) => unnoted.abort(error)),
     onEnd: (how) => notes.ended(how),
     mayStart: still,

@@ -42,8 +42,8 @@ export async function strayLines(
   return Promise.all(
     strays.map(async (stray) => {
       const its = await readStackState(s3, { bucket: at.bucket, key: stray.key }).catch(() => null);
-      // No resource is reported as unused if the cluster has no state of its own, because it then imports or removes every resource with
-      // its tags.
+      // If the cluster has no state in the default workspace, no resource is reported as unused, because the next apply imports or removes
+      // every resource with the cluster's tags.
       const unused = state === null ? [] : [...(its?.ids ?? [])].filter((id) => !state.ids.has(id));
       return strayLine(`s3://${at.bucket}/${stray.key}`, stray.workspace, unused);
     }),

@@ -61,7 +61,7 @@ function readable(attribute: string, value: unknown): unknown {
     : value;
 }
 
-/** Every scalar with its path. Empty values count as absent, as in Terraform. */
+/** Flattens a value into its scalars, each with its attribute path. Empty values count as absent, as in Terraform. */
 function leaves(value: unknown, path = ''): readonly (readonly [path: string, value: unknown])[] {
   if (value === null || value === undefined || value === '') return [];
   if (typeof value !== 'object') return [[path, value]];

@@ -24,8 +24,8 @@ const needed: Readonly<Record<string, string>> = {
 };
 
 /**
- * The deletions and replacements in a plan that would break a running cluster. Only `destroy` skips this check. `spec` is the target stack: in an
- * existing VPC, network interfaces hold the addresses, so a reservation may be released.
+ * The deletions and replacements in a plan that would break a running cluster. Only `destroy` skips this check. In an existing VPC, an
+ * address reservation may be deleted on request, because network interfaces also hold the addresses.
  */
 export function forbiddenChanges(
   changes: readonly PlannedChange[],

@@ -28,7 +28,7 @@ export interface TerraformSettings {
   readonly graceMs?: number;
 }
 
-/** Each signal interrupts a running Terraform, which is awaited until it has saved its state. */
+/** The signals that interrupt a running Terraform. Moult then waits until Terraform has saved its state. */
 export interface TerraformSignals {
   /** Interrupts read-only commands, which are safe to stop at any time. */
   readonly leave: AbortSignal;

@@ -112,7 +112,7 @@ export class Terraform {
     await this.#fit(() => this.#plainly('init', ['init', ...args]));
   }
 
-  /** Runs the first command, and explains a failure caused by a missing or outdated Terraform. */
+  /** Runs the first Terraform command. If it fails because Terraform is missing or too old, the error says so. */
   async #fit(work: () => Promise<unknown>): Promise<void> {
     try {
       await work();

@@ -47,11 +47,11 @@ const statusSchema = z.object({
   service: z.enum(['running', 'stopped']),
   /** Where the service's data is: `root` for the root volume, or the ids of the volumes that hold it. */
   dataOn: z.string(),
-  /** `no`: the data is owned by a different user id than the service's user has on this instance. */
+  /** `no` if the data is owned by a different user id than the service's user has on this instance. */
   given: z.enum(['yes', 'no']),
   disks: z.object({ root: disk.exactOptional(), data: disk.exactOptional() }).catch({}),
   startedEmpty: z.literal(true).exactOptional(),
-  /** The systemd unit (the member's or a companion's) that started without its data. Set together with `startedEmpty`. */
+  /** The systemd unit that started without its data: the member's, or that of another service on the node. Set together with `startedEmpty`. */
   emptyUnit: z.string().exactOptional(),
   /** Set while the files carried over from the node's previous root volume are still archived on the data volume, waiting to be restored. */
   awaitsFiles: z.literal(true).exactOptional(),
@@ -167,13 +167,14 @@ export class AdoptedObserver implements Observer {
       volume: isMounted
         ? { kind: 'mounted', cluster: this.#parts.site.name, node: name }
         : { kind: 'unmounted' },
-      // An adopted instance keeps its address, so no step waits for one.
+      // The list is empty because an adopted instance keeps its IP address, so no upgrade step waits for one to move.
       addresses: [],
       disks: seen,
       ...faults,
       ...(startedEmpty === true ? { emptyStart: describeEmptyStart(emptyUnit, node) } : {}),
       ...(root === undefined ? {} : { root }),
-      // The data is not in place until the mount step has restored the node's files and given the data to the service's user.
+      // Reports the data as not ready until the mount step has restored the node's saved files and changed the data's owner to the
+      // service's user.
       dataOn:
         awaitsFiles === true
           ? `${dataOn}, with files that are not restored yet`

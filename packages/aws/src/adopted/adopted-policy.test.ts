@@ -32,7 +32,7 @@ test.each([
   ['CreateReplaceRootVolumeTask', 'instance/i-2', false],
   ['TerminateInstances', 'instance/i-1', false],
   ['CreateSnapshot', 'volume/vol-data', true],
-  // A root volume that the upgrade has just created, which is snapshotted before a rollback.
+  // A root volume that the upgrade has just created. The policy must allow snapshotting it, which a rollback does first.
   ['CreateSnapshot', 'volume/vol-new', true],
   ['DeleteVolume', 'volume/vol-data', false],
   ['DetachVolume', 'volume/vol-data', false],

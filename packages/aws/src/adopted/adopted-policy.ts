@@ -24,9 +24,9 @@ export interface AdoptedScope {
 }
 
 /**
- * The least-privilege IAM policy for upgrading an adopted cluster. The owner's resources lack Moult's tags, so they are listed by id. That
- * is impossible for root volumes, which an upgrade creates and may roll back. Therefore any volume may be snapshotted, and a detached one
- * is tagged as Moult's before it is deleted. Pure.
+ * The least-privilege IAM policy for upgrading an adopted cluster. Its resources lack Moult's tags, so they are listed by id. The ids of
+ * new root volumes are unknown in advance, so any volume may be snapshotted, and a detached one is tagged as Moult's before it is deleted.
+ * Pure.
  */
 export function adoptedPolicy(scope: AdoptedScope): PolicyDocument {
   const { partition, account, region, stateBucket, site } = scope;
@@ -47,8 +47,8 @@ export function adoptedPolicy(scope: AdoptedScope): PolicyDocument {
     {
       Sid: 'Replace',
       Action: ['ec2:CreateReplaceRootVolumeTask'],
-      // The permission is limited to the cluster's instances. It must also cover the task, volumes, images and snapshots, which are the
-      // replacement's inputs and outputs.
+      // Root volume replacement is allowed only on the cluster's instances. IAM also requires permission on the task, and on the volumes,
+      // images and snapshots that it uses or creates.
       Resource: [
         ...site.nodes.map(({ instance }) => thing('instance', instance)),
         ...['replace-root-volume-task', 'volume'].map((type) => thing(type, '*')),

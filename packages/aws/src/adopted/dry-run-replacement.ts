@@ -10,8 +10,8 @@ export type ReplacementAnswer =
   | { readonly kind: 'denied' | 'rejected' | 'unknown'; readonly because: string };
 
 /**
- * Sends the task that replaces a root volume with `DryRun`, which changes nothing. The tags are those of the real call, because a policy may
- * depend on them. Omit `image` to check only the permission for the instance.
+ * Calls CreateReplaceRootVolumeTask with `DryRun`, which changes nothing. It sends the same tags as the real call, because an IAM policy
+ * may depend on them. Omit `image` to check only the permission for the instance.
  */
 export async function dryRunReplacement(
   ec2: EC2Client,

@@ -8,7 +8,7 @@ import { startScript } from './scripts/start.js';
 import { stopScript } from './scripts/stop.js';
 import type { AdoptedNode } from './site.js';
 
-/** An SSH login to a running instance takes about a second, and a timeout only causes a retry. */
+/** The SSH login timeout (ms). A login to a running instance takes about a second, and a timeout only causes a retry. */
 const openMs = 4_000;
 
 function mountArguments({ mount }: AdoptedNode): readonly string[] {

@@ -24,13 +24,13 @@ export interface InstanceFeatures extends Features {
   readonly type: Instance['InstanceType'];
 }
 
-/** Reads the features from EC2's description of an image. Pure. */
+/** Extracts the properties that EC2 checks before a root volume replacement, such as billing code and boot mode, from an image. Pure. */
 export function imageFeatures(image: Image): ImageFeatures {
   const source = image.ImageOwnerAlias === 'aws-marketplace' ? 'marketplace' : 'other';
   return { ...commonFeatures(image), bootMode: image.BootMode, source };
 }
 
-/** Reads the features from EC2's description of an instance. Pure. */
+/** Extracts the properties that EC2 checks before a root volume replacement, such as billing code and boot mode, from an instance. Pure. */
 export function instanceFeatures(instance: Instance): InstanceFeatures {
   return {
     ...commonFeatures(instance),
@@ -88,8 +88,8 @@ export interface BootModeProblem {
 }
 
 /**
- * Checks that instance types support the image's boot mode, where it differs from their current one. The policy for adopted clusters does not
- * allow DescribeInstanceTypes, so a failed call is a result and not an error.
+ * Checks that the instance types support the image's boot mode, where it differs from their current one. If DescribeInstanceTypes fails,
+ * the result is `unchecked` instead of an error, because Moult's IAM policy for adopted clusters does not allow that call.
  */
 export async function bootModeProblems(
   ec2: EC2Client,

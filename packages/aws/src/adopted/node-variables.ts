@@ -2,8 +2,8 @@ import { quoted } from '../ssh/upload.js';
 import type { AdoptedNode } from './site.js';
 
 /**
- * Prepends the shell variables that tell a script a node's companion services and the files to carry over to its next root volume. `root`
- * is the id of the root volume that the script runs on.
+ * Prepends shell variables to a script: the other services that stop and start with the member, and the files to copy to the node's next
+ * root volume. `root` is the id of the root volume that the script runs on.
  */
 export function withNodeVariables(
   script: string,

@@ -80,7 +80,8 @@ async function createLike(
     return await create(speedOf(root), [...name, ...copied]);
   } catch (error) {
     if (!(error instanceof Error && error.name === 'IdempotentParameterMismatch')) throw error;
-    // An earlier version of Moult began this data move with a plain gp3 volume. The copy may still be running, so reuse that volume.
+    // A token mismatch means that an earlier Moult version began this data move with a plain gp3 volume. Its copy may still be running, so
+    // that volume is reused.
     const id = await create({ VolumeType: 'gp3' }, name);
     if (copied.length > 0) await ec2.send(new CreateTagsCommand({ Resources: [id], Tags: copied }));
     return id;

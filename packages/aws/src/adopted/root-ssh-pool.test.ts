@@ -6,7 +6,10 @@ import { scriptedEc2 } from '../testing/scripted-ec2.js';
 import { startServer, type TestServer } from '../testing/ssh-server.js';
 import { RootSshPool } from './root-ssh-pool.js';
 
-/** Logs in to i-1, whose root was made from a snapshot of `vol-old`, and returns the keys that are then pinned for the new root. */
+/**
+ * Logs in to i-1, whose root volume was created from a snapshot of `vol-old`, and returns the SSH host keys that are then pinned for the
+ * new volume.
+ */
 async function pinnedAfterLogin(
   server: TestServer,
   old: { readonly key: TestServer['hostKey']; readonly snapshotTags: Readonly<Record<string, string>> },

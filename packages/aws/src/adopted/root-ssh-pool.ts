@@ -82,8 +82,8 @@ async function rootOf(ec2: EC2Client, instance: string): Promise<string> {
 const volumesSchema = z.array(z.object({ SnapshotId: z.string().optional() }));
 
 /**
- * The pinned SSH host keys of a root volume. A volume created from Moult's snapshot or an image of the same instance inherits the original
- * volume's keys, which its console may not show. With any other source, such as an image of another member, cloud-init generates new keys.
+ * The pinned SSH host keys of a root volume. A volume created from Moult's snapshot, or from an image of the same instance, inherits the
+ * original volume's keys, because the console may not show them again. From any other source, cloud-init generates new keys.
  */
 async function keysOf(
   ec2: EC2Client,

@@ -52,7 +52,7 @@ test('before an old root volume is deleted, its tags are copied to the new one',
   expect(await roots.remove({ kind: 'remove-root', volume: 'vol-1' }, testCall)).toMatchObject({
     kind: 'done',
   });
-  // The second call tags the old volume as Moult's, because the policy cannot list its id.
+  // The second CreateTags marks the old root volume as Moult's, because the IAM policy allows deleting only volumes with that tag.
   expect(changes()).toEqual(['CreateTags', 'CreateTags', 'DeleteVolume']);
   const tagged = Object.fromEntries(calls.find((one) => one.get('Action') === 'CreateTags') ?? []);
   expect(tagged).toMatchObject({

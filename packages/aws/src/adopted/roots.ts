@@ -91,8 +91,8 @@ export class Ec2Roots implements Roots {
   }
 
   /**
-   * Adds manual repair steps to a refusal. A failed task may leave an instance without a root volume, and EC2 then rejects further tasks.
-   * The upgrade policy cannot stop instances, so an operator must attach the old volume.
+   * Adds manual repair steps to EC2's refusal to replace a root volume. A failed replacement may leave an instance without one, and EC2
+   * then rejects further attempts. Moult's IAM policy cannot stop instances, so an operator must reattach the old volume.
    */
   async #withAdvice(refused: Extract<Outcome, { kind: 'refused' }>, instance: string): Promise<Outcome> {
     const { ec2Reads } = this.#parts;

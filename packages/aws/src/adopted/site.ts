@@ -49,7 +49,7 @@ export interface AdoptedMount {
 /** The environment name of adopted clusters. It is invalid for other clusters, so their resources and records cannot be confused. */
 export const adoptedEnvironment = '_adopted';
 
-/** Converts an adopted cluster to the `ClusterSite` by which Moult's snapshots are tagged and found. */
+/** Converts an adopted cluster to the `ClusterSite` format, which the snapshot code needs to tag and find its snapshots. */
 export function siteOf({ name, nodes }: AdoptedSite): ClusterSite {
   return {
     environment: adoptedEnvironment,

@@ -73,9 +73,9 @@ export interface ServerFacts {
   readonly storage?: 'instance-store' | 'plain' | 'raid';
   /** Whether the server runs in a container. */
   readonly container?: boolean;
-  /** The companions that run in other units. `needed` and `own` include their files. */
+  /** Other services that run beside the server in their own units, such as Sentinel. `needed` and `own` include their files. */
   readonly companions?: readonly CompanionFacts[];
-  /** For each path of `needed`, `own` and the search's `carry`: whether it can be carried over to a new root volume, or why not. */
+  /** Whether each file can be copied to a new root volume, or why not. It covers the paths in `needed` and `own`, and those of `--carry`. */
   readonly carriable?: Readonly<Record<string, (typeof carryVerdicts)[number]>>;
 }
 
@@ -84,7 +84,7 @@ export interface CompanionFacts extends Pick<
   ServerFacts,
   'data' | 'dataOnRoot' | 'logsOnRoot' | 'state' | 'unit' | 'volumes'
 > {
-  /** `database` if the companion stores data. `directory` if it does not, in which case `data` is only its working directory. */
+  /** `database` if this service stores data. `directory` if it does not, in which case `data` is only its working directory. */
   readonly kind: 'database' | 'directory';
   readonly container: boolean;
 }
@@ -158,7 +158,7 @@ export interface ServerSearch {
   readonly patterns: Readonly<Record<string, ServerPattern>>;
   /** The service whose server is described; null for any. */
   readonly wanted: string | null;
-  /** The patterns of each service's companions. */
+  /** For each service, the process patterns of the services that may run beside it, such as Sentinel. */
   readonly companions?: Readonly<Record<string, readonly ServerPattern[]>>;
   /** Additional paths to check for whether they can be carried over to a new root volume. The results appear in `carriable`. */
   readonly carry?: readonly string[];

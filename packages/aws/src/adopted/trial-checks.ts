@@ -14,8 +14,8 @@ import type { AdoptedNode } from './site.js';
 const openMs = 4_000;
 
 /**
- * Reads a node's carried files for {@link tryImage}. The result contains private keys: keep it in memory only.
- * Rejects with an Error that does not quote them.
+ * Reads the files that a node copies to each new root volume, for {@link tryImage}. The result contains private keys: keep it in memory
+ * only. Rejects with an Error that does not quote them.
  */
 export async function packNodeFiles(sshPool: RootSessionSource, node: AdoptedNode): Promise<string> {
   // Allow a whole minute, because the first SSH login to an instance must read its host keys from the EC2 console.
@@ -30,7 +30,7 @@ export async function packNodeFiles(sshPool: RootSessionSource, node: AdoptedNod
   throw new Error(`The files of ${node.name} could not be read: ${stderr.trim() || ended.kind}`);
 }
 
-/** The paths on a trial machine that the node's carried files would overwrite. Rejects if the machine does not answer. */
+/** The image's files on a trial instance that the files copied from the node would overwrite. Rejects if the instance does not answer. */
 export async function overwrittenFiles(
   sshPool: RootSessionSource,
   node: AdoptedNode,

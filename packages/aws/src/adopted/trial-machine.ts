@@ -32,8 +32,8 @@ export interface TrialRequest {
   readonly tags: Readonly<Record<string, string>>;
   readonly signal: AbortSignal;
   /**
-   * Returns the tags of the instance and its security group, if they differ from `tags`. It is called only after the snapshots, which may
-   * take hours.
+   * Returns the tags of the instance and its security group, if they differ from `tags`. It is a function so that it is evaluated after the
+   * volume snapshots, which may take hours.
    */
   readonly machineTags?: () => Readonly<Record<string, string>>;
   /** `public`: the machine gets a public address, whatever its subnet's default is. Default: the subnet decides. */
@@ -124,7 +124,7 @@ async function launch(request: TrialRequest, like: Instance, devices: BlockDevic
   return Instances[0]?.InstanceId ?? '';
 }
 
-/** The settings of a copied volume. */
+/** The EBS settings of the trial instance's copies of a node's volumes. */
 const ends = { VolumeType: 'gp3', DeleteOnTermination: true } as const;
 
 function waited<T>({ signal }: TrialRequest, what: string, look: () => Promise<PollResult<T>>): Promise<T> {

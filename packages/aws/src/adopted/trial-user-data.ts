@@ -37,7 +37,8 @@ export function trialUserData(original: string | undefined): string | undefined 
   const isArchive = /^(content-type|mime-version):/i.test(start);
   if (start !== '' && !start.startsWith('#') && !isArchive) return original;
   const parts = [part('text/cloud-boothook', Buffer.from(printHostKeys))];
-  // cloud-init takes the type of a text/plain part from its first line, and walks into a nested archive.
+  // The original user data is added as text/plain, whose real type cloud-init detects from the first line. A MIME archive is nested
+  // unchanged, which cloud-init supports.
   if (start !== '') parts.push(isArchive ? plain.toString('latin1') : part('text/plain', plain));
   const boundary = randomUUID();
   const archive = [

@@ -53,7 +53,10 @@ const manifestSchema: z.ZodType<BackupManifest> = z.object({
   ]),
 });
 
-/** The size of a stored part, which is fixed by the format. It avoids multipart uploads, and keeps retries cheap. */
+/**
+ * The size of each S3 object that a backup is split into. It is part of the stored format; it avoids multipart uploads and keeps retries
+ * cheap.
+ */
 const partBytes = 8 * 1024 * 1024;
 const [nonceBytes, tagBytes] = [12, 16];
 

@@ -13,7 +13,7 @@ import { describeVolume, describeVolumes, type VolumeFacts } from '../ec2/volume
 import { removeResource } from '../environment/remove-resource.js';
 import { poll } from '../wait/poll.js';
 
-/** EC2 creates, attaches or detaches a volume within seconds (ms). */
+/** The polling interval and timeout (ms) for creating, attaching or detaching a volume, which normally takes seconds. */
 const patience = { everyMs: 1_000, deadlineMs: 300_000 };
 
 /** Temporary volumes from which nodes read a snapshot. They are found by their tag, so a killed command's volumes are reused or removed. */

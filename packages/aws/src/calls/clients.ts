@@ -20,7 +20,7 @@ export interface ClientOptions {
   readonly credentials?: NonNullable<EC2ClientConfig['credentials']>;
 }
 
-/** The clients the adapters work with. */
+/** The AWS SDK clients that this package uses. */
 export interface Clients {
   /** The EC2 client for mutating calls. SDK retries are disabled, because the engine does its own retrying. */
   readonly ec2: EC2Client;
@@ -35,10 +35,13 @@ export interface Clients {
 /** The connect timeout (ms), after which the network counts as unreachable. */
 const connectionTimeout = 3_000;
 
-/** EC2 and S3 respond in well under a second. A call with all its retries must finish within the engine's `callMs` (20 s). */
+/**
+ * The timeout of one request (ms). EC2 and S3 respond in well under a second, and a call with all its retries must finish within the
+ * engine's call timeout (`callMs`, 20 s).
+ */
 const requestTimeout = 6_000;
 
-/** Without `throwOnRequestTimeout` the SDK only prints a warning and goes on waiting. */
+/** Without `throwOnRequestTimeout`, the SDK only prints a warning at the timeout and keeps waiting. */
 const direct = { connectionTimeout, requestTimeout, throwOnRequestTimeout: true };
 
 /** The client settings that derive from environment variables: credentials, profile and proxy. */
@@ -62,7 +65,7 @@ export function environmentSettings(
   if (meant.kind === 'keys') return { credentials: meant.credentials, ...way };
   // The SDK reads only AWS_PROFILE; Terraform and the AWS CLI also read AWS_DEFAULT_PROFILE.
   const profile = meant.kind === 'profile' ? { profile: meant.name } : {};
-  // SSO credentials use their own client, which inherits no proxy settings.
+  // The proxy settings are passed to the credential provider too, because SSO uses a client of its own that does not inherit them.
   return {
     credentials: defaultProvider({ logger: silent, clientConfig: way, ...profile }),
     ...profile,

@@ -3,7 +3,7 @@ import { isFatalAwsError } from '../wait/fatal.js';
 import { capacityErrors, notYet, throttled } from './error-codes.js';
 import { LeaseEnded } from './fence.js';
 
-/** Every outcome but `done`. */
+/** The outcome of a call that did not succeed: retry later, result unknown, or refused. */
 export type Failure = Exclude<Outcome, { readonly kind: 'done' }>;
 
 /** Network errors that occur before a connection exists, so nothing was sent. */
@@ -62,7 +62,7 @@ export function errorLine(error: Error): string {
   return message.startsWith(error.name) ? message : `${error.name}: ${message}`;
 }
 
-/** The next action for the operator. */
+/** Advice for the operator on how to resolve an AWS error code. */
 function adviceFor(name: string): string {
   switch (name) {
     case 'UnauthorizedOperation':

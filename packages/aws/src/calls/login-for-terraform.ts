@@ -41,7 +41,7 @@ export async function withLoginProcess(
   if (profile === null) return environment;
   const file = join(resolve(folder), 'aws-login');
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  // The command refers to variables, so that no path has to be quoted for both the file and the shell.
+  // The command takes its paths from environment variables, so that they need no quoting for both the credentials file and the shell.
   const command = `exec "$${loginVariables.node}" --no-warnings "$${loginVariables.program}" credentials`;
   await writeFile(file, `[${profile}]\ncredential_process = ${command}\n`, { mode: 0o600 });
   return {

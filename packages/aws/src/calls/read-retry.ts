@@ -3,8 +3,8 @@ import { StandardRetryStrategy } from '@smithy/core/retry';
 type Retry = StandardRetryStrategy['refreshRetryTokenForRetry'];
 
 /**
- * The attempts for a read that fails without throttling. Two survive a lost packet, and two request timeouts still fit within the engine's
- * call timeout (`callMs`).
+ * The number of attempts for a read that fails for any reason but throttling. Two attempts survive a lost packet, and still fit within the
+ * engine's call timeout (`callMs`) if both time out.
  */
 const attempts = 2;
 

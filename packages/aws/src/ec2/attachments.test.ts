@@ -133,7 +133,7 @@ test('an address that is there already is not moved', async () => {
   expect(changes()).toEqual([]);
 });
 
-// Safety rule: AllowReassignment would take an address from any other interface.
+// Safety rule: Moult must move only the cluster's own addresses, because EC2's AllowReassignment takes an address from any interface.
 test('an address that is not one of the cluster’s own is not taken', async () => {
   const { attachments, calls } = over({ DescribeInstances: [instanceAnswer()] });
   const outcome = await attachments.moveAddress({ ...address, address: '10.0.0.99' }, testCall);

@@ -16,7 +16,10 @@ export interface ClusterSite {
     /** For each zone, the network interface that holds the service addresses of nodes without an instance. */
     readonly holders: Readonly<Record<string, string>>;
   };
-  /** Additional tags for every created resource, such as the release or an expiry. They must be equal for every run of one plan. */
+  /**
+   * Additional tags for every created resource, such as the release or an expiry. They must not change when a run resumes, because EC2's
+   * idempotency tokens cover the tags.
+   */
   readonly tags?: Readonly<Record<string, string>>;
   /** Additional tags for instances only, which the image reads from the instance metadata. */
   readonly instanceTags?: Readonly<Record<string, string>>;
@@ -78,7 +81,7 @@ export function instanceTags(site: ClusterSite, node: NodeSite): Record<string, 
     [tagKeys.node]: node.name,
     [tagKeys.volume]: node.volumeId,
     [tagKeys.serviceAddress]: node.serviceAddress,
-    // If the list is too long for a tag, the image finds its peers through the EC2 API.
+    // If the list of peer addresses is too long for a tag, the tag is left empty and the instance finds its peers through the EC2 API.
     [tagKeys.peers]: peers.length <= longestTag ? peers : '',
     [tagKeys.servers]: String(site.nodes.length),
   };

@@ -18,7 +18,7 @@ export type ImageFound =
   | {
       readonly kind: 'found';
       readonly image: Image;
-      /** The versions of the software that it was built from, by source name. */
+      /** The versions of the software that the image was built from, by source name. */
       readonly versions: Readonly<Record<string, string>>;
       /** `x86_64` or `arm64`; omitted if EC2 does not report it. */
       readonly architecture?: string;
@@ -31,7 +31,7 @@ export type ImageFound =
 
 /**
  * Finds the account's newest available image with this name and version whose status is `tested` or `released`. An image that a build has
- * reused counts as new from then on. `id` restricts the search to one image. Rejects with EC2's error.
+ * reused is ranked by the time of that reuse. `id` restricts the search to one image. Rejects with EC2's error.
  */
 export async function findImage(
   ec2: EC2Client,

@@ -21,14 +21,14 @@ export type TemplateContents = ReadonlyMap<number, ResponseLaunchTemplateData>;
 /** The settings of an instance that may have been changed since its launch. Those that could not be read are undefined. */
 export interface InstanceSettings {
   readonly instance: Instance;
-  /** Its volumes, including the root volume. */
+  /** The instance's volumes, including the root volume. */
   readonly volumes: readonly Volume[];
-  /** The tags of its primary network interface. */
+  /** The tags of the instance's primary network interface. */
   readonly interfaceTags: readonly Tag[];
   readonly credits: string | undefined;
   readonly shutdownBehavior: string | undefined;
   readonly type: InstanceTypeFound | null | undefined;
-  /** The launch template version that it was launched from; undefined if unknown. */
+  /** The launch template version that the instance was launched from; undefined if unknown. */
   readonly template: ResponseLaunchTemplateData | undefined;
 }
 

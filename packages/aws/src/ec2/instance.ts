@@ -70,11 +70,11 @@ export interface InstanceFacts {
   readonly virtualization: string;
   readonly publicAddress: string | undefined;
   readonly privateAddress: string | undefined;
-  /** Its primary interface; none once it is terminated. */
+  /** The instance's primary network interface; undefined once the instance is terminated. */
   readonly interface: { readonly id: string; readonly addresses: readonly string[] } | undefined;
-  /** Its root volume; undefined if a failed replacement has left it without one. */
+  /** The id of the instance's root volume; undefined if a failed root volume replacement has left it without one. */
   readonly root: string | undefined;
-  /** When its root volume was attached. */
+  /** When the instance's root volume was attached. */
   readonly rootAttachedAt?: Date;
   /** The device name of the root volume, even if none is attached. */
   readonly rootDevice?: string;

@@ -30,7 +30,10 @@ export function keptRoot(
   return { BlockDeviceMappings: [{ DeviceName, Ebs: disk }] };
 }
 
-/** Whether the volume's type or performance was changed. If the template sets no type, the image does, so a change cannot be detected. */
+/**
+ * Whether a root volume's type or performance differs from the launch template's. False if the template sets no type, because the type then
+ * came from the image and a change cannot be detected.
+ */
 function isOther({ VolumeType, Iops = 0, Throughput = 0 }: Volume, template: EbsBlockDevice): boolean {
   if (template.VolumeType === undefined) return false;
   if (VolumeType !== template.VolumeType) return true;

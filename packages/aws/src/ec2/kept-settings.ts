@@ -12,7 +12,7 @@ type Request = Partial<RunInstancesCommandInput>;
 /** The manual changes to a node's instance that are carried over to its replacement. */
 export interface KeptSettings {
   readonly request: Request;
-  /** Launch parameters that refer to other resources, which the operator may not be allowed to use. */
+  /** Launch parameters that refer to other resources, such as security groups, which the operator's IAM policy may not allow using. */
   readonly uses: Request;
   readonly tags: {
     readonly instance: Readonly<Record<string, string>>;
@@ -21,7 +21,7 @@ export interface KeptSettings {
   };
 }
 
-/** The inputs of the launch other than its template. */
+/** The inputs for launching a replacement instance, apart from its launch template. */
 interface Wanted {
   /** The size of the image's root volume, in GiB. */
   readonly rootGiB?: number | undefined;
@@ -37,8 +37,8 @@ export const nothingKept: KeptSettings = {
 };
 
 /**
- * Compares an instance with the template version that it was launched from, and keeps the differences as manual changes. A value that the
- * next template version changes takes precedence. If that version cannot be read, only tags are kept. Pure.
+ * Finds the manual changes to an instance by comparing it with the launch template version that it came from. If the next template version
+ * changes the same setting, the template wins. If the next version cannot be read, only tags are kept. Pure.
  */
 export function keptSettings(
   old: InstanceSettings,
@@ -79,7 +79,7 @@ function keptTags(old: InstanceSettings): KeptSettings['tags'] {
 
 type Template = ResponseLaunchTemplateData;
 
-/** The manually changed value, unless the new template version changes that setting. */
+/** Returns the instance's value of a setting if it was changed manually, unless the new launch template version changes that setting too. */
 function kept<Value>(
   now: Value | undefined,
   was: Value | undefined,
@@ -88,7 +88,7 @@ function kept<Value>(
   return now === undefined || now === was || next !== was ? undefined : now;
 }
 
-/** A setting that has the same name in a request and in a template. */
+/** A setting that has the same name in a RunInstances request and in a launch template. */
 interface Setting {
   readonly at: readonly [field: string, member?: string];
   /** EC2's default, which applies if the template omits the setting. */
@@ -169,7 +169,8 @@ function changed(settings: readonly Setting[], { old, was, next }: Versions): Re
     const [field, member] = at;
     const value = kept<unknown>(now(old), valueAt(was, at) ?? usual, valueAt(next, at) ?? usual);
     if (value === undefined) continue;
-    // Send the whole structure, because EC2 does not document whether it merges it with the template's.
+    // Send every member of a nested setting such as `MetadataOptions`, because EC2 does not document whether it merges them with the launch
+    // template's.
     request[field] = member === undefined ? value : { ...membersOf(next, field), [member]: value };
     if (member !== undefined) next = { ...next, [field]: request[field] };
   }

@@ -7,9 +7,9 @@ export interface KeptSnapshot {
   readonly id: string;
   readonly environment: string;
   readonly node: string;
-  /** Hash of the plan that it was taken for. */
+  /** The hash of the plan whose run took the snapshot. */
   readonly plan: string;
-  /** The end of its retention (ms since the epoch); null if the tag is missing or invalid. */
+  /** The end of the snapshot's retention (ms since the epoch); null if the tag is missing or invalid. */
   readonly keepUntil: number | null;
 }
 

@@ -85,7 +85,7 @@ async function run(parts: Ec2Parts, what: Launch): Promise<Outcome> {
     if (Object.keys(kept.uses).length === 0 || !isNamed(error, 'UnauthorizedOperation')) throw error;
     id = await send(parts, what, {});
   }
-  // The call succeeded, so a retry with this token will find the id.
+  // EC2 returned no instance id although the launch succeeded. A retry with the same idempotency token will find the instance.
   if (id === undefined) return { kind: 'unknown', because: 'EC2 launched an instance and returned no id.' };
   return done({ instance: id });
 }
@@ -112,8 +112,8 @@ async function send(
 }
 
 /**
- * The launch parameters for the subnet and security groups. In an existing VPC, Moult decides on the public address, so the request
- * describes the network interface. EC2 then accepts no subnet or groups outside it, not even from the template.
+ * The RunInstances parameters for the subnet and security groups. In an existing VPC they go inside a network interface specification,
+ * which is needed to control the public address; EC2 then rejects them outside it, even in the template.
  * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_RunInstances.html
  */
 function placed(

@@ -89,7 +89,10 @@ function otherVolumes({ instance, volumes }: InstanceSettings, { volumeId }: Nod
   });
 }
 
-/** Settings that are kept only if the operator may use their resources. Moult's own IAM policy allows only the cluster's. */
+/**
+ * Manually added security groups and placement groups. A replacement keeps them only if the operator may use them, which Moult's own IAM
+ * policy does not allow.
+ */
 function permissionDependent({ instance, template }: InstanceSettings): readonly Loss[] {
   const known = template?.SecurityGroupIds;
   const added = (instance.SecurityGroups ?? []).flatMap(({ GroupId = '' }) =>

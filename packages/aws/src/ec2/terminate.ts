@@ -44,8 +44,8 @@ export async function terminate(
 }
 
 /**
- * In an existing VPC, a terminated instance's addresses become free for any resource. So a service address that it still has is moved to
- * the holder interface until the next instance exists.
+ * Moves a service address from an instance to a placeholder network interface until the node's next instance exists. In an existing VPC,
+ * any resource could otherwise take the address after the termination.
  */
 async function parkAddress(
   { ec2, site, now }: Ec2Parts,

@@ -29,9 +29,9 @@ export interface VolumeFacts {
   readonly attachment:
     | { readonly kind: 'free' }
     | { readonly kind: 'attached' | 'attaching' | 'detaching'; readonly instance: string };
-  /** Whether EC2 would attach it to a second instance (Multi-Attach). Omitted: no. */
+  /** Whether the volume has Multi-Attach enabled, so that EC2 would attach it to a second instance. Default: false. */
   readonly multiAttach?: boolean;
-  /** The snapshot that it was made from, if any. */
+  /** The snapshot that the volume was created from, if any. */
   readonly snapshot?: string;
   readonly tags: readonly Tag[];
 }

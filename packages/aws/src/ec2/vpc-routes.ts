@@ -16,8 +16,8 @@ export type CalledService = 'ec2' | 'ssm';
 export interface VpcRoutes {
   readonly tables: readonly RouteTable[];
   /**
-   * The services that have a VPC endpoint. If listing endpoints is denied, `one` describes any endpoint interface that exists, which is
-   * then assumed to be the right one.
+   * The AWS services that have a VPC endpoint. If listing endpoints is denied, `one` describes any endpoint interface in the VPC, which is
+   * assumed to serve the needed APIs.
    */
   readonly endpoints: ReadonlySet<string> | { readonly one: string | null };
   /** The services whose endpoint has no private DNS, and is reachable only through the owner's own DNS records. */

@@ -6,7 +6,7 @@ import { isClientAgent, tagKeys, tagOf } from '../ec2/tags.js';
 /** An instance of a cluster, with the node and template version from its tags. */
 export interface ClusterInstance extends InstanceFacts {
   readonly node: string | undefined;
-  /** The launch template version that it came from; 0 if unknown. */
+  /** The launch template version that the instance was launched from; 0 if unknown. */
   readonly templateVersion: number;
 }
 

@@ -6,13 +6,13 @@ import { addressesIn, type AddressUse } from './subnets.js';
 export interface AddressTaken {
   readonly node: string;
   readonly address: string;
-  /** A description of that interface. */
+  /** A description of the network interface that has the address. */
   readonly by: string;
 }
 
 /** The service addresses of a cluster that are free or taken by others. */
 export interface AddressesSeen {
-  /** The unused addresses, by the interface that should hold them. */
+  /** The unused service addresses, by the placeholder network interface that should hold them. */
   readonly free: ReadonlyMap<string, readonly string[]>;
   readonly taken: readonly AddressTaken[];
 }
@@ -34,8 +34,8 @@ export function judgeAddresses(site: ClusterSite, uses: readonly AddressUse[]): 
 }
 
 /**
- * Assigns the free service addresses to their holder interfaces, and returns those that others have taken. Rejects with EC2's error, also
- * if an address is taken concurrently.
+ * Assigns the unused service addresses to the cluster's placeholder network interfaces, and returns the addresses that other resources have
+ * taken. Rejects with EC2's error, also if an address is taken concurrently.
  */
 export async function holdAddresses(ec2: EC2Client, site: ClusterSite): Promise<readonly AddressTaken[]> {
   const subnets = [...new Set(site.nodes.map(({ subnetId }) => subnetId))];

@@ -72,8 +72,8 @@ async function tagsOfProfile(iam: IAMClient, InstanceProfileName: string): Promi
 const below = { PathPrefix: rolePath };
 
 /**
- * Derives a role's region from the SSM parameter ARNs in its inline policy, for paths without one. Null if the policy is missing or
- * unreadable.
+ * Derives a role's region from the SSM parameter ARNs in its inline policy, for older roles whose IAM path has no region. Null if the
+ * policy is missing or unreadable.
  */
 async function regionFromPolicy(iam: IAMClient, name: string): Promise<string | null> {
   try {

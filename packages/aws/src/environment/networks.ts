@@ -4,9 +4,9 @@ import { tagKeys, tagOf } from '../ec2/tags.js';
 /** A VPC, and the cluster that its tags name. */
 export interface VpcFound {
   readonly id: string;
-  /** All its CIDR blocks, such as `10.77.0.0/16`. */
+  /** All CIDR blocks of the VPC, such as `10.77.0.0/16`. */
   readonly blocks: readonly string[];
-  /** The account that owns it, which differs for a shared VPC. */
+  /** The account that owns the VPC, which is not the caller's if the VPC is shared. */
   readonly owner?: string | undefined;
   readonly environment: string | undefined;
   readonly cluster: string | undefined;

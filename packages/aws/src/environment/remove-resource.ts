@@ -34,7 +34,7 @@ import type { Resource, ResourceKind } from './resources.js';
  */
 const patience = { everyMs: 1_000, deadlineMs: 180_000 };
 
-/** An interface endpoint takes minutes to delete. This is the timeout of Terraform's provider (ms). */
+/** The timeout (ms) for deleting a VPC interface endpoint, which takes minutes. Terraform's AWS provider uses the same. */
 const endpointMs = 600_000;
 
 /**

@@ -132,8 +132,8 @@ const readers: Readonly<Record<ResourceKind, Reader>> = {
     return Promise.all(
       groups.map(async ({ GroupId, Tags }) => {
         const group = thing('security-group', GroupId, Tags);
-        // List VPC endpoints only for a security group that is tagged as having them, because an operator's policy does not allow that
-        // call. Only isolated clusters have endpoints, and none outlives its group.
+        // List VPC endpoints only for a security group that is tagged as having them, because the operator's IAM policy does not allow that
+        // call. None is missed: only isolated clusters have endpoints, and these never outlive their group.
         if (tagOf(Tags, tagKeys.endpoints) === undefined) return group;
         return { ...group, endpoints: await endpointsOf(client, group) };
       }),

@@ -12,7 +12,7 @@ export interface SubnetFound {
   readonly id: string;
   readonly vpc: string;
   readonly zone: string;
-  /** Its IPv4 block. */
+  /** The subnet's IPv4 CIDR block. */
   readonly block: string;
 }
 

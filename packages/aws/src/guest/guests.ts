@@ -20,7 +20,7 @@ import { readFilesScript, resetDataScript } from './scripts/reset-data.js';
 import { startServiceScript } from './scripts/start-service.js';
 import { stopServiceScript } from './scripts/stop-service.js';
 
-/** An SSH login to a running instance takes about a second, and a timeout only causes a retry. */
+/** The SSH login timeout (ms). A login to a running instance takes about a second, and a timeout only causes a retry. */
 const openMs = 4_000;
 
 /** Provides SSH sessions to instances. */
@@ -98,7 +98,7 @@ export class SshGuests implements Guests {
     return this.#ask(instance, { script: convertDataScript, arguments: [act, version, call.token] }, call);
   }
 
-  /** Reads small files of the data volume. The result is for {@link resetData}. */
+  /** Reads small files from the data volume, in the form that {@link resetData} takes to write them back. */
   readFiles(instance: string, paths: readonly string[], call: Call): Promise<Outcome> {
     return this.#ask(instance, { script: readFilesScript, arguments: paths }, call);
   }

@@ -17,7 +17,10 @@ export const dataPath = '/var/lib/moult/data';
 /** The status that an instance reports about itself. */
 export interface GuestStatus {
   readonly imageTest: 'running' | 'passed' | 'failed';
-  /** `stopped` only if no process of the service is left, because fencing the old instance depends on it. */
+  /**
+   * `stopped` only if no process of the service is left, because the engine relies on it as proof that the old instance can no longer
+   * write.
+   */
   readonly service: 'running' | 'stopped';
   readonly volume:
     | { readonly kind: 'unmounted' }

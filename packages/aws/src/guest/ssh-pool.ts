@@ -24,7 +24,7 @@ export interface SshPoolOptions {
   readonly open?: typeof connect;
 }
 
-/** How long (ms) to wait for a booting instance to print its host keys, before the next query starts over. */
+/** How long (ms) one login attempt waits for a booting instance to print its SSH host keys on the console. */
 const consoleMs = 60_000;
 
 /** A connection with a limited lifetime is replaced after this fraction of it. Its open channels can use the remainder. */
@@ -79,7 +79,7 @@ export class SshPool implements AsyncDisposable {
   #start(instance: string): Promise<SshSession> {
     const opening = this.#connect(instance);
     this.#sessions.set(instance, opening);
-    // Handle a failure here, because no caller may be waiting any more. The next caller retries.
+    // A failed login is handled here, because its callers may have timed out already. The next caller retries.
     opening.then(
       ({ over }) => {
         this.#refusals.delete(instance);

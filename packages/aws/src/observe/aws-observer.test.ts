@@ -211,7 +211,8 @@ test('an observation that finishes after a later one returns its own result', as
   expect((await early).instances).toEqual([]);
 });
 
-// Safety rule: the engine compares only a volume's cluster and node, so one from another environment must differ in those.
+// Safety rule: the engine identifies a volume only by cluster and node name, so the observer must report different names for a volume from
+// another environment.
 test('a volume of the same node in another environment does not look like ours', async () => {
   const volume = { ...status.volume, environment: 'prod' };
   const { observer } = eyesOn({}, { 'i-1': { ...status, volume } });

@@ -20,7 +20,7 @@ import { VolumePlaces } from './volume-places.js';
 const openMs = 1_500;
 const statusMs = 2_500;
 
-/** A caller shares an identical query that is still in flight and began at most this long ago (ms). */
+/** Callers share an identical EC2 query that is still in flight, if it began at most this long ago (ms). */
 const sameMomentMs = 50;
 
 /**
@@ -106,8 +106,9 @@ export class AwsObserver implements Observer {
   }
 
   /**
-   * The additional volumes to describe, so that connections to members know where each volume is attached. For a small cluster that is all
-   * of them. In a large one, each is refreshed twice per `placeMs`, so that no separate call is needed.
+   * The additional volumes to describe in an observation, to refresh the cache of which instance each is attached to. In a small cluster
+   * that is all of them. In a large one they take turns, so that each is refreshed twice per cache lifetime (`placeMs`) without extra
+   * calls.
    */
   #volumesToRefresh(volumes: readonly string[], at: number): readonly string[] {
     const { size } = this.#volumes;
@@ -168,7 +169,7 @@ export class AwsObserver implements Observer {
   #seen({ volume, ...rest }: GuestStatus) {
     if (volume.kind === 'unmounted') return { ...rest, volume };
     const { environment, ...named } = volume;
-    // A volume with the same cluster and node names from another environment must not match.
+    // A volume from another environment must not be taken for this node's, even if its cluster and node names are the same.
     const isOurs = environment === this.#parts.site.environment;
     return {
       ...rest,

@@ -19,8 +19,8 @@ export interface CloudAsked {
 }
 
 /**
- * Observes a cluster of any size in three parallel calls (more only if a page or filter is full). One call per instance and second would
- * get the account throttled.
+ * Describes a cluster's instances, volumes and snapshots in three parallel EC2 calls (more only if a page or filter is full). Polling each
+ * instance separately every second would get the account throttled.
  */
 export async function lookAtCloud(
   ec2: EC2Client,

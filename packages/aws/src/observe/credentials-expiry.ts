@@ -1,8 +1,8 @@
 import type { EC2Client } from '@aws-sdk/client-ec2';
 
 /**
- * Refresh credentials with less than this lifetime left (ms). The SDK does so only in the last five minutes, and the engine starts no step
- * that might outlast them.
+ * Credentials are refreshed when less than this lifetime is left (ms). The SDK's own refresh in the last five minutes is too late, because
+ * the engine starts no step that might outlast the credentials.
  */
 const renewBelowMs = 20 * 60_000;
 

@@ -75,7 +75,8 @@ describe('existing resources', () => {
     for (const [whose, context] of foreign) expect(may(action, type, context), whose).toBe(false);
   });
 
-  // Safety rule: with all creating actions in one statement, request tags would also authorize using existing resources.
+  // Safety rule: a create action must not be allowed on other clusters' resources, as it would be if all create actions shared one
+  // statement with a request tag condition.
   test.each([
     ['CreateSnapshot', 'volume'],
     ['CreateSubnet', 'vpc'],

@@ -49,7 +49,7 @@ export interface PolicyScope {
 export function operatorPolicy(scope: PolicyScope): PolicyDocument {
   // Statement ids are short, because a managed policy is limited to 6,144 characters and cluster names may be long.
   const Statement = [
-    // AWS cannot restrict the deletion of a reservation to a subnet.
+    // This statement applies to all resources. It includes deleting subnet CIDR reservations, which IAM cannot restrict to a subnet.
     allow(
       'Any',
       [
@@ -88,7 +88,7 @@ function actionsOn({ network, defined }: PolicyScope, ...limits: readonly Limit[
   return [...new Set(all.filter(({ on }) => limits.includes(on)).map(({ action }) => action))].sort();
 }
 
-/** Existing resources must have the cluster's tags, and new ones must be created with them. */
+/** The statements for EC2 resources: existing ones must have the cluster's tags, and new ones must be created with them. */
 function resourceStatements(scope: PolicyScope): readonly Statement[] {
   const used = actionsOn(scope, 'owned by tag', 'made inside its own', 'launch template and its parts');
   const owned = { StringEquals: ownerTags('aws:ResourceTag', scope) };
@@ -128,7 +128,7 @@ function creatingActionsFor({ network }: PolicyScope): readonly CreatingActions[
   }));
 }
 
-/** An existing VPC may be used but not changed. In a hosted zone, only records may be changed. */
+/** The statements for an existing VPC, which may be used but not changed, and for a hosted zone, in which only records may be changed. */
 function networkStatements(scope: PolicyScope): readonly Statement[] {
   const { network, hostedZone } = scope;
   const zones = `arn:${scope.partition ?? 'aws'}:route53:::`;
@@ -148,7 +148,7 @@ function networkStatements(scope: PolicyScope): readonly Statement[] {
   ];
 }
 
-/** Instances may be launched only with the service's image, the operator's key pair and a role of the cluster. */
+/** The statements that allow launching instances only with the service's image, the operator's key pair and a role of the cluster. */
 function launchStatements(scope: PolicyScope): readonly Statement[] {
   const launch = ['ec2:RunInstances'];
   return [
@@ -168,7 +168,7 @@ function roleStatements(scope: PolicyScope): readonly Statement[] {
   // IAM authorises a request for a role that does not exist by its bare name, without a path. Older roles have no region in their name.
   const name = `${scope.environment}-${scope.cluster}`;
   const readable = ['moult/*', name, `${name}-${scope.region}`];
-  // IAM rejects a wildcard as the resource type of its own ARNs.
+  // Roles and instance profiles get separate ARNs, because IAM rejects a wildcard as the resource type in its own ARNs.
   const both = (path: string): readonly string[] =>
     ['role', 'instance-profile'].map((type) => role(scope, type, path));
   const attached = scope.defined?.rolePolicies ?? [];
@@ -185,7 +185,7 @@ function roleStatements(scope: PolicyScope): readonly Statement[] {
   ];
 }
 
-/** State, journal and lease in S3, and secrets in SSM. */
+/** The statements for Terraform's state, the journal and the lease in S3, and for the secrets in SSM. */
 function recordStatements(scope: PolicyScope): readonly Statement[] {
   const { partition = 'aws', region, account, environment, cluster, stateBucket } = scope;
   const bucket = `arn:${partition}:s3:::${stateBucket}`;

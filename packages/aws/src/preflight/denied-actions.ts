@@ -1,7 +1,7 @@
 import { GetRoleCommand, type IAMClient, paginateSimulatePrincipalPolicy } from '@aws-sdk/client-iam';
 import type { PolicyDocument, Statement } from '../permissions/policy-document.js';
 
-/** An operator's policy has about a hundred actions, and IAM throttles bursts. */
+/** The number of parallel IAM simulations. It is limited because an operator's policy has about a hundred actions, and IAM throttles bursts. */
 const parallelCalls = 4;
 
 /**
@@ -37,7 +37,7 @@ function questionOf({ Resource, Condition = {} }: Statement): {
   readonly ContextEntries: { ContextKeyName: string; ContextKeyValues: string[]; ContextKeyType: 'string' }[];
 } {
   const wanted = Object.entries(Condition.StringEquals ?? {});
-  // A key that only has to be present gets an arbitrary value.
+  // A condition key that only has to be present gets an arbitrary value in the simulation.
   const present = Object.entries(Condition.Null ?? {}).filter(([, absent]) => absent === 'false');
   const context = [...wanted, ...present.map(([key]) => [key, 'any'] as const)];
   return {

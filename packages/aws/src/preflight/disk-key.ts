@@ -21,7 +21,8 @@ export interface DiskKey {
 export async function diskKey(ec2: EC2Client): Promise<DiskKey | null | undefined> {
   const [key, byDefault] = await Promise.all([
     ifReadable(ec2.send(new GetEbsDefaultKmsKeyIdCommand({}))),
-    // Encryption by default only determines whether the key also applies to images, so the key is reported even if this read is denied.
+    // The KMS key is reported even if this read is denied, because the "encryption by default" setting only determines whether the key also
+    // applies to images.
     ifReadable(ec2.send(new GetEbsEncryptionByDefaultCommand({}))),
   ]);
   if (key === undefined) return undefined;
@@ -31,8 +32,8 @@ export async function diskKey(ec2: EC2Client): Promise<DiskKey | null | undefine
 }
 
 /**
- * The permissions on that key which launching instances requires. EC2 uses the key as the caller, and terminates an instance whose volume
- * it cannot decrypt. They do not fit into the operator policy. Pure.
+ * The IAM policy that launching instances needs on the account's default EBS key. EC2 uses the key with the caller's permissions, and
+ * terminates an instance whose volume it cannot decrypt. It is separate because the operator policy has no room for it. Pure.
  * https://docs.aws.amazon.com/ebs/latest/userguide/ebs-encryption-requirements.html
  */
 export function diskKeyPolicy(arn: string): PolicyDocument {

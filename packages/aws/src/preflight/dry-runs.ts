@@ -36,7 +36,7 @@ export interface PlannedResources {
 export interface DeniedCall {
   readonly action: string;
   readonly because: string;
-  /** Set if the request only resembles the real one, which may therefore be allowed. */
+  /** Set if the dry run used placeholders for resources that do not exist yet, so the real request may still be allowed. */
   readonly standIn?: true;
 }
 

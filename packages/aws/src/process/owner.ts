@@ -48,8 +48,9 @@ export function ownerOf(pid: number): Owner {
 }
 
 /**
- * Whether an owner is alive; `unknown` for a process on another host. Both the name and the machine id must match, because two computers
- * may both be called `debian` and containers of one image may share an id. Without a machine id, a different boot id proves nothing.
+ * Whether the process that owns a resource is alive; `unknown` if it is on another host. Both the host name and the machine id must match,
+ * because two computers may both be called `debian` and containers of one image may share an id. Without a machine id, a different boot id
+ * does not prove a reboot.
  */
 export function ownerState(owner: Owner, here: Owner = thisProcess()): OwnerState {
   if (owner.host !== here.host || owner.machine !== here.machine) return 'unknown';
@@ -87,7 +88,8 @@ export function processLives(pid: number): boolean {
 /** A process's start time. Available only on Linux; elsewhere the pid alone identifies it. */
 function startOf(pid: number): string | undefined {
   const stat = readable(`/proc/${pid}/stat`);
-  // The second field is a name in parentheses that may hold anything; the start time is the 20th after it.
+  // In /proc/PID/stat, the second field is the process name in parentheses, which may contain anything. The start time is the 20th field
+  // after it.
   return stat?.slice(stat.lastIndexOf(')') + 2).split(' ')[19];
 }
 

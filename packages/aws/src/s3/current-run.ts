@@ -28,10 +28,13 @@ const recordSchema: z.ZodType<RunRecord> = z.object({
   keepsImage: z.literal(true).exactOptional(),
 });
 
-/** The tombstone that `destroy` writes in place of the pointer to the current run. It names no run, and differs from every earlier value. */
+/**
+ * The tombstone that `destroy` writes in place of the pointer to the current run. Its content is unique, so that the object's ETag differs
+ * from every earlier one.
+ */
 const noneSchema = z.object({ none: z.string() });
 
-/** The record as it was read. The next write is conditional on its ETag. */
+/** The pointer to the current run as it was read from S3. The next write is conditional on its ETag. */
 export interface CurrentRun {
   readonly record: RunRecord | null;
   readonly etag: string | null;
@@ -72,8 +75,8 @@ export class S3CurrentRun {
   }
 
   /**
-   * Changes the ETag and keeps the record, so that no run that was planned earlier can begin. Readers ignore the added field. `mark` must be
-   * unique. `taken`: another run began since `after` was read.
+   * Rewrites the pointer with the same run and a unique `mark`, which readers ignore. That changes its ETag, so that no run that was
+   * planned earlier can begin. Returns `taken` if another run began since `after` was read.
    */
   async fence(after: CurrentRun, mark: string): Promise<'fenced' | 'taken'> {
     const body = JSON.stringify({ ...(after.record ?? { none: mark }), fence: mark });

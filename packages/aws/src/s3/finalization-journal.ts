@@ -20,7 +20,7 @@ export interface FinalizationEntry {
   readonly because?: string;
 }
 
-/** The finalizations as they were read. */
+/** A cluster's finalization events as they were read from S3, with the ETag for the next write. */
 export type FinalizationHistory = LogHistory<FinalizationEntry>;
 
 const entrySchema = z.object({

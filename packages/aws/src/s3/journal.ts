@@ -53,7 +53,7 @@ export class S3Journal implements Journal {
   }
 
   async append(entry: Entry): Promise<'appended' | 'taken'> {
-    // A gap would make every later read fail, so the previous entry must be known to exist.
+    // Checks that the previous entry exists, because a gap in the entry numbers would make every later read fail.
     if (entry.seq > this.#known) await this.read(this.#known);
     if (entry.seq > this.#known) throw new Error(`Journal entry ${entry.seq} would leave a gap.`);
     const body = JSON.stringify(entry);

@@ -37,8 +37,7 @@ function skewed(by: { readonly a: number; readonly b: number }) {
 
 const hour = 3_600_000;
 
-// Safety rule: a lease's expiry must be judged by S3's clock. Using the new runner's clock would fail the first case, and using the
-// holder's clock the second.
+// Safety rule: a lease's expiry must be judged by S3's clock, because either the holder's or the next runner's clock may be wrong.
 test.each([
   { a: 0, b: hour },
   { a: hour, b: 0 },

@@ -3,7 +3,7 @@ import { tryParseJson } from '@moult/service';
 import { z } from 'zod';
 import { type ObjectLocation, Objects, unchangedSince } from './objects.js';
 
-/** The entries as they were read, oldest first. The next write is conditional on the ETag. */
+/** A log's entries as they were read from S3, oldest first. The next write is conditional on the ETag. */
 export interface LogHistory<Entry> {
   readonly entries: readonly Entry[];
   readonly etag: string | null;

@@ -55,7 +55,7 @@ async function endOf(
       for (const one of [timer, quiet, longest]) clearTimeout(one);
       signal?.removeEventListener('abort', abort);
     };
-    /** The command has exited, and its remaining output is still arriving. */
+    /** Collects the output that is still arriving after the command has exited. */
     const drainOutput = (channel: ClientChannel): void => {
       clearTimeout(timer);
       const settle = (): void => {

@@ -73,8 +73,8 @@ function endpointCarrier(id: string, { host, port }: Host, { environment, region
 const usual = ['id_rsa', 'id_ecdsa', 'id_ed25519'];
 
 function optionsFor(jump: string, { identity, cloud }: ViaParts): readonly string[] {
-  // These options disable a jump host from the SSH configuration. With several hops they are omitted: `-J` already does that, and `ssh`
-  // rejects a second jump option.
+  // Disables any jump host that the SSH configuration sets for the bastion itself. With several hops, `-J` already does that, and `ssh`
+  // would reject a second jump option.
   const own = jump.includes(',') ? [] : ['-o', 'ProxyJump=none', '-o', 'ProxyCommand=none'];
   const files = usual.map((name) => join(homedir(), '.ssh', name)).filter((path) => existsSync(path));
   const keys = identity === undefined ? [] : [identity, ...files].flatMap((path) => ['-i', path]);

@@ -50,9 +50,8 @@ export class ClusterSecrets {
   }
 
   /**
-   * Creates a secret unless it exists; it never overwrites. `make` is always called, and its value is discarded if the secret exists.
-   * `found` is also returned if a retry follows a lost response, since distinguishing that would require reading the value. Rejects with
-   * SSM's error.
+   * Creates a secret unless it exists; it never overwrites. `make` is always called, and its value is discarded if the secret exists. After
+   * a lost response, the retry may report its own write as `found`, because the value is never read. Rejects with SSM's error.
    */
   async ensure(name: string, make: () => string): Promise<'created' | 'found'> {
     const command = new PutParameterCommand({

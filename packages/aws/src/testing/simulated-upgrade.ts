@@ -38,7 +38,7 @@ export interface UpgradeCost {
 export interface Watcher {
   /** Wraps the simulation's own work, so that it can be excluded from measurements. */
   readonly aside: <Result>(work: () => Result) => Result;
-  /** Called for every journaled fact, with the number of AWS calls so far. `stop` ends the run there. */
+  /** Called for every journal entry, with the number of AWS calls so far. Returning `stop` ends the run there. */
   readonly recorded: (fact: Fact, calls: number) => 'go-on' | 'stop';
   /**
    * Called after the engine's state has become unreachable but while the simulation's is still referenced, so that their memory use can be

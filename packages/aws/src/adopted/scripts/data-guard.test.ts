@@ -34,7 +34,10 @@ function writeOnRoot(ageSeconds: number): void {
   utimesSync(at('hidden/data/wal'), time, time);
 }
 
-/** Runs a script on a machine that booted a minute ago and has systemd 219. `hidden` stands for the root volume below the mount. */
+/**
+ * Runs a script on a simulated machine that booted a minute ago and has systemd 219. The folder `hidden` holds the root volume's files that
+ * the data volume's mount covers.
+ */
 function run(
   script: string,
   ...more: readonly string[]

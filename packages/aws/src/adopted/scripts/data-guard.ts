@@ -4,11 +4,11 @@ import { savedFilesName } from './node-files.js';
 const dropIn = '/etc/systemd/system/$unit.service.d/moult-data-volume.conf';
 
 /**
- * Shell functions for the invariant that a member never starts without its data. They follow the preamble, and take the mount point.
+ * Shell functions that keep a member from starting without its data. Include them after `preamble`; they take the mount point.
  *
  * `started_empty MOUNT_POINT [SINCE]` succeeds if the service has written to its data directory on the root volume since this boot, or
- * since the epoch second SINCE if that is earlier. Files are the evidence because they outlast the process, a mount over them and a
- * reboot. Files of the image are older, and files of user data belong to another user.
+ * since the epoch second SINCE if that is earlier. It checks files, because they outlast the process, a mount over them and a reboot. The
+ * image's files are ignored as older, and those written by user data as belonging to another user.
  *
  * `data_written SINCE` succeeds if any file in the data directory was modified in the same period, or if the search fails. `chown` does not
  * change modification times.

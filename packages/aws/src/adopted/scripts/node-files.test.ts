@@ -74,8 +74,8 @@ test('the old root waits for the files too, because a rollback boots it again', 
   expect(machine.read(dropIn)).toContain(`ConditionPathExists=!${machine.path(archive)}\n`);
 });
 
-// Safety rule: if a root volume that never received the node's files overwrote their archive, the image's defaults would permanently
-// replace them.
+// Safety rule: a root volume that never received the node's saved files must not overwrite their archive, or the image's defaults would
+// permanently replace them.
 test('a root that never got the files does not replace their archive', async () => {
   using machine = carrying('etc/kv');
   await stopAndReplace(machine);

@@ -1,4 +1,7 @@
-/** The archive of a node's files, at the top of its data volume. It exists from the stop of the member until the files are restored. */
+/**
+ * The name of the archive, at the top of the data volume, that takes a node's own files to its next root volume. It exists from the stop of
+ * the member until the files are restored.
+ */
 export const savedFilesName = '.moult-files';
 
 /**
@@ -7,14 +10,14 @@ export const savedFilesName = '.moult-files';
  */
 export const carryLimits = { files: 200, mebibytes: 2 } as const;
 
-/** A marker file on a root volume that has already had the node's files. User data does not run again on such a volume. */
+/** A marker file on a root volume to which the node's saved files have already been restored. User data does not run again on such a volume. */
 const marker = '/var/lib/moult/has-node-files';
 
 /**
- * Shell functions that list and read the paths in `$carried`. They follow the preamble.
+ * Shell functions that list and read the files to copy to the next root volume (`$carried`). Include them after `preamble`.
  *
- * `pack_files` prints one line per entry: `TYPE:USER:GROUP:MODE:BASE64:PATH`. The types are file, link, directory and parent directory.
- * Minimal images have no `tar`, and `tar` would give a file to whichever user has the old number if the name is unknown.
+ * `pack_files` prints one line per file, link, directory or parent directory: `TYPE:USER:GROUP:MODE:BASE64:PATH`. `tar` is avoided because
+ * minimal images lack it, and it would restore a file of an unknown user by numeric id, which may be another user's.
  */
 export const readNodeFiles: string = `is_program() { # or a unit
   case $1 in
@@ -71,8 +74,8 @@ pack_files() {
 `.trimStart();
 
 /**
- * Shell functions that carry a node's files to its next root volume. They follow the preamble, and take the mount point. `$root_volume` is
- * the id of the current root volume; the archive's first line names the one that it was written on.
+ * Shell functions that save a node's files on its data volume and restore them on its next root volume. Include them after `preamble`; they
+ * take the mount point. `$root_volume` is the id of the current root volume; the archive's first line names the one that it was written on.
  */
 export const nodeFiles: string =
   `${readNodeFiles}unpack_files() ( # from standard input; a subshell, for the umask

@@ -1,8 +1,8 @@
 import { preamble } from './preamble.js';
 
 /**
- * A script that starts the companion services and then the member, each with its data owned by its user on this instance. A unit that keeps
- * restarting counts as failed.
+ * A script that starts the node's other services (such as Sentinel) and then the member, after changing each one's data to its user on this
+ * instance. A unit that keeps restarting counts as failed.
  */
 export const startScript: string = `${preamble}
 require_unit() { [ "$(property LoadState)" != not-found ] || answer refused "its image has no service $unit"; }

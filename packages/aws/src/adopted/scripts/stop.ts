@@ -3,9 +3,9 @@ import { nodeFiles } from './node-files.js';
 import { preamble } from './preamble.js';
 
 /**
- * Stops the member and then its companions, saves the node's files on the data volume, and unmounts it. Waits 14 s at most, then answers
- * `again`. A volume that another process uses stays mounted, and the answer names that process. First, every unit is made to depend on
- * the mount (mount point, UUID, type, options), because a rollback boots this root again.
+ * A script that stops the member and then the node's other services, saves the node's files on the data volume, and unmounts it. After 14 s
+ * it answers `again`. A busy volume stays mounted, and the answer names the process that uses it. It first makes every unit depend on the
+ * mount (arguments: mount point, UUID, type, options), because a rollback boots this root volume again.
  */
 export const stopScript: string = `${preamble}
 ${dataGuard}${nodeFiles}began=$(date +%s)

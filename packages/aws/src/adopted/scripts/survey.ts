@@ -3,9 +3,9 @@ import { readNodeFiles } from './node-files.js';
 import { preamble } from './preamble.js';
 
 /**
- * Prints what a machine reports about its server, which is recognized by the database that it has open: the process, its unit, its data
- * directory and mount, its ports, its companions, the files that they need, and the changes on the root volume since the first boot. It
- * prints file names, never contents, and changes nothing. `surveyArguments` builds its arguments; `$carried` has the paths of `--carry`.
+ * A read-only script that finds a server process by the database file that it has open. It prints the server's unit, data directory, mount
+ * and ports, the services that run beside it, the files that they need, and the root volume's changes since the first boot. It prints file
+ * names, never contents. `surveyArguments` builds its arguments; `$carried` has the paths of `--carry`.
  */
 export const surveyScript: string = `${preamble}${readNodeFiles}
 wanted=$4

@@ -83,7 +83,8 @@ const files = ['/etc/etcd.env'];
 const filesCondition = 'ConditionPathExists=!/srv/my-data/.moult-files';
 const precheck = 'ExecStartPre={ argv[]=/bin/mountpoint -q /srv/my-data }';
 
-// Safety rule: a member never runs on its data with the image's configuration.
+// Safety rule: an image's service must wait until the node's configuration files are restored, or it would run on the node's data with the
+// image's defaults.
 test.each<[string, string, Machine]>([
   ['waits only for its mount', 'unsafe', { unit: [enabled, requires, after] }],
   ['looks for the archive before the mount', 'unsafe', { unit: [enabled, precheck], file: filesCondition }],

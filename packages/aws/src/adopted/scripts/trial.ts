@@ -14,9 +14,9 @@ seconds_since() { # a monotonic timestamp of a unit
 `.trimStart();
 
 /**
- * Checks that an image's service runs on a copy of a node's data, which is mounted as an upgrade mounts it. The service can bind the
- * machine's own address and the node's, which is added to the loopback interface. The security group keeps it from the members.
- * `$packed_files` has the output of {@link packFilesScript} on that node.
+ * A script that checks that an image's service runs on a copy of a node's data, mounted as in an upgrade. The node's address is added to
+ * the loopback interface so that the service can bind it; the security group blocks traffic to the real members. `$packed_files` has the
+ * output of {@link packFilesScript} on that node.
  */
 export const trialScript: string = `${trialPreamble}
 ${mountData}
@@ -71,7 +71,7 @@ files_fit || { echo 'they are too many or too large' >&2; exit 1; }
 pack_files
 `.trimStart();
 
-/** Prints those of the node's files that exist on a machine, as a JSON array. */
+/** A script that prints, as a JSON array, which of the files to copy from a node already exist on this instance. */
 export const existingFilesScript: string = `${preamble}${readNodeFiles}
 list_files | sed -n 's/^[fl] //p' | head -n 200 | lines
 `.trimStart();

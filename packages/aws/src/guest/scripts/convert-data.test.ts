@@ -94,8 +94,8 @@ test('an image without such a program is refused', () => {
   expect(answered(['inactive'])).toMatchObject({ kind: 'refused' });
 });
 
-// Safety rule: a result left by an earlier job must not count, or a member that never received the command would seem to have copied the
-// data.
+// Safety rule: the result of an earlier command's systemd job must not count as this command's, or a member that never ran this command
+// would appear to have completed it.
 test.each(['active', 'failed'])(
   'work for an earlier command that ended as %s is not taken as this one’s result',
   (state) => {

@@ -1,11 +1,11 @@
 import { metadata, preamble } from './preamble.js';
 
 /**
- * A script that mounts the data volume through the image's own unit. It first waits for the instance metadata to show the tags:
- * `moult:volume` must name this volume, and `moult:initialise` must name it exactly if it may be formatted.
+ * A script that mounts the data volume through the image's own unit. It first waits until the instance metadata shows the right tags:
+ * `moult:volume` must name this volume, and `moult:initialise` must name it if and only if it may be formatted.
  *
- * It then changes the data's owner to the service's user, whose id may differ between images. That is done here because older images do not
- * do it, and a rollback to them also runs this script.
+ * It then changes the data's owner to the service's user, whose id may differ between images. The script does that itself, because older
+ * images, to which a rollback may return, do not.
  */
 export const mountScript: string = `${preamble}
 ${metadata}

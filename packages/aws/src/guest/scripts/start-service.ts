@@ -1,8 +1,8 @@
 import { metadata, preamble } from './preamble.js';
 
 /**
- * A script that starts the service once its volume and address are present. The tag `moult:initialise` permits the image to bootstrap a
- * cluster, so the metadata must show it in the mode `form`, and must not show it otherwise.
+ * A script that starts the service once its volume and address are present. The instance tag `moult:initialise` lets the image bootstrap a
+ * new cluster, so it must be set when the script creates one (mode `form`), and absent otherwise.
  */
 export const startServiceScript: string = `${preamble}
 ${metadata}

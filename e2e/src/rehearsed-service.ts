@@ -3,7 +3,7 @@ import type { LoadedDefinition, SourceVariant } from '@moult/image-builder';
 import type { CopySource, ResolvedCluster } from '@moult/operator';
 import type { ClientCredentials, ClusterConnection, Workload } from '@moult/service';
 
-/** A starting image with an older version of the service than its release has. */
+/** An image for a rehearsal to start from, with an older service version than the ready-made release's own image has. */
 export interface OlderImage {
   readonly definition: LoadedDefinition;
   /** The download source of the older service version. */

@@ -172,7 +172,8 @@ test('a rehearsal cleans up after a killed one, passes its safety checks, and ke
   expect(outcome.left).toEqual({ kind: 'nothing' });
   const parsed = parseReport(await readFile(outcome.report.json, 'utf8'));
   if (parsed.kind !== 'report') throw new Error(parsed.because);
-  // Speed checks are ignored: on AWS, the time that members wait for a CPU cannot be measured.
+  // Ignore the checks on speed. On AWS a slow result cannot be attributed to a busy host, because the members' CPU waits cannot be
+  // measured.
   const isSpeed = ({ name }: { readonly name: string }): boolean => /^at (least|most) /.test(name);
   expect(parsed.report.checks.filter((one) => one.held !== 'yes' && !isSpeed(one))).toEqual([]);
 

@@ -15,7 +15,8 @@ export async function removeBuiltImages(
   environment: string,
   say: (line: string) => void,
 ): Promise<void> {
-  // First deletes the leftovers of unfinished builds. Published images no longer have the build tag, so they are handled separately below.
+  // First delete the leftovers of unfinished image builds, found by their build tag. Finished images no longer have that tag, and are
+  // deleted afterwards.
   for (const leftover of await findMarked(client)) {
     if (leftover.tags[rehearsalTag] !== environment) continue;
     const { kind, id } = leftover;

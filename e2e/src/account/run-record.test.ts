@@ -6,7 +6,7 @@ const here = thisProcess();
 const now = new Date('2026-06-01T12:00:00Z');
 const [past, future] = ['2026-06-01T11:59:59Z', '2026-06-01T12:00:01Z'];
 const elsewhere = { ...here, host: 'elsewhere' };
-/** An owner from an earlier boot of this host, so its process cannot be running. */
+/** A rehearsal process from an earlier boot of this host, which therefore cannot still be running. */
 const dead = { ...here, boot: 'before', machine: 'm' };
 
 // Safety rule: the cleanup must not delete a running rehearsal, or an environment that was kept for inspection.
@@ -22,7 +22,7 @@ test.each<[string, RunRecord['owner'], string, boolean]>([
   expect(isOver({ environment: 'test-0a1b2c3d', owner, expires }, world)).toBe(over);
 });
 
-// Safety rule: the cleanup deletes every resource of the environment that a record names.
+// Safety rule: a rehearsal's record may name only a throwaway environment, because the cleanup deletes every resource of that environment.
 test.each([
   ['prod', false],
   ['test-*', false],

@@ -20,7 +20,7 @@ export interface RunRecord {
 }
 
 const schema = z.object({
-  // The name selects the resources to delete, so only a throwaway environment's name is accepted.
+  // Accept only a throwaway environment's name, because the cleanup deletes every resource of the environment named here.
   environment: z.string().regex(/^test-[0-9a-f]{8}$/),
   owner: z.string().nullable(),
   expires: z.iso.datetime(),

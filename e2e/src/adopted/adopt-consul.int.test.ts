@@ -54,7 +54,10 @@ test('a program that reads the Consul CLI’s variables reaches the servers thro
   expect((JSON.parse(end.data) as string[]).toSorted()).toEqual(servers.toSorted());
 });
 
-/** Returns the security group of the trial instance, as last seen before it was deleted. */
+/**
+ * Polls the security group of the trial instance (the temporary instance that tests a new image) until `until` settles, and returns its
+ * last state.
+ */
 async function trialGroup(until: Promise<unknown>): Promise<SecurityGroup | undefined> {
   let last: SecurityGroup | undefined;
   const over = new AbortController();
@@ -81,9 +84,11 @@ test('an image with the service enabled and no fstab line is refused before any 
   expect(refused.said).not.toContain('take-down');
 });
 
-// Safety rule: an instance with a copy of a member's data would impersonate that member.
+// Safety rule: the instance that tests a new image must not reach the cluster, because with a copy of a member's data it would impersonate
+// that member.
 test('an image is tested on a trial instance that never contacts the servers', async () => {
-  // The image binds to its instance's address, and the node's user data waits for the data volume.
+  // Make the image bind Consul to its instance's own address, which differs on the test instance. The node's user data waits for the data
+  // volume.
   const ownAddress = `sed -i 's/-config-dir=.*/& -bind=\${OWN}/; /^User=/a EnvironmentFile=-/run/own\\nExecStartPre=+/usr/local/bin/own' ${unit}
 printf '%s\\n' '#!/bin/sh' '[ -e /run/own ] || echo "OWN=$(hostname -I | cut -d" " -f1)" >/run/own' >/usr/local/bin/own
 chmod 755 /usr/local/bin/own`;

@@ -94,7 +94,7 @@ test('a root volume that does not boot is rolled back', async () => {
   expect(await versions()).toEqual(['3.4.23', '3.4.23', '3.4.23']);
 });
 
-/** Follows the halt's instructions: attaches the old root volume to the instance that has none. */
+/** Runs the recovery command that the halted upgrade printed: attaches the old root volume to the instance that was left without one. */
 async function attachOldRoot({ said }: Ended): Promise<void> {
   const { ec2, ec2Reads } = owner.place.clients;
   const [, InstanceId = '', Device = ''] =
@@ -141,12 +141,14 @@ test('after Moult forgets the cluster, none of its tags remain', async () => {
   const { Tags = [] } = await owner.place.clients.ec2Reads.send(
     new DescribeTagsCommand({ Filters: [{ Name: 'key', Values: ['moult:*'] }] }),
   );
-  // EC2 keeps listing the tags of deleted resources for a while, so the trial instance's resources are checked separately.
+  // Check that the temporary instance that tested the image left no resources. Its tags cannot show that, because EC2 keeps listing the
+  // tags of deleted resources for a while.
   expect(await listResources(owner.place.clients.ec2Reads, trialEnvironment('kv'))).toEqual([]);
   const ofTrials = Tags.filter(({ Value }) => Value === trialEnvironment('kv')).map(
     ({ ResourceId }) => ResourceId,
   );
-  // The images were built with Moult's builder, whose instances stay listed for a while after termination.
+  // Ignore tags from the image builds: Moult's builder created the test images, and its instances stay listed for a while after
+  // termination.
   const others = Tags.filter(
     ({ Key = '', ResourceType = '', ResourceId }) =>
       !ofTrials.includes(ResourceId) &&

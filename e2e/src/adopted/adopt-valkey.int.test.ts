@@ -86,7 +86,8 @@ test("Valkey with Sentinel is adopted with a team's own description, and upgrade
   owner.workingFolder = dirname(await owner.keep('valkey.moult.yaml', own));
 
   await moult('adopt own --tag Role=valkey --reached-at private --terraform ignores-ami --yes');
-  // After the failover, the old root volumes have configuration that names the wrong primary.
+  // Upgrade to a patched image and roll back. The rollback must cope with old root volumes whose configuration, after the upgrade's
+  // failover, names the wrong primary.
   const patched = await owner.derive(owner.images.v1, 'valkey-patched', 'touch /etc/patched');
   const shortBake = '--settings {"canaryBakeMs":10000}';
   // not-a-message: the arguments of moult.

@@ -55,7 +55,7 @@ async function group(): Promise<{
   return { instances: inService.map(({ id }) => id).toSorted(), suspended };
 }
 
-/** The Auto Scaling group as its owner configured it. */
+/** The state of the Auto Scaling group before Moult touched it: its instances and its suspended processes. */
 const untouched = () => ({ instances: ids, suspended: ['AZRebalance'] });
 
 const adopt = [

@@ -3,7 +3,10 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { workspace } from '../cloud/workspace.js';
 
-/** Node's arguments for a `moult` command. They never use the bundle of `@moult/moult`, which machine tests do not build. */
+/**
+ * The Node.js arguments that run a `moult` command. They avoid the bundled package `@moult/moult`, because the integration tests do not
+ * build it.
+ */
 export function moultArguments(args: readonly string[]): readonly string[] {
   if (args[0] !== 'rehearse') return [join(workspace, 'packages/cli/dist/embedded-main.js'), ...args];
   const tsx = pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href;

@@ -63,7 +63,7 @@ done`;
 /** Images to deregister afterwards: this checkout's image store outlives the local cloud. */
 const registered: string[] = [];
 
-/** Registers a copy of the owner's second image with another name, and another root volume size or architecture. */
+/** Registers a copy of the test cluster's target image under another name, with another root volume size or architecture. */
 async function likeV2(name: string, of: { readonly GiB?: number; readonly arch?: 'arm64' }): Promise<string> {
   const { ec2, ec2Reads } = owner.place.clients;
   const { Images = [] } = await ec2Reads.send(new DescribeImagesCommand({ ImageIds: [owner.images.v2] }));
@@ -72,7 +72,7 @@ async function likeV2(name: string, of: { readonly GiB?: number; readonly arch?:
   const Ebs = { SnapshotId: root?.SnapshotId, VolumeSize: of.GiB ?? root?.VolumeSize };
   const { ImageId = '' } = await ec2.send(
     new RegisterImageCommand({
-      // The name is unique, because a killed test run may have left its image in the store.
+      // Make the image name unique, because a killed test run may have left an image with the same name in the local cloud's image store.
       Name: `${name}-${randomUUID().slice(0, 8)}`,
       RootDeviceName,
       Architecture: of.arch ?? 'x86_64',
@@ -155,7 +155,7 @@ test('a later command uses the saved route, and reports when it reaches no insta
   const { Buckets = [] } = await s3.send(new ListBucketsCommand({}));
   const Bucket = Buckets.find(({ Name }) => Name?.startsWith('moult-state'))?.Name;
   const route = { Bucket, Key: 'moult/_adopted/kv/route.json' };
-  // No SSH server listens on this port of the test's own machine.
+  // Configure an SSH jump host that is unreachable: a test node's address, with a port on which nothing listens.
   const { 'etcd-a': { address } = { address: '' } } = await owner.nodes();
   const via = `admin@${address}:2222`;
   await s3.send(new PutObjectCommand({ ...route, Body: JSON.stringify({ version: 1, via }) }));
@@ -198,7 +198,8 @@ test('an image for another architecture, and one whose root volume is too small'
 
 const userData = (file: string) => readFile(join(import.meta.dirname, 'etcd', file), 'utf8');
 
-// Safety rule: user data runs on every new root volume, also where it was changed after the cluster was adopted.
+// Safety rule: user data that formats the data disk blocks an upgrade, because it runs again on every new root volume. This holds even if
+// it was changed after the adoption.
 test('user data that was changed to format the data disk', async () => {
   const formats = (await userData('user-data.sh')).replace('blkid /dev/sdf || ', '');
   await owner.changeUserData(formats, healthy, ['etcd-b']);
@@ -246,7 +247,7 @@ test('data on root volumes is moved to data volumes, and then the nodes are upgr
   await importVolumes(moved);
   // The data is now on separate volumes, so user data must mount them on each new root volume.
   const mounts = await userData('user-data-moved.sh');
-  // If neither the image nor user data mounts the data volume, Moult does, also on the trial instance.
+  // Remove the mount from the user data. Moult must then mount the data volume itself, also on the temporary instance that tests the image.
   await owner.changeUserData(mounts.replace(/^grep -q .*\n/m, ''), healthy);
   const image = await likeV2('own-with-mount', { GiB: 12 });
   done(await owner.moult(['cluster', 'check-image', 'kv', '--image', image]));

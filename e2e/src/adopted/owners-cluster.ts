@@ -33,7 +33,7 @@ export class OwnersCluster implements AsyncDisposable {
   /** The folder that `moult` runs in. */
   workingFolder: string = workspace;
   readonly place: RehearsalCloud;
-  /** Ids of the owner's images. */
+  /** The AMI ids of the cluster's old (`v1`) and new (`v2`) image. */
   readonly images: Readonly<Record<'v1' | 'v2', string>>;
   readonly #endsCloud: boolean;
   readonly #folder: string;
@@ -143,7 +143,7 @@ export class OwnersCluster implements AsyncDisposable {
     return nodesSchema.parse(JSON.parse(await this.terraform('output', '-json', 'nodes')));
   }
 
-  /** The changes that the owner's Terraform plans: `nothing`, or the plan's output. */
+  /** Runs `terraform plan` on the user's own configuration of the cluster. Returns `nothing` if it has no changes, or else its output. */
   async drift(): Promise<'nothing' | { readonly says: string }> {
     const { exitCode, stdout } = await this.#terraform(['plan', '-input=false', '-detailed-exitcode']);
     return exitCode === 0 ? 'nothing' : { says: stdout };
@@ -184,7 +184,7 @@ export class OwnersCluster implements AsyncDisposable {
     return { code: exitCode, said: stderr, data: stdout };
   }
 
-  /** Writes a file into the owner's folder, and returns its path. */
+  /** Writes a file into the folder of the simulated user's Terraform configuration, and returns its path. */
   async keep(name: string, text: string): Promise<string> {
     const path = join(this.#folder, name);
     await writeFile(path, text);

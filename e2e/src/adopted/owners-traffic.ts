@@ -47,8 +47,8 @@ const clients: Readonly<Record<'consul' | 'etcd', Client>> = {
 };
 
 /**
- * An application of the cluster's owner. It writes one key after another to any member that accepts it, and records the acknowledged
- * writes.
+ * A simulated application of an adopted cluster. It writes one key after another to any member that accepts it, and records the
+ * acknowledged writes.
  */
 export class OwnersTraffic implements AsyncDisposable {
   readonly #client: Client;

@@ -98,7 +98,8 @@ test('the install script with the printed drop-in makes an image, and the plan l
   expect(said.match(/^ +\/etc\/backup\.conf$/gm)).toHaveLength(1);
 });
 
-// Safety rule: a member never runs on its data with the image's configuration.
+// Safety rule: etcd must not start on a new root volume before Moult has copied the node's own configuration there, or it would run on its
+// data with the image's defaults.
 test('while the runner is dead, the new root has its data mounted and does not start etcd', async () => {
   const killed = await moult(toNewImage('upgrade'), /replace-root +✓/, 'SIGKILL');
   [firstNode = ''] = /etcd\d(?=.*replace-root +✓)/.exec(killed.said) ?? [];

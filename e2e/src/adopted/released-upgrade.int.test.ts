@@ -28,7 +28,10 @@ const settings = JSON.stringify({
   callMs: 6_000,
 });
 
-/** Runs the tool that records earlier Moult versions. It runs as a child process, because projects may not import from `tools`. */
+/**
+ * Runs `tools/src/released`, the tool that works with earlier Moult versions. It runs as a child process, because projects may not import
+ * from `tools`.
+ */
 async function runRecorder(
   args: readonly string[],
   env: Readonly<Record<string, string>> = {},
@@ -37,7 +40,7 @@ async function runRecorder(
   return (await execa(process.execPath, [...execArgv, file, ...args], { cwd: workspace, env })).stdout;
 }
 
-/** Runs `moult` from the released sources in `folder`, and kills it at the first line that matches `killAt`. */
+/** Runs an earlier Moult version from its sources in `folder`, and kills it at the first output line that matches `killAt`. */
 async function runReleased(owner: OwnersCluster, folder: string, args: readonly string[], killAt?: RegExp) {
   const main = join(folder, 'packages/cli/src/main.ts');
   const command = execa(process.execPath, ['--conditions=@moult/source', '--import', 'tsx', main, ...args], {

@@ -69,7 +69,7 @@ test('check-image refuses a unit in a restart loop, and quotes its log', async (
   expect(checked.said).toContain('Failed to load environment files');
 });
 
-/** Fails unless etcd has only ever restarted from existing data on this root volume. */
+/** A script that fails if etcd's log shows that it ever started as a new, empty member instead of from its existing data. */
 const neverEmpty = `
 timeout 120 sh -c 'until etcdctl endpoint health; do sleep 1; done'
 journalctl -u etcd -o cat >/tmp/log

@@ -40,7 +40,7 @@ export async function onAnyMachine({
   const looking = (async () => {
     while (!ended.signal.aborted) await Promise.all([look(everyMs), sleep(everyMs)]);
   })();
-  // Avoids an unhandled rejection. The error is thrown when the connection is disposed.
+  // Avoid an unhandled rejection from the background polling for new instances. Its error is thrown when the connection is disposed.
   looking.catch(() => undefined);
   return {
     ...reach,

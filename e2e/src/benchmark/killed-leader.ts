@@ -32,7 +32,7 @@ export interface KilledLeaderOptions {
   readonly say: (line: string) => void;
 }
 
-/** The longest write pauses of the same clients on the same cluster (ms). */
+/** The longest write pause (ms) during an upgrade and after the leader is killed, measured with the same clients on the same cluster. */
 export interface WritePauses {
   readonly upgradeMs: number;
   readonly killedLeaderMs: number;
@@ -85,7 +85,7 @@ export async function compareWithKilledLeader(options: KilledLeaderOptions): Pro
   }
 }
 
-/** The two pauses and their ratio as a Markdown table. Pure. */
+/** Formats the write pause of an upgrade, that of a killed leader, and their ratio as a Markdown table. Pure. */
 export function pauseTable(service: string, { upgradeMs, killedLeaderMs }: WritePauses): readonly string[] {
   const share = `${((100 * upgradeMs) / killedLeaderMs).toFixed(0)} %`;
   return [
@@ -101,7 +101,7 @@ export function pauseTable(service: string, { upgradeMs, killedLeaderMs }: Write
  */
 export function costOfKill(record: TrafficRecord, killedAt: number): number {
   const after = observableGaps(record).filter(({ to }) => to > killedAt);
-  // The last gap ends when the traffic stops, not with an acknowledgement.
+  // Drop the last gap between acknowledged writes, because it ends when the traffic stops and so is not a complete write pause.
   const ended = after.slice(0, -1);
   if (ended.length === 0) throw new Error('no write was acknowledged after the leader was killed');
   return longestObservable(ended);
@@ -131,7 +131,7 @@ async function measureUpgrade(
   });
   if (code !== 0) throw new Error(`the upgrade ended with exit code ${String(code)}`);
   const { record } = await clients.stop();
-  // Skips the first gap, because the clients are still connecting until their first write is acknowledged.
+  // Skip the time before the first acknowledged write, because the clients are still connecting then.
   return longestObservable(observableGaps(record).slice(1));
 }
 

@@ -1,6 +1,6 @@
 import type { Entry, StepName } from '@moult/rolling-upgrade';
 
-/** The time of a run by category (ms), on its critical path: the node that finished last. */
+/** The duration of an upgrade by category of work (ms), measured on the node that finished last. */
 export interface Split {
   readonly node: string;
   /** Time spent booting and testing the instance. */
@@ -53,7 +53,7 @@ export function splitOf(entries: readonly Entry[]): Split | null {
   return { node: last.subject, bootMs, stateMs, serviceMs, ownMs: whole - covered(own) };
 }
 
-/** The time covered by at least one step. Steps overlap: the address and the volume move concurrently. */
+/** The total time during which at least one of the steps ran. It is not their sum, because the address and the volume move concurrently. */
 function covered(steps: readonly Step[]): number {
   let [ms, end] = [0, -Infinity];
   for (const { from, to } of [...steps].sort((one, other) => one.from - other.from)) {

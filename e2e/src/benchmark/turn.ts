@@ -1,7 +1,10 @@
 import type { Stretch } from '@moult/report';
 import type { Entry } from '@moult/rolling-upgrade';
 
-/** The time from the intent to take a node down until it passed `prove`, according to the journal; null if either is missing. Pure. */
+/**
+ * The time span of a node's replacement according to the journal: from the decision to stop it until it passed its health check (the step
+ * `prove`). Null if either entry is missing. Pure.
+ */
 export function turnOf(entries: readonly Entry[], node: string): Stretch | null {
   const down = entries.find(
     ({ fact }) => fact.kind === 'effect-intended' && fact.subject === node && fact.step === 'take-down',
@@ -28,7 +31,7 @@ export function outOf(
   };
 }
 
-/** Lists a node's journal entries from `take-down` on, each with the elapsed seconds. Pure. */
+/** Lists a node's journal entries from the step that stops it (`take-down`) on, each with the elapsed seconds. Pure. */
 export function turnLines(entries: readonly Entry[], node: string): readonly string[] {
   const own = entries.flatMap(({ at, fact }) =>
     'subject' in fact && fact.subject === node ? [{ at, what: `${fact.step} ${fact.kind}` }] : [],

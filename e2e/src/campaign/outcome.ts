@@ -1,6 +1,9 @@
 import type { RehearsalOutcome } from '../report/outcome-schema.js';
 
-/** The result of one rehearsal in a campaign. A figure is null if the rehearsal ended before measuring it. */
+/**
+ * The result of one rehearsal in a campaign, which is a series of repeated rehearsals. A figure is null if the rehearsal ended before
+ * measuring it.
+ */
 export interface CampaignRun {
   readonly verdict: string;
   /** The reasons why the rehearsal did not pass, one sentence each. */
@@ -17,7 +20,7 @@ export function withoutReport(because: string): CampaignRun {
   return { ...unknown, verdict: 'ended without a report', causes: [because] };
 }
 
-/** Extracts a campaign's figures from the output of `rehearse --json`. Pure. */
+/** Extracts the figures that are compared across repeated rehearsals from the output of `rehearse --json`. Pure. */
 export function runOf(outcome: RehearsalOutcome): CampaignRun {
   if (outcome.outcome !== 'told') return withoutReport(outcome.error);
   const { verdict, phases, ms, longestGapMs, peakBytes } = outcome;

@@ -17,7 +17,7 @@ export async function runRehearsal(flags: {
   readonly seed: number;
 }): Promise<CampaignRun> {
   const main = join(workspace, 'e2e/src/rehearse/main.ts');
-  // Campaigns use the images of the ready-made releases, so that results are comparable and do not depend on an extra download.
+  // Use the images of the ready-made releases, so that repeated rehearsals are comparable and do not depend on an extra download.
   const service = withReleasedImages(flags.service);
   const given = Object.entries({ ...flags, service });
   const options = given.flatMap(([name, value]) => [`--${name}`, String(value)]);

@@ -3,8 +3,8 @@ import { versionRehearsals } from '../service/built-in.js';
 import { rehearsalNames } from '../service/rehearsals.js';
 import { rehearsalDeadlineMs, runRehearsal } from './run-rehearsal.js';
 
-// Runs scenarios for the other services. scenarios.campaign.ts covers only Consul's ready-made release, and clusters from a definition take
-// other code paths.
+// Rehearses the services other than Consul. scenarios.campaign.ts covers only Consul's ready-made release, and clusters from a definition
+// take other code paths.
 test.each<[string, string]>([
   ...rehearsalNames
     .filter((service) => !['consul', 'consul-os'].includes(service))

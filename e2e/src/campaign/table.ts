@@ -17,7 +17,7 @@ const head = [
   'commit',
 ];
 
-/** The settings shared by all runs in one table row. */
+/** The settings shared by a series of repeated rehearsals, which are summarized in one row of the results table. */
 export interface CampaignRow {
   readonly service: string;
   readonly scenario: string;

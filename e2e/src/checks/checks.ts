@@ -16,7 +16,7 @@ import { excusingWaits, rulesFor, type SpeedRules } from './speed.js';
 import { successCheck } from './success.js';
 import { versionChecks } from './versions.js';
 
-/** The plan, with summaries of the quorum samples and the client traffic. */
+/** The upgrade plan, with summaries of the members' health polls and of the client traffic. */
 export interface SummedUp {
   readonly plan: Plan;
   readonly quorum: QuorumSeen | null;
@@ -24,8 +24,8 @@ export interface SummedUp {
 }
 
 /**
- * The safety checks that the report cannot derive itself. They apply however busy the host is. The report's `verdictOf` combines all
- * checks. Pure.
+ * Builds a rehearsal's safety checks, except those that the report package derives itself. Unlike the speed checks, they apply however busy
+ * the host is. The report's `verdictOf` combines all checks. Pure.
  */
 export function safetyChecks(evidence: Evidence, { plan }: Pick<SummedUp, 'plan'>): readonly Check[] {
   const { watched, run, loaded, readBack: held, replicationFactor: factor } = evidence;
@@ -59,7 +59,7 @@ export function speedChecks(evidence: Evidence, { plan, quorum, traffic }: Summe
   const waits = excusingWaits(watched, runs);
   const by = (isAsked: boolean): SpeedRules => rulesFor(waits, isAsked ? 'clock' : 'without-waiting');
   const rules = by(asked.rest);
-  // Election terms are checked only if the service can transfer leadership and the scenario kills no leader.
+  // Count elections only if the service can transfer leadership and the scenario kills no leader. Otherwise extra elections are expected.
   const isHandedOver = plan.service.leadership === 'transfer' && evidence.leadership === 'planned';
   // The default speed limits assume a small database. On a copy of real data, only a limit that the user set explicitly can fail the
   // rehearsal.

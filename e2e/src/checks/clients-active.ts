@@ -30,15 +30,18 @@ export function clientsActiveCheck(
   };
 }
 
-/** The share of scheduled samples that may be lost to stalls of the sampler. Above it, the check is undecided. */
+/** The share of scheduled health polls that may be missed because the polling process stalled. Above it, the check reports "undecided". */
 const maxMissingShare = 0.05;
 
-/** The inputs of the sampling check. */
+/** The inputs of the check that members were polled often enough during a rehearsal. */
 export interface SamplingParts {
   readonly nodes: readonly string[];
   readonly samples: readonly QuorumSample[];
   readonly entries: readonly Entry[];
-  /** The longest allowed write pause (ms). A shorter sampling gap is tolerated, because the clients would reveal any harm in it. */
+  /**
+   * The longest allowed write pause (ms). A shorter gap between health polls is tolerated, because the client traffic would reveal any harm
+   * during it.
+   */
   readonly maxGapMs: number;
 }
 

@@ -21,7 +21,7 @@ export interface DetachSeen {
 /** The raw observations of a rehearsal, which the checks evaluate. */
 export interface Evidence {
   readonly run: RunRead;
-  /** A second run that the scenario started afterwards; null if there was none. */
+  /** A second run that the scenario started after the upgrade, such as a rollback; null if there was none. */
   readonly followed: RunRead | null;
   readonly expected: ExpectedEnd;
   readonly releaseBefore: string;
@@ -32,17 +32,17 @@ export interface Evidence {
   readonly faults: ReportParts['faults'];
   readonly watched: ClientsResult;
   readonly readBack: ReadBack;
-  /** For a leaderless service: how many nodes hold each key. `readBack` then has every node's whole copy. */
+  /** For a leaderless service: how many nodes hold each key. If set, `readBack` lists all keys that each node stores. */
   readonly replicationFactor?: number;
   readonly loaded: { readonly values: ReadonlyMap<string, string>; readonly readBack: ReadBack };
   /** The DetachVolume calls made during the rehearsal; null if the cloud has no readable log of API calls. */
   readonly detaches: readonly DetachSeen[] | null;
   /** The scenario's own checks. */
   readonly scenario: ReportParts['checks'];
-  /** Whether the scenario disrupts leaders on purpose. If so, terms are not counted. */
+  /** Whether the scenario disrupts leaders on purpose (`disturbed`). If so, the check on the number of elections is skipped. */
   readonly leadership: 'planned' | 'disturbed';
   readonly maxOutageMs: number;
-  /** The speed budgets that apply however busy the host was. */
+  /** Which speed limits the user set explicitly. Exceeding those fails the rehearsal even if the host was overloaded. */
   readonly asked: AskedSpeed;
   readonly environment: Environment;
 }

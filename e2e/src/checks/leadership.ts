@@ -6,8 +6,8 @@ import { type SpeedRules, tooBusy } from './speed.js';
 const electionMs = { least: 1_000, most: 2_000 };
 
 /**
- * With leadership transfer, an upgrade must cost exactly one term. An extra term is attributed to the host if processes waited for at least
- * half of the minimum election timeout just before it. Pure.
+ * Checks that an upgrade with leadership transfer advanced the Raft term exactly once. An extra election is blamed on an overloaded host
+ * if, just before it, processes waited for CPU or disk for at least half of the minimum election timeout. Pure.
  */
 export function handoverCheck(quorum: QuorumSeen | null, rules: SpeedRules): readonly Check[] {
   if (quorum === null) return [];

@@ -50,7 +50,10 @@ export function oneAtATime({ entries, samples, plan }: TakenDown): Check {
   return { name, held: 'yes', evidence: `${acts.length} nodes taken down, ${others} each time` };
 }
 
-/** Finds nodes taken down before the previous one passed `prove`. It uses the journal's order, because timestamps may be equal. */
+/**
+ * Finds nodes that were stopped before the previous node had passed its health check (the step `prove`). It uses the order of the journal
+ * entries, because their timestamps may be equal.
+ */
 function takenDownTooSoon(
   entries: readonly Entry[],
   areApart: (one: string, other: string) => boolean,

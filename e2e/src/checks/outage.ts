@@ -4,7 +4,7 @@ import { seconds } from '../host/waits.js';
 import type { TrafficRecord } from '../traffic/traffic.js';
 import { overBudget, type SpeedRules, type Timed } from './speed.js';
 
-/** The clients' traffic, and the steps that ran meanwhile. */
+/** The clients' traffic, and the time spans of the upgrade steps that ran meanwhile. */
 export interface OutageParts {
   readonly record: TrafficRecord;
   readonly traffic: TrafficSeen;

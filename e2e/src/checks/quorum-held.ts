@@ -18,9 +18,9 @@ export interface QuorumParts {
 }
 
 /**
- * Checks that the cluster always had a quorum. A loss caused by the upgrade fails on any host: two nodes taken down, or one taken down
- * while another was out. Any other unreachable voter may just have had no CPU, so it counts only if writes also paused for longer than the
- * one-second sampling timeout, excluding host waits. Pure.
+ * Checks that the cluster always had a quorum. A loss that the upgrade caused always fails: two nodes stopped, or one stopped while another
+ * was down. Any other unreachable voter may just have been starved of CPU, so that loss counts only if writes also paused for longer than
+ * the one-second polling timeout, not counting CPU and disk waits. Pure.
  */
 export function quorumCheck({ quorum, plan, runs, record }: QuorumParts, rules: SpeedRules): Check {
   const { members, fewestVoters, samples, nodes } = quorum;
@@ -70,7 +70,7 @@ function outagesCausedByRun(
   );
 }
 
-/** The write pauses within a time span that exceed the sampling timeout. */
+/** The write pauses within a time span that last longer than the timeout of a health poll. */
 function unanswered({ from, to }: Stretch, { operations, schedule }: TrafficRecord): readonly Stretch[] {
   return silences(operations, { ...schedule, from, to }).filter(
     (one) => one.to - one.from > defaultSampling.deadlineMs,

@@ -37,7 +37,10 @@ export function underReplicated(
   );
 }
 
-/** Judges durability and availability. The report's headline finds the first two checks by name. Pure. */
+/**
+ * Builds the durability and availability checks for a leaderless service. The report's headline looks up the first two checks by name.
+ * Pure.
+ */
 export function replicaChecks(evidence: ReplicaEvidence): readonly Check[] {
   const { held, factor, operations } = evidence;
   const values = acknowledgedValues(evidence);

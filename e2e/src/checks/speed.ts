@@ -12,7 +12,7 @@ export interface AskedSpeed {
   readonly rest: boolean;
 }
 
-/** The rules for evaluating a duration that exceeds its budget. */
+/** How a duration that exceeds its limit is evaluated: as measured, or minus the time spent waiting for an overloaded host's CPU and disk. */
 export interface SpeedRules {
   /** How long the processes that serve a request waited for the host within a time span. */
   readonly waited: (stretch: Stretch) => WaitSummary;
@@ -50,20 +50,20 @@ export function downTimes(entries: readonly Entry[]): readonly (Stretch & { read
   });
 }
 
-/** Creates the rules from the measured waits. Pure. */
+/** Creates the rules for evaluating speed limits, from the measured CPU and disk waits. Pure. */
 export function rulesFor(waits: readonly Wait[], by: SpeedRules['by']): SpeedRules {
   return { by, waited: (stretch) => waitsIn(waits, stretch) };
 }
 
-/** A time span that may exceed its budget. */
+/** A measured time span, such as a write pause, that is compared with a speed limit. */
 export interface Timed extends Stretch {
-  /** A description of the observation, with its figures. */
+  /** A description of what happened in this time span, with its figures, for the report. */
   readonly says: string;
 }
 
 /**
- * Evaluates durations that exceed a budget (ms). The check is undecided if each is within budget after subtracting host waits, and fails
- * otherwise. `what` names the subject in the message about a busy host. Pure.
+ * Evaluates durations that exceed a limit (ms). The check is undecided if each is within the limit after subtracting the time spent waiting
+ * for the host's CPU and disk, and fails otherwise. `what` names the subject in the message about a busy host. Pure.
  */
 export function overBudget(
   over: readonly [Timed, ...Timed[]],

@@ -88,7 +88,8 @@ test('members being replaced are ignored, and without a write to another member 
 
 test('writes that went unanswered during host waits leave the check undecided, unless the budget is explicit', () => {
   const counts = { sent: 100, answered: 50, withheld: 0 };
-  // Half of the writes went unanswered. Such a write is blamed on the host only if host waits cover at least half of its duration.
+  // Half of the writes went unanswered. Such a write is blamed on an overloaded host only if CPU and disk waits cover at least half of its
+  // duration.
   const waits = (ms: number) => [{ who: 'kv-1', from: 50, to: 101, ms }];
   expect(held('in-place-1@kv-1', counts, rulesFor(waits(26), 'without-waiting'))).toBe('undecided');
   expect(held('in-place-1@kv-1', counts, rulesFor(waits(25), 'without-waiting'))).toBe('no');

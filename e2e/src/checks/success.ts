@@ -13,8 +13,8 @@ const minAnsweredShare = 0.8;
 const name = `at least ${minAnsweredShare * 100} % of the writes to in-service members were answered`;
 
 /**
- * Checks the share of answered writes; a refused compare-and-set counts as answered. An unanswered write is attributed to the host if host
- * waits covered at least half of its time. Empty if no write was due, which {@link clientsActiveCheck} reports. Pure.
+ * Checks the share of answered writes; a refused compare-and-set counts as answered. An unanswered write is blamed on an overloaded host if
+ * CPU and disk waits covered at least half of its time. Empty if no write was due, which {@link clientsActiveCheck} reports. Pure.
  */
 export function successCheck(
   { operations, groups, withheld }: TrafficRecord,
@@ -33,7 +33,7 @@ export function successCheck(
   if (rules.by === 'clock') return [{ name, held: 'no', evidence }];
   const given = [
     ...writes.filter(({ outcome }) => outcome !== 'ok').map(timeGiven),
-    // These writes were withheld because earlier ones were still pending.
+    // Also count the writes that were never sent because too many earlier ones were pending. Each gets the span of one deadline.
     ...neverSent.map(({ at }) => ({ from: at - defaultTraffic.deadlineMs, to: at })),
   ];
   const excused = given.filter((one) => rules.waited(one).ms >= (one.to - one.from) / 2).length;

@@ -59,7 +59,7 @@ function clusterVersionCheck(said: readonly Said[], to: string): readonly Check[
   const [first, last] = [words[0], words.at(-1)];
   if (first === undefined || last === undefined) return [];
   const risen = words.find((one) => one.spoken !== first.spoken);
-  // The cluster version is a minor version, so a patch upgrade leaves it unchanged.
+  // Skip the check for a patch upgrade: the cluster-wide version names only the minor version, so it does not change.
   if (risen === undefined && minorOf(first.spoken) === minorOf(to)) return [];
   if (risen === undefined || last.spoken === first.spoken)
     return [{ name: spoken, held: 'no', evidence: `the cluster version stayed at ${first.spoken}` }];

@@ -55,7 +55,10 @@ export class ApplicationMachine {
     );
   }
 
-  /** Waits until this many orders were acknowledged. On timeout, rejects with the application's last error. */
+  /**
+   * Waits until the sample application has had this many writes (orders) acknowledged. On timeout, rejects with the application's last
+   * error.
+   */
   async hasWritten(orders: number): Promise<void> {
     await poll(
       async () => {
@@ -83,7 +86,7 @@ export class ApplicationMachine {
     return (await this.run(`${tried} && echo open || echo shut`)) === 'open' ? 'open' : 'shut';
   }
 
-  /** The application's progress; null before its first order. */
+  /** The sample application's progress; null before its first write. */
   async progress(): Promise<z.infer<typeof progressSchema> | null> {
     const text = await this.run(`cat ${home}/progress.json 2>/dev/null || true`);
     return text === '' ? null : progressSchema.parse(JSON.parse(text));

@@ -123,7 +123,7 @@ test('an agent configured by Moult’s image is a client too, and neither counts
 test('the application keeps writing during an upgrade and a rollback, and no acknowledged write is lost', async () => {
   expect(outcome(await company.type(after, ['upgrade']))).toBe('done');
   const upgrade = await company.journal(after);
-  // In the v3 release, the Consul servers accept any client that has a certificate, so this issues one.
+  // Issue a client certificate, because the Consul servers of the v3 release accept any client that has one.
   const issued = await company.type(after, ['access', 'issue', 'till', '--json', '--yes']);
   expect(outcome(issued)).toBe('done');
   const { files } = issuedSchema.parse(JSON.parse(issued.data));
@@ -142,7 +142,7 @@ test('the application keeps writing during an upgrade and a rollback, and no ack
 });
 
 test('Consul’s web UI opens through the bastion', async () => {
-  // Logs a single string, because a number would be coloured when the test runner forces colours.
+  // The script prints a single string, because `console.log` would colour a number when the test runner forces colours.
   const look = `fetch('http://' + process.env.CONSUL_HTTP_ADDR + '/ui/').then(async (page) => console.log(page.status + ' ' + await page.text()))`;
   const end = await company.type(before, ['connect', '--ui', '--', process.execPath, '-e', look]);
   expect(outcome(end)).toBe('done');

@@ -11,8 +11,8 @@ export async function guideBlocks(language: string, page: string): Promise<reado
 }
 
 /**
- * Runs the guide's commands and returns the `agent.json` that they write. A stub `aws` serves `parameters`, keyed by their names below
- * `/moult/ENVIRONMENT/`.
+ * Runs the commands in docs/services/consul.md that configure a Consul agent, and returns the `agent.json` that they write. A stub `aws`
+ * command serves `parameters`, keyed by their names below `/moult/ENVIRONMENT/`.
  */
 export async function agentConfiguration(parameters: Readonly<Record<string, string>>): Promise<string> {
   const lines = (await guideBlocks('', 'services/consul')).find((text) => text.includes('>agent.json'));

@@ -3,8 +3,8 @@ import type { Entry } from '@moult/rolling-upgrade';
 import { turnOf } from '../benchmark/turn.js';
 
 /**
- * The nodes during whose replacement the application had no write acknowledged. A node that the run did not replace is included, because
- * nothing was shown for it. Pure.
+ * The nodes during whose replacement the application had no write acknowledged. A node that the run did not replace is also listed, because
+ * the test then has no evidence about it. Pure.
  */
 export function nodesWithoutWrites(
   entries: readonly Entry[],

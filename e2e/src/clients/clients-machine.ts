@@ -43,7 +43,7 @@ export interface ClientsMachine extends AsyncDisposable {
 /** Timeout for booting (ms), sufficient on a busy host. */
 const bootMs = 120_000;
 
-/** Launches an instance that has only a client's access to the cluster. */
+/** Launches the instance for a rehearsal's clients. It has only the network access to the cluster that an application has. */
 export async function launchClientsMachine(
   { clients, config, lifetime, release }: ClusterSession,
   description: ClusterDescription,

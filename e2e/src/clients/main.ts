@@ -28,13 +28,13 @@ const priority = -10;
 /** Timeout (ms) for connecting to every member of a cluster that was just verified. */
 const connectMs = 20_000;
 
-// Exits when the parent disconnects, after reading the result or by dying.
+// Exit when the parent process disconnects, either because it has read the result or because it died.
 process.once('disconnect', () => process.exit());
 process.on('message', (message: ToClients) => {
   if (message.kind === 'begin') begin(message.order).catch(exitWithError);
 });
 
-/** Runs the clients and the sampler until the stop message arrives. */
+/** Runs the client traffic and the health polling of the members until the parent process sends the stop message. */
 async function begin({ way, seed, prefix, longestMs, host: measured }: ClientsOrder): Promise<void> {
   raisePriority();
   const { service, workload } = await loadWorkload(way);

@@ -6,7 +6,7 @@ import type { TrafficRecord } from '../traffic/traffic.js';
 import type { Application } from './clients-machine.js';
 import type { LiveStatus } from '../watch/live-status.js';
 
-/** The clients' operations, the members' samples, and the host's load. */
+/** What the clients' process recorded: its reads and writes, the health polls of the members, and the host's load. */
 export interface ClientsResult {
   readonly record: TrafficRecord;
   readonly samples: readonly QuorumSample[];
@@ -18,14 +18,14 @@ export interface ClusterRoute extends Omit<ClusterTarget, 'clients' | 'login' | 
   readonly asked: SshRouteRequest;
   /** Name of the service. */
   readonly service: string;
-  /** The name under which the rehearsal is registered; null for a cluster from `moult.config.ts`. */
+  /** The name of the built-in rehearsal, as given to `--service`; null for a cluster from `moult.config.ts`. */
   readonly listedAs: string | null;
   /** The instance and credentials of the clients; null if they connect with the operator's credentials. */
   readonly application: Application | null;
   readonly client: CloudAccess['client'];
 }
 
-/** The instructions for the clients. */
+/** The instructions that a rehearsal sends to the child process that generates client traffic. */
 export interface ClientsOrder {
   readonly way: ClusterRoute;
   readonly seed: number;

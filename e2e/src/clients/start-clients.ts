@@ -40,7 +40,8 @@ export function forkClients(): ClientsProcess {
     cwd: workspace,
     env: sourcesEnvironment(process.env),
     execArgv: [...execArgv],
-    // A separate session: Ctrl-C reaches only the parent, and the scheduler may give it its own CPU share.
+    // Start the child process in its own session, so that Ctrl-C reaches only the parent, and the scheduler may give the child its own CPU
+    // share.
     detached: true,
     // Structured cloning, so that messages can contain maps.
     serialization: 'advanced',

@@ -11,7 +11,7 @@ export interface CloudRequest {
   readonly latency: 'fast' | 'ec2';
   readonly seed: number;
   readonly region: string;
-  /** Overrides the latency profile's delay for stale reads. */
+  /** How far the local cloud's EC2 reads lag behind writes (ms). Overrides the value of the simulated latency profile. */
   readonly staleReadsMs?: number | undefined;
   /** With `--data-from`: the account of the copied environment, and how long (ms) the copy may live. */
   readonly copy?: (Pick<CopySource, 'cloud' | 'stateBucket'> & { readonly lifeMs: number }) | undefined;

@@ -10,7 +10,10 @@ export function toolEnvironment(environment: Variables): Record<string, string> 
   return only(/^(PATH|HOME|USER|LOGNAME|TMPDIR)$/, environment);
 }
 
-/** The environment variables passed to Node.js programs of this workspace: those for another Moult release, plus `DOCKER_HOST`. Pure. */
+/**
+ * The environment variables passed to Node.js programs of this workspace: those that Moult passes on when it starts a release's command,
+ * plus `DOCKER_HOST`. Pure.
+ */
 export function sourcesEnvironment(environment: Variables): Record<string, string> {
   return { ...childEnvironment('release', environment), ...only(/^DOCKER_HOST$/, environment) };
 }

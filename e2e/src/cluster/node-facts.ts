@@ -56,8 +56,8 @@ async function runningOf(
 }
 
 /**
- * A node's actual instance, volume and address. The expected ones are preferred only if there are several candidates, so an unexpected
- * volume or address is still reported. Pure.
+ * The instance, data volume and address that a node actually has. The expected volume and address serve only to choose among several
+ * candidates, so an unexpected one is still reported. Pure.
  */
 export function attachmentsOf(
   { volumeId, serviceAddress }: Pick<NodeWanted, 'volumeId' | 'serviceAddress'>,

@@ -40,7 +40,7 @@ async function readConcurrently(targets: readonly KvTarget[], keys: readonly str
   return together(await Promise.all(shares.map((share) => readBack(targets, share, limits))));
 }
 
-/** Merges the results. If any part is unreadable, so is the whole. Pure. */
+/** Merges the values that the concurrent readers got from the members. If any reader failed, the whole result is `unreadable`. Pure. */
 function together(parts: readonly ReadBack[]): ReadBack {
   const members = new Map<string, Map<string, Held>>();
   for (const part of parts) {

@@ -13,10 +13,13 @@ export interface HostOrder {
   readonly disk: string | null;
 }
 
-/** Interval between readings (ms). Each reads about sixty small files, which costs under 1 % of a CPU. */
+/**
+ * Interval between readings of the threads' CPU wait times (ms). Each reads about sixty small files in /proc, which costs under 1 % of a
+ * CPU.
+ */
 const everyMs = 100;
 
-/** Interval between searches for threads (ms). A search costs more than a reading. */
+/** Interval between scans of /proc for the threads to measure (ms). A scan costs more than reading their CPU wait times. */
 const searchMs = 1_000;
 
 /** A timer that is this late (ms), beyond any wait for a CPU, indicates that the whole host stalled. */
@@ -90,7 +93,7 @@ export class HostWatch {
     this.#threads.follow(found);
   }
 
-  /** Detects a stall of the whole host: this process slept for longer than one reading interval, which it otherwise never does. */
+  /** Detects a stall of the whole host: a time in which this process neither ran nor waited for a CPU, although its 100 ms timer was due. */
   #standstill(to: number): readonly Wait[] {
     const busyMs = this.#busyMs();
     const { at: from, busyMs: before } = this.#last;

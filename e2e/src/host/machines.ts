@@ -2,7 +2,10 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import type { LocalCloud, MachineSummary } from '@moult/local-cloud';
 import Docker from 'dockerode';
 
-/** Polling interval (ms). A new instance has its node's volume for seconds before it serves clients. */
+/**
+ * How often to check which instance each node is on (ms). A second is enough, because a new instance has its node's volume for several
+ * seconds before it serves clients.
+ */
 const everyMs = 1_000;
 
 /** A node and the data volume that identifies its instance. */

@@ -62,7 +62,7 @@ export class ThreadWaits implements Disposable {
     this.#read = now;
   }
 
-  /** Sets the threads to read, by schedstat path. Earlier waits of a new thread are ignored. */
+  /** Sets the threads to measure, by the paths of their schedstat files. CPU waits from before a thread was added are ignored. */
   follow(threads: ReadonlyMap<string, string>): void {
     for (const [path, { schedstat, who }] of this.#threads) {
       if (threads.get(path) === who) continue;
@@ -96,7 +96,7 @@ export class ThreadWaits implements Disposable {
       const schedstat = new Schedstat(path);
       this.#threads.set(path, { who, schedstat, waitedMs: schedstat.read()?.waitedMs ?? 0 });
     } catch {
-      // The thread has exited since it was found.
+      // Skip a thread that has exited since it was found, because its schedstat file is gone.
     }
   }
 }

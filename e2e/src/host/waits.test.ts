@@ -16,7 +16,7 @@ test('of concurrent waits only the longest counts, never their sum', () => {
 test('waits at different times add up, also if a long one overlaps short ones', () => {
   const waits = [wait('kv-1', 1_000, 1_100, 50), wait('kv-2', 1_100, 1_200, 50)];
   expect(waitsIn(waits, gap).ms).toBeCloseTo(100);
-  // The disk stalled throughout, so the concurrent waits add nothing.
+  // The disk wait fills its whole time span, so the members' waits during that span add nothing to the total.
   expect(waitsIn([...waits, wait('the disk', 1_050, 1_250, 200)], gap).ms).toBeCloseTo(225);
 });
 

@@ -1,6 +1,6 @@
 import type { Stretch } from '@moult/report';
 
-/** The names of the parties, other than nodes, that can wait for the host. */
+/** The labels for waits that belong to no node: those of the clients' process, the upgrade engine, the disk and the whole host. */
 export const parties = {
   clients: 'the clients',
   engine: 'the engine',
@@ -61,7 +61,7 @@ export function waitsIn(waits: readonly Wait[], stretch: Stretch): WaitSummary {
 function longestAtATime(waits: readonly Wait[], stretch: Stretch): number {
   const inside = waits.flatMap((wait) => {
     const [from, to] = [Math.max(wait.from, stretch.from), Math.min(wait.to, stretch.to)];
-    // A wait cannot exceed the elapsed time.
+    // The share of its time span that was spent waiting. It is capped at 1, because a wait cannot exceed the elapsed time.
     const share = Math.min(1, wait.ms / (wait.to - wait.from));
     return to > from && share > 0 ? [{ from, to, share }] : [];
   });

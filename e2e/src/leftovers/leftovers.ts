@@ -23,7 +23,10 @@ export async function lookForLeftovers(look: () => Promise<readonly string[]>): 
   }
 }
 
-/** Merges several searches. Found resources take precedence, then a failed search, then a kept environment. Pure. */
+/**
+ * Merges the results of several searches for leftover resources. Found resources take precedence, then a failed search, then an environment
+ * kept on purpose. Pure.
+ */
 export function mergeLeftovers(looks: readonly Leftovers[]): Leftovers {
   const what = looks.flatMap((one) => (one.kind === 'some' ? one.what : []));
   if (what.length > 0) return { kind: 'some', what };

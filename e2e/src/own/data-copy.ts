@@ -12,8 +12,8 @@ export const copyLimits = {
 } as const;
 
 /**
- * Isolates the network of a rehearsal on real data. Safety rule: both the old and the new release are isolated, so that neither creating
- * nor upgrading the copy opens a route to production. Pure.
+ * Isolates the network of a rehearsal on real data. Safety rule: both the old and the new configuration are isolated, so that neither
+ * creating nor upgrading the copied cluster opens a route to production. Pure.
  */
 export function asCopy(service: RehearsedService, copy: CopySource): RehearsedService {
   const { awsCalls = ['ec2', 'ssm'] } = requireCapability(
@@ -28,7 +28,10 @@ export function asCopy(service: RehearsedService, copy: CopySource): RehearsedSe
   return { ...service, from, to: { ...isolated(service.to), previous: from }, copy };
 }
 
-/** The prefix of a rehearsal's keys. In a copy, the environment's random name keeps them apart from real keys, which are never read. Pure. */
+/**
+ * The prefix of the keys that a rehearsal writes. On a copy of real data, it includes the random environment name, so that real keys are
+ * never read or overwritten. Pure.
+ */
 export function keyPrefix({ copy }: Pick<RehearsedService, 'copy'>, environment: string): string {
   return copy === undefined ? 'rehearsal/' : `rehearsal/${environment}/`;
 }

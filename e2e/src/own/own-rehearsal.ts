@@ -175,7 +175,10 @@ async function ownRequest(
   };
 }
 
-/** Where the rehearsal runs, and how a definition is adapted to that place. `named` is the region of the flag or the definition. */
+/**
+ * Chooses the cloud and region of a rehearsal, and the function that adapts a cluster definition to them. `named` is the region from
+ * `--region` or from the definition.
+ */
 function placeOf(
   { cloud, region }: RehearsalRequest,
   named: string | undefined,

@@ -31,7 +31,10 @@ export function withOwnName(opened: OpenThrowaway, { own }: Pick<RehearsedServic
   return { ...opened, session, keep, remove: () => opened.remove('by-tags') };
 }
 
-/** The session for the upgrade, with the target's settings. A rollback returns to the settings that the cluster was created with. */
+/**
+ * Returns the cluster session for the rehearsed upgrade, with the instance type, strategy and volume of the new definition. A rollback
+ * returns to the settings that the cluster was created with.
+ */
 export function withTargetSettings(
   session: ClusterSession,
   { own, from, copy }: RehearsedService,
@@ -80,7 +83,7 @@ export function ownHints(again: string, cleanUp?: string): CommandHints {
   return hints;
 }
 
-/** Writes a `moult.config.ts` for a kept environment beside its key, and returns the commands that use it. */
+/** Writes a `moult.config.ts` for an environment that was kept for inspection, next to its SSH key, and returns the commands that use it. */
 async function defineKept(
   { config, stateBucket }: ClusterSession,
   { name, service }: ResolvedCluster,

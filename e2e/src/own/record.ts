@@ -7,7 +7,7 @@ import {
 import type { RunReport } from '@moult/report';
 import type { RehearsalResult } from '../report/result.js';
 
-/** A rehearsed change, and where its record goes. */
+/** A rehearsed change to a cluster definition, and where to write the record of the rehearsal that `apply` can require. */
 export interface RecordRequest extends Pick<
   RehearsalRecord,
   'cloud' | 'moult' | 'scenario' | 'substitutions'
@@ -23,8 +23,8 @@ export interface RecordRequest extends Pick<
 }
 
 /**
- * Writes or removes the record of a change, and adds that to the result. Safety rule: only a passed rehearsal that completed the upgrade leaves a
- * record, and a failed one removes an earlier record of the same change.
+ * Writes or removes the record that a change was rehearsed, and adds that to the result. Safety rule: only a passed rehearsal that
+ * completed the upgrade leaves a record, and a failed one removes an earlier record of the same change.
  */
 export async function recordResult(
   request: RecordRequest,

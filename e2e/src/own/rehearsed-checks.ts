@@ -2,7 +2,8 @@ import { type DefinedCluster, parseChecks } from '@moult/operator';
 import { CommandFailed } from '@moult/service';
 
 /**
- * Safety rule: a rehearsal runs hooks only with `--hooks`, because they act on real systems. It never uses alarms, approval or windows.
+ * Selects which of a definition's upgrade checks a rehearsal runs. Safety rule: hooks run only with `--hooks`, because they act on real
+ * systems. CloudWatch alarms, manual approval and maintenance windows are never used.
  * @throws {CommandFailed} (1) if the checks are invalid, or `--hooks` is given and there are none.
  */
 export function rehearsedChecks(

@@ -89,7 +89,7 @@ export function copySourceOf(cluster: DefinedCluster): Promise<CopySource> {
   return readEnvironment(cluster, (session) => readCopySource(cluster, session));
 }
 
-/** Reads the environment's state in a session of its own, which is closed before the rehearsal's cloud starts. */
+/** Opens the real environment, runs `read` on it, and closes the connection again before the rehearsal's cloud starts. */
 async function readEnvironment<Value>(
   cluster: DefinedCluster,
   read: (session: ClusterSession) => Promise<Value>,

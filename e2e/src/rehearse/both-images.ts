@@ -37,7 +37,7 @@ export interface ImageActions {
   readonly freeBytes: () => number;
 }
 
-/** Finds or builds one image. The failure of an `optional` one is left to the caller to report. */
+/** Finds or builds one image. If an `optional` image fails, no error is printed; that is left to the caller. */
 type Provide = (
   definition: LoadedDefinition,
   options?: Pick<BuildParts, 'onSources'> & { readonly optional?: true },
@@ -73,7 +73,8 @@ export async function bothImages(
     const from = await provide(plain);
     return result(from, await provide(withinOneStep(newer, from, release)));
   }
-  // The starting image depends on the target's sources, which are known long before the target is built.
+  // The starting image depends on which service version the target image downloads. That is known long before the target is built, so its
+  // build can start early.
   let onSources: BuildParts['onSources'];
   const obtained = new Promise<BuildResult['sources']>((resolve) => (onSources = resolve));
   const isConcurrent = actions.freeBytes() > concurrentBuildBytes;
@@ -81,7 +82,7 @@ export async function bothImages(
   const built = target.then(({ sources }) => sources);
   const ready = isConcurrent ? Promise.race([obtained, built]) : built;
   const both = [ready.then((sources) => startingImage(parts, provide, plain, sources)), target] as const;
-  // A failed build aborts the other, and both must settle before their cloud is removed.
+  // If one image build fails, abort the other. Both must have ended before the cloud that they run on is removed.
   for (const one of both) one.catch((error: unknown) => failed.abort(error));
   await Promise.allSettled(both);
   failed.signal.throwIfAborted();

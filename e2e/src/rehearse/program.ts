@@ -100,7 +100,7 @@ function regionOf(environment: ProgramParts['environment']): string | null {
 
 type FlagsRead =
   | { readonly kind: 'flags'; readonly flags: Readonly<Record<string, unknown>> & TypedOptions }
-  /** Help was requested, or a flag is invalid. */
+  /** The command ends without a rehearsal and prints this output, because help was requested or a flag is invalid. */
   | { readonly kind: 'answered'; readonly output: Output };
 
 function flagsOf(args: readonly string[]): FlagsRead {

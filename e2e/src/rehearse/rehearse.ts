@@ -99,8 +99,8 @@ export async function rehearse(
     const say = (line: string): void => show.say(line);
     place = await actions.openCloud({ ...request, staleReadsMs, copy, say });
     showPlace(parts, place);
-    // A failed image build counts as leaving nothing: its resources disappear with the local cloud, or are deleted from the AWS account
-    // during teardown.
+    // Report no leftover resources if an image build fails: its resources disappear with the local cloud, or are deleted from the AWS
+    // account during teardown.
     left = leftoversOf([]);
     const { images, release } = await imagesOf(parts, place, actions);
     left = { kind: 'not-looked', because: 'no environment was created' };
@@ -207,7 +207,7 @@ async function keepForInspection(
     if (local === null) return { kind: 'kept' };
     if (!interrupts.first.aborted)
       await interrupts.until('once the local cloud has stopped', () => once(interrupts.first, 'abort'));
-    // The environment disappears when the local cloud stops.
+    // Report no leftover resources, because the kept environment disappears when the local cloud stops.
     return leftoversOf([]);
   } catch (error) {
     return { kind: 'not-looked', because: errorMessage(error) };

@@ -36,7 +36,7 @@ import { environmentOf } from '../request/environment.js';
 import { optionalQueries } from './open-questions.js';
 import type { RehearsalRequest } from '../request/request.js';
 
-/** Clients run for this long before and after the upgrade (ms), as a baseline. */
+/** The clients run for this long before and after the upgrade (ms), to measure the undisturbed cluster as a baseline. */
 const quietMs = 3_000;
 
 /** How many of a failed `create`'s last output lines are shown even without `--verbose`. These lines contain the reason and the next step. */
@@ -70,7 +70,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
   const { request, service, scenario, place, images, show } = parts;
   const { seed } = request;
   const { session } = throwaway;
-  // The clients' process loads while the cluster is created.
+  // Start the child process for the client traffic early, so that it loads while the cluster is being created.
   using clients = forkClients();
   const created = await createCluster(parts, session);
   const { description } = await stackOf(parts, throwaway);

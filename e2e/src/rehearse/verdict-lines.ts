@@ -75,8 +75,8 @@ function phaseLines({ phases, peakBytes, leastAvailableBytes: least }: JudgedOut
 }
 
 /**
- * Formats the verdict. A pass is one line that includes its first remark (the report has the rest). Any other verdict is preceded by all of
- * its causes.
+ * Formats a rehearsal's verdict. A pass is one line that mentions the first undecided check, if any (the report has the rest). Any other
+ * verdict is preceded by all of its causes.
  */
 function endLines({ kind, causes }: ReportVerdict): readonly string[] {
   const [first, ...rest] = causes.map(({ says }) => says);

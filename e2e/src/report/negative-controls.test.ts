@@ -12,7 +12,7 @@ beforeAll(async () => {
   seen = await material();
 });
 
-/** The verdict on the evidence with one change. */
+/** The verdict on a simulated rehearsal, with the observations in `changed` overridden. */
 function verdictOn(
   changed: Partial<Evidence>,
   left: Leftovers = { kind: 'nothing' },
@@ -135,7 +135,7 @@ test('traffic that stopped gives no verdict, because an outage cannot be detecte
   expect(says).toContain('Too little traffic for a verdict: 80 writes sent in 5.00 s');
 });
 
-/** The samples as if the sampler had stalled at `from` for `ms`. */
+/** The members' health polls as they would be if the polling process had stalled at `from` for `ms`. */
 function standingStill(from: number, ms: number): Pick<Evidence, 'watched'> {
   const answer = { kind: 'not-sampled', because: 'planted' } as const;
   const samples = seen.watched.samples.map((one) =>

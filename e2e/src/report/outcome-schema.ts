@@ -24,7 +24,7 @@ const judgedSchema = z.object({
     host: z.string().optional(),
     finalReads: z.string().nullable(),
   }),
-  /** Every phase with its time; one of them is the upgrade. */
+  /** The phases of the rehearsal with their durations. The phase that runs the upgrade has `part: 'upgrade'`. */
   phases: z
     .array(z.object({ name: z.string(), ms: z.number(), part: z.literal('upgrade').optional() }))
     .readonly(),

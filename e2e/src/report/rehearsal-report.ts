@@ -14,10 +14,13 @@ import { summariseQuorum } from '../traffic/quorum-summary.js';
 import { summariseTraffic } from '../traffic/summary.js';
 import type { Evidence } from '../checks/evidence.js';
 
-/** The sampler's interval between queries to one member (ms). */
+/** The interval between two health polls of one member (ms). */
 const everyMs = 100;
 
-/** Evaluates the evidence. The linearizability search is slow, so this runs once, before the leftovers are known. Pure. */
+/**
+ * Runs the checks on a rehearsal's observations. The linearizability check is slow, so this runs only once, and the check for leftover
+ * resources is added later. Pure.
+ */
 export function judged(evidence: Evidence): ReportParts {
   const { run, followed, watched, maxOutageMs, expected, asked } = evidence;
   const { entries, plan } = run;
@@ -57,7 +60,7 @@ export function withPhases(parts: ReportParts, phases: readonly PhaseTime[]): Re
   return { ...parts, environment: { ...environment, copy } };
 }
 
-/** Builds the report from the evaluated evidence. `left` is null before the cleanup. Pure. */
+/** Builds the report from the results of the checks. `left` lists the leftover resources, and is null before the cleanup. Pure. */
 export function rehearsalReport(parts: ReportParts, left: Leftovers | null): RunReport {
   const after = left === null ? [] : leftoversCheck(left);
   return reportOf({ ...parts, checks: [...parts.checks, ...after] });

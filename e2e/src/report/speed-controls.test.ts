@@ -13,7 +13,7 @@ beforeAll(async () => {
   seen = await material();
 });
 
-/** The verdict on the evidence with one change. */
+/** The verdict on a simulated rehearsal, with the observations in `changed` overridden. */
 const verdictOn = (changed: Partial<Evidence>): ReturnType<typeof verdictOf> =>
   verdictOf({ ...seen, ...changed });
 
@@ -98,7 +98,7 @@ test('on an idle host, a handover as slow as a PostgreSQL switchover is checked 
   expect(says).toContain('(4.00 s allowed)');
 });
 
-/** The verdict with a write pause of 6.5 s in the middle, and these host waits. */
+/** The verdict on a simulated rehearsal with a write pause of 6.5 s in the middle, given these CPU and disk waits. */
 function outage(waits: HostSeen['waits'], asked = seen.asked): ReturnType<typeof verdictOn> {
   const unanswered = silentFrom([middle(), 6_500]).watched;
   const host = { ...busyHost, waits };

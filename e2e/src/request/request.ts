@@ -203,7 +203,7 @@ export function rehearseAs({ MOULT_COMMAND: starter }: Readonly<Record<string, s
   return starter === undefined ? 'npm run rehearse --' : `${starter} rehearse`;
 }
 
-/** The command that repeats a request. */
+/** Builds the command line that repeats a rehearsal with the same options. */
 export function commandOf(request: RehearsalRequest): string {
   const { service, scenario, nodes, strategy, latency, seed, cloud, own } = request;
   const flags = [
@@ -221,7 +221,7 @@ export function commandOf(request: RehearsalRequest): string {
 
 function placeFlags({ cloud, region, own }: RehearsalRequest): readonly string[] {
   if (own?.service.copy !== undefined) return [];
-  // The region is always named on AWS, where the caller's environment would otherwise decide.
+  // Always include `--region` for AWS, because the repeated command would otherwise take it from the shell's environment variables.
   if (cloud === 'aws') return ['--cloud aws', `--region ${region}`];
   return region === usualRegion ? [] : [`--region ${region}`];
 }

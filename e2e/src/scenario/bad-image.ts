@@ -77,8 +77,8 @@ export function canaryAlone(entries: readonly Entry[], name: string): Check {
 }
 
 /**
- * Checks that the rollback restored the service settings that the halted run changed in `set-guard`. They stay changed while the canary is
- * down. Empty for a service without such settings. Pure.
+ * Checks that the rollback restored the service settings that the halted upgrade had changed to keep an absent member from being removed
+ * (the step `set-guard`). They stay changed while the first node is down. Empty for a service without such settings. Pure.
  */
 export function settingsBack(halted: readonly Entry[], after: readonly Entry[]): readonly Check[] {
   const found = halted.flatMap(({ fact }) =>

@@ -16,7 +16,7 @@ import type { CommandEnd } from './command-end.js';
 import { type ScenarioResult, runOf, type Scenario, type ScenarioContext } from './scenario.js';
 import { provedCheck } from './upgrade.js';
 
-/** The canary's steps at which the runner may be killed. The seed chooses one. */
+/** The steps of the first node's replacement at which the upgrade process may be killed. The random seed chooses one. */
 const killSteps = [
   ...['launch', 'save-snapshot', 'take-down', 'detach-volume', 'move-address', 'snapshot-volume'],
   ...['attach-volume', 'mount-volume', 'start-service', 'prove'],
@@ -80,7 +80,7 @@ function runner(
     order === null ? `infra/${release.name.replace('infra-', '')}/src/main` : 'e2e/src/own/runner-main',
   );
   return execa('node', [...execArgv, file, 'upgrade'], {
-    // Runs in the program's own folder, because the workspace may have a moult.config.ts with hooks.
+    // Run in the program's own folder, so that it does not pick up a moult.config.ts in the workspace and run its hooks.
     cwd: dirname(file),
     env: {
       ...sourcesEnvironment(process.env),
@@ -110,7 +110,7 @@ function runner(
 
 type Runner = ReturnType<typeof runner>;
 
-/** Reads new journal entries, and returns a test of whether a step has started. */
+/** Reads new journal entries, and returns a predicate for whether a given step has started. */
 type Follow = () => Promise<(step: string) => boolean>;
 
 /** Kills a runner during a step, and returns the time. Throws an Error with the end of its output if it exits earlier. */

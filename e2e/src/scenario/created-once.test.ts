@@ -26,7 +26,7 @@ beforeAll(async () => {
   made = { machines, snapshots: savedIn(run.entries), volumes };
 });
 
-/** Derives the created snapshots from the calls that the journal announced, because the response with the snapshot id may be lost. */
+/** Derives the created snapshots from the requests recorded in the journal, because the response with the snapshot id may be lost. */
 function savedIn(entries: readonly Entry[]): CreatedResources['snapshots'] {
   return entries.flatMap(({ fact }) =>
     fact.kind === 'effect-intended' && fact.effect.kind === 'snapshot-volume'

@@ -84,8 +84,8 @@ export function createdOnceCheck(made: CreatedResources, { created, run, volumes
 }
 
 /**
- * One snapshot for each volume that the journal intended to snapshot. They are matched by volume, because CreateSnapshot has no idempotency
- * token: if its response is lost, the journal never gets the snapshot id.
+ * Picks the expected EBS snapshots: one for each volume that the journal records a snapshot request for. They are matched by volume,
+ * because CreateSnapshot has no idempotency token: if its response is lost, the journal never gets the snapshot id.
  */
 function plannedSnapshots(seen: CreatedResources['snapshots'], run: RunRead | null): readonly string[] {
   const meant = new Map<string, string>();

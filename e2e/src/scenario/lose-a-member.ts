@@ -17,8 +17,8 @@ const awayMs = 25_000;
 const canaryMs = 300_000;
 
 /**
- * Delay between the canary's return as a voter and the kill (ms). An outage is measured from the last response before it to the first after
- * it, so two outages within one sampling round would appear to overlap.
+ * The delay between the first upgraded node's return as a voter and the kill of another member (ms). An outage is measured from the last
+ * response before it to the first after it, so two outages within one polling interval would appear to overlap.
  */
 const apartMs = 1_000;
 
@@ -63,7 +63,7 @@ async function play(stage: ScenarioContext): Promise<ScenarioResult> {
   };
 }
 
-/** The check is undecided if no member could be killed. */
+/** Builds an "undecided" check for the case that the scenario could not kill any member. */
 function notLostCheck(reason: unknown): Check {
   const because = errorMessage(reason);
   return {

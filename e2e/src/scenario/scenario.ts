@@ -17,7 +17,7 @@ export interface Voters {
 export interface ScenarioContext {
   readonly service: RehearsedService;
   readonly description: ClusterDescription;
-  /** The session, with the target release. */
+  /** The cluster's configuration and AWS clients, with the release to upgrade to. */
   readonly session: ClusterSession;
   readonly seed: number;
   /** The run that created the cluster. */
@@ -63,7 +63,10 @@ export interface Scenario {
   readonly leadership?: 'planned';
   /** Overrides the target release. */
   readonly to?: (service: RehearsedService) => InfraRelease;
-  /** The scenario rolls back, so it starts from the release's own image: Consul cannot be downgraded. */
+  /**
+   * Set if the scenario ends with a rollback. It then starts from the release's own image instead of one with an older Consul, because
+   * Consul cannot be downgraded.
+   */
   readonly rollsBack?: true;
   /** Overrides of the rehearsal's engine settings. */
   readonly settings?: Readonly<Record<string, unknown>>;

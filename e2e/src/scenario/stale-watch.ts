@@ -3,7 +3,7 @@ import { paginateDescribeInstances, type EC2Client } from '@aws-sdk/client-ec2';
 import type { LocalCloud } from '@moult/local-cloud';
 import type { Check } from '@moult/report';
 
-/** Polling interval (ms). A stale state lasts 1.5 s on average. */
+/** The interval between DescribeInstances calls (ms). It is short enough to catch a stale response, which persists for 1.5 s on average. */
 const everyMs = 200;
 
 /** How many Describe calls were made, and how many were stale. */

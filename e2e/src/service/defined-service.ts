@@ -65,7 +65,8 @@ export async function definedService(
     };
   };
   const from = release(change.from, first, `${before.name}-${before.service.version}`);
-  // The release name is in the launch template, so another name replaces every node even if the image is the same.
+  // Give the target a different name even if the service version is the same. The name is in the launch template, so every node is then
+  // replaced.
   const suffix = before.service.version === after.service.version ? '-next' : '';
   const name = `${after.name}-${after.service.version}${suffix}`;
   // Clients need credentials only if the starting definition has authentication, because an upgrade does not enable it.
@@ -95,7 +96,7 @@ function conversionLimits({ service }: DefinedCluster, { from, to }: DefinedChan
   const [before, after] = [from.definition.service.version, to.definition.service.version];
   const path = service.rules(noMembersSeen, after).versionPath(before, after, []);
   if (path.kind !== 'refused' || path.converts === undefined) return [];
-  // The name of a rehearsal begins with that of its service.
+  // Select the service's built-in rehearsals by name, which always begins with the service's name.
   return rehearsals
     .filter(({ name }) => name === service.name || name.startsWith(`${service.name}-`))
     .flatMap(({ maxOutageMs }) => maxOutageMs ?? []);

@@ -53,7 +53,8 @@ test('campaigns replace the default rehearsal with the one that needs no older i
 
 test('a service without a workload is refused by naming the capability', async () => {
   const { to } = await loadRehearsal('etcd');
-  // Spreading a built-in `Service` makes it count as hand-written, and a hand-written service cannot declare a workload.
+  // Copy the built-in service with a spread, so that Moult treats it as one that a user implemented. Such a service cannot declare a
+  // rehearsal workload.
   const load = () => Promise.resolve({ ...to, service: { ...to.service } });
   await expect(rehearsedService({ name: 'own', release: to.name, load })).rejects.toMatchObject({
     reasons: ['not-supported'],

@@ -50,7 +50,7 @@ export class Screen implements Show {
   readonly #began: number;
   readonly #phases: { name: string; part: PhasePart | undefined; from: number; to: number | null }[] = [];
   readonly waits: Waits;
-  /** A phase without output is reported as a wait too. */
+  /** Tracks phases that have printed nothing for a while, so that they get a progress line like any other long wait. */
   readonly #silences: Waits;
   #silence: Wait | null = null;
   #watched: Now | null = null;
@@ -122,7 +122,7 @@ export class Screen implements Show {
     for (const stop of this.#stops) stop();
     this.#endPhase();
     this.#erase();
-    // Later messages get no status below them, because nothing would erase it.
+    // Stop drawing the live status, because after disposal nothing would erase it from the terminal.
     this.#isOver = true;
   }
 
@@ -172,7 +172,7 @@ export class Screen implements Show {
     const width = Math.max(20, this.#out.columns ?? 80) - 1;
     const lines = [...under, ...this.#activity().map(indented), ...(this.#watched?.lines() ?? [])].map(
       (line) =>
-        // A line break in an instance's output would make the count of lines to erase wrong.
+        // Force each entry onto one line. A line break in an instance's output would make the next redraw erase too few lines.
         terminalLine(line).slice(0, width),
     );
     for (const line of lines) this.#out.write(`${line}\n`);

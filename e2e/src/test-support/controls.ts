@@ -3,7 +3,7 @@ import type { Leftovers } from '../leftovers/leftovers.js';
 import type { Evidence } from '../checks/evidence.js';
 import { judged, rehearsalReport } from '../report/rehearsal-report.js';
 
-/** The verdict on the evidence, with one cause per line. */
+/** Evaluates a rehearsal's observations, and returns the verdict with its causes, one per line. */
 export function verdictOf(
   evidence: Evidence,
   left: Leftovers = { kind: 'nothing' },

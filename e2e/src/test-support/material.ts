@@ -89,7 +89,7 @@ export async function material({ faults }: Disturbed = {}): Promise<Evidence> {
   };
 }
 
-/** The same values on every member, as reading back would find them. */
+/** Simulates the final read of every member's data, in which all members hold exactly these values. */
 export function onEveryMember(
   values: ReadonlyMap<string, string>,
 ): ReadonlyMap<string, ReadonlyMap<string, { readonly value: string }>> {

@@ -8,9 +8,9 @@ import type { QuorumSample } from './sampler.js';
 const leaderlessMs = 1_000;
 
 /**
- * The time spans in which a node was not a voter, each from its last response as a voter to the next. An absence is two failed queries in a
- * row (one may be a network glitch), a response as a learner, or a second without a leader while another member leads. Samples lost to a
- * stall of this process belong to an absence only between two failed queries. Absences are clipped to the window.
+ * The time spans in which a node was not a voter, each from its last response as a voter to the next. A node counts as absent after two
+ * failed polls in a row (one may be a network glitch), a response as a learner, or a second without a leader while another member leads.
+ * Polls missed because this process stalled count as absence only between two failed polls. The spans are clipped to `window`.
  *
  * With `of` set to `vote`, only voting counts: a PostgreSQL standby votes even without a leader.
  */

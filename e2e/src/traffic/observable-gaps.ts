@@ -23,8 +23,8 @@ export function observableGaps(record: TrafficRecord): readonly ObservableGap[] 
 }
 
 /**
- * The clients' stalls: from an operation's due time until it was sent, and while none was sent, with overlaps merged. Withholding
- * operations because too many are pending is not a stall.
+ * The time spans in which the clients' own process stalled: an operation was sent late, or none was sent at all. Overlapping spans are
+ * merged. Withholding operations because too many are pending is not a stall.
  */
 export function standstills({ operations, withheld, schedule: { to } }: TrafficRecord): readonly Silence[] {
   const held = operations.flatMap(({ due, start }) =>

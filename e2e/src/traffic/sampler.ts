@@ -10,7 +10,7 @@ export interface QuorumSample {
   readonly answer:
     | ({ readonly kind: 'answered' } & QuorumAnswer)
     | { readonly kind: 'silent'; readonly because: string }
-    /** This process stalled past the deadline, so a response may be unread and the member's state is unknown. */
+    /** The polling process itself stalled past the deadline. The member may have responded in time, so its state is unknown. */
     | { readonly kind: 'not-sampled'; readonly because: string };
 }
 

@@ -70,7 +70,7 @@ function clientsOf({ clients }: Pick<TrafficSettings, 'clients'>): readonly Clie
 /** Every third write is a compare-and-set: enough to detect lost updates, while most writes stay plain. */
 const casEvery = 3;
 
-/** The n-th write or read of a run. It depends only on the settings and their seed. */
+/** Builds the n-th scheduled write or read of the test traffic. It depends only on the settings and their seed. */
 export function slotOf(settings: TrafficSettings, track: 'read' | 'write', number: number): Slot {
   const clients = clientsOf(settings);
   const client = clients[number % clients.length];
@@ -79,7 +79,7 @@ export function slotOf(settings: TrafficSettings, track: 'read' | 'write', numbe
   const key = isOnce
     ? number
     : Math.floor(scatter(settings.seed + (track === 'read' ? 1 : 0), number) * settings.keys);
-  // Count full rounds of all clients, so that every client does every kind of write.
+  // Choose the kind of write by the number of full rounds through all clients, so that every client does every kind.
   const turn = Math.floor(number / clients.length);
   const kind = track === 'write' && !isOnce && turn % casEvery === casEvery - 1 ? 'compare-and-set' : track;
   return {

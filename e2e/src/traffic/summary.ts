@@ -24,7 +24,7 @@ export interface JudgedBy {
   readonly intervals: readonly Interval[];
 }
 
-/** Summarizes the clients' operations. The verdict is the history checker's measure of availability. Pure. */
+/** Summarizes the clients' operations for the report. Availability is evaluated by `measureAvailability`. Pure. */
 export function summariseTraffic(record: TrafficRecord, by: JudgedBy): TrafficSeen {
   const { schedule, operations } = record;
   const measured = measureAvailability(operations, { schedule, ...by });

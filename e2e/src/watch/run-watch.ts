@@ -1,6 +1,6 @@
 import type { Entry, Fact } from '@moult/rolling-upgrade';
 
-/** From these steps on, a node may go down at any moment. Before them, its old instance serves normally. */
+/** The upgrade steps from which a node may go down at any moment. Before them, its old instance serves normally. */
 const goingDown: readonly string[] = ['hand-over', 'take-down'];
 
 /** Tracks a run from its journal entries, which may come from any source and more than once. */

@@ -59,7 +59,7 @@ const statusSchema = z.object({
   ),
 });
 
-/** The version of each healthy member of the cluster `own`. */
+/** The service version of each healthy member of the test cluster, which is named `own`. */
 async function healthyVersions(moult: Moult): Promise<readonly (string | undefined)[]> {
   const { members } = statusSchema.parse(JSON.parse((await moult('cluster status own --json')).data));
   return members.filter(({ answer }) => answer.healthy).map(({ answer }) => answer.version);

@@ -56,7 +56,10 @@ const words: Readonly<Record<Suite, string>> = {
   bullseye: 'Debian 11 (bullseye)',
 };
 
-/** If both kinds are offered, the plain images are backdated by this much, so that a search for the newest finds the AMI-like one. */
+/**
+ * If both the plain base images and those that imitate Debian's AMIs are offered, the plain ones are backdated by this much (ms), so that a
+ * search for the newest image finds the others.
+ */
 const olderByMs = 24 * 60 * 60 * 1000;
 
 type Offered = Settings['baseImages'];
@@ -66,7 +69,10 @@ export function firstBaseImageId(offered: Offered): string {
   return offered === 'plain' ? baseImageId : debianAmis.debian12.id;
 }
 
-/** Options for providing base images. `first` selects whether the default one is built now or, like the others, at its first launch. */
+/**
+ * Options for registering the base images. `first` selects whether the default image is built now, or when an instance is first launched
+ * from it.
+ */
 interface Provision {
   readonly offered?: Offered;
   readonly first?: 'now' | 'at-launch';
@@ -74,8 +80,8 @@ interface Provision {
 }
 
 /**
- * Registers the Debian base images. The default one is built now, or found in the cache, unless `first` defers it. The others are built at
- * their first launch, because most clouds never use them.
+ * Registers the Debian base images. The default one is built now (or taken from the cache) unless `first` is `at-launch`. The others are
+ * built when first launched, because most clouds never use them.
  */
 export async function provideBaseImages(
   context: Context,

@@ -86,7 +86,8 @@ export class RoleCredentialStore implements RoleKeys {
     if (held === undefined)
       throw new ApiError('NotFound', `${instanceId} has no credentials of ${roleName}`, 404);
     if (Date.parse(held.expiration) - this.#where.clock.now() < renewBeforeMs) {
-      // The scheduled refresh has failed, so retry it in the background. The current credentials are still valid.
+      // The credentials are close to expiry, so their scheduled refresh must have failed. Retry it in the background; they are still valid
+      // meanwhile.
       void this.prepare(roleName, instanceId).catch(() => undefined);
     }
     return held;

@@ -66,7 +66,7 @@ test('a cloud whose owner was killed is not listed, and the next cloud clears it
     region: 'us-east-1',
     credentials: { accessKeyId: 'AKIA', secretAccessKey: 'x' },
   });
-  // Rewrite the record so that it belongs to another live process.
+  // Rewrite the cloud's registry file so that it names another live process, which the test can then kill.
   const file = join(registryDir, 'running', 'orphan.json');
   const fields = (await readFile(`/proc/${String(other.pid)}/stat`, 'utf8')).split(' ');
   const record = JSON.parse(await readFile(file, 'utf8')) as object;

@@ -210,7 +210,10 @@ function wiring(
   };
 }
 
-/** Returns the context. The host needs it only once instances run, which is after it is assembled. */
+/**
+ * Returns the cloud's shared state, or throws during startup. The callbacks that use it run only once instances exist, which is after
+ * startup.
+ */
 function requireContext(context: Context | undefined): Context {
   if (context === undefined) throw new Error('the cloud is still starting');
   return context;

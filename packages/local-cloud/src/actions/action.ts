@@ -4,7 +4,7 @@ import type { XmlNode } from '../protocol/answer.js';
 import { ApiError } from '../protocol/error.js';
 import { flag, parseParams } from '../protocol/params.js';
 
-/** An EC2 action that the local cloud implements itself instead of forwarding it to moto. */
+/** An EC2 action that the local cloud implements itself instead of forwarding it to moto, the AWS mock server behind it. */
 export interface Action {
   readonly name: string;
   /** The schema of the supported parameters. EC2's other parameters are listed in `ec2OnlyParameters`. */

@@ -115,7 +115,7 @@ interface Assignment {
   readonly id: string;
   readonly vpcId: string;
   readonly addresses: readonly string[];
-  /** The other interfaces that are not attached to an instance. */
+  /** The unattached network interfaces other than the target. They may have to give up some of the addresses. */
   readonly free: readonly FreeInterface[];
 }
 
@@ -125,7 +125,8 @@ async function assign(context: Context, { id, vpcId, addresses, free }: Assignme
   const before = instanceOfInterface(context.store, id);
   if (before !== undefined) checkRoom(before, addresses);
   await unassignFromUnattached(context, free, addresses);
-  // Re-read the state after the await. The code from here to the commit is synchronous, so it cannot race.
+  // Read the instance again, because it may have changed during the await. Nothing is awaited from here until the store is updated, so no
+  // other request can interfere.
   const instance = instanceOfInterface(context.store, id);
   const losers = new Set<string>();
   const held = heldAddresses(instances.all(), vpcId);
@@ -151,7 +152,7 @@ async function assign(context: Context, { id, vpcId, addresses, free }: Assignme
   else if (instance === undefined) throw noInterface(id);
 }
 
-/** Returns the instance with a new list of assigned addresses. The network is updated later. */
+/** Returns a copy of the instance record with these private addresses. Routing them to the container is a separate, later step. */
 export function withAssigned(instance: Instance, assigned: readonly string[]): Instance {
   return { ...instance, network: { ...instance.network, assigned } };
 }

@@ -51,7 +51,7 @@ async function attach(context: Context, volumeId: string, instanceId: string): P
   if (attachment.state !== 'attaching') return;
   const stuck = sticks(context.faults, 'stuck-attach', { volumeId, instanceId });
   if (stuck !== undefined) {
-    // Wait outside the instance's queue, so that a detach, stop or terminate can run while the attachment is stuck.
+    // An injected fault holds this attachment. Wait outside the instance's job queue, so that a detach, stop or terminate can still run.
     void stuck.released.then(() => {
       context.work.queue(instanceId, `attach ${volumeId}`, () => complete(context, volumeId, attachment));
     });
@@ -63,14 +63,14 @@ async function attach(context: Context, volumeId: string, instanceId: string): P
 async function complete(context: Context, volumeId: string, attachment: Attachment): Promise<void> {
   const { volumes } = context.store;
   const { id, instanceId, device } = attachment;
-  // This attachment was cancelled in the meantime, and the volume may have a new one.
+  // Do nothing if this attachment was cancelled while it waited, because the volume may have been attached again since.
   if (volumes.get(volumeId)?.attachment?.id !== id) return;
   try {
     if (volumes.get(volumeId)?.kind === 'root') {
       await attachRoot(context, volumeId, attachment);
       return;
     }
-    // Apply the simulated delay first, because the guest has no device while the volume is attaching.
+    // Wait for the simulated EC2 delay first, so that the instance does not see the device while the volume is still `attaching`.
     await context.pause(context.latency.attach);
     await context.host.volumes.attach(volumeId, instanceId, device);
     volumes.change(volumeId, (volume) =>

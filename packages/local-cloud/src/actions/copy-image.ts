@@ -44,7 +44,7 @@ export const copyImage: Action = defineAction({
     }),
 });
 
-/** Registers the source image's root file system with this cloud's host under the id of the copy. */
+/** Makes the source image's root file system available to this cloud, under the id of the new copy. */
 async function adoptFiles(
   context: Context,
   {

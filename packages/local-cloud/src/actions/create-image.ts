@@ -29,7 +29,7 @@ export const createImage: Action = defineAction({
   check: (context, params) => {
     tagsFor(params.TagSpecification, ['image', 'snapshot']);
     checkImageName(context, params.Name);
-    // EBS overrides are refused because they would have no effect: the image copies each device's current settings.
+    // `Ebs` settings in a block device mapping are refused, because they would be ignored: the image copies each device's current settings.
     if (params.BlockDeviceMapping?.some(({ Ebs }) => Ebs !== undefined) === true) {
       throw unsupported('other settings of a device in CreateImage than NoDevice');
     }

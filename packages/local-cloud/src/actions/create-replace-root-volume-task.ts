@@ -81,7 +81,10 @@ function sourceOf(context: Context, { InstanceId, ImageId, SnapshotId, VolumeId 
   return launchState(context, instance, root);
 }
 
-/** Restores the launch state, which AWS defines as "a volume that is based on the snapshot that was used to create it". */
+/**
+ * The source for resetting a root volume to its launch state, which AWS defines as "a volume that is based on the snapshot that was used to
+ * create it".
+ */
 function launchState(context: Context, { imageId }: Instance, { snapshotId, sizeGiB }: Volume): RootSource {
   const content = context.store.snapshots.get(snapshotId)?.content;
   const hostImageId =

@@ -31,7 +31,10 @@ export const createSnapshot: Action = defineAction({
   },
 });
 
-/** Whether a root volume's files can be snapshotted: from its instance if attached, or from the host's saved copy if not. */
+/**
+ * Whether a root volume can be snapshotted. An attached one needs a backend that can copy a container's files, and a detached one needs the
+ * files saved at its detach.
+ */
 function hasFiles({ host }: Context, { attachment, hostImageId }: Volume): boolean {
   return attachment === undefined ? hostImageId !== undefined : host.images.freeze !== undefined;
 }
@@ -68,7 +71,7 @@ export async function takeSnapshot(
   return snapshot;
 }
 
-/** Captures a root volume's current files. A detached root is immutable, so the snapshot shares its files. */
+/** Captures a root volume's files for a snapshot. A detached root volume cannot change, so its saved files are shared instead of copied. */
 async function rootFiles(
   { host }: Context,
   { attachment, hostImageId = newId('ami') }: Volume,

@@ -51,7 +51,8 @@ function create(context: Context, given: Params): Volume {
   if (Object.keys(tags).length > 0) tagTable.put(volume.id, tags);
   context.work.queue(volume.id, `create ${volume.id}`, async () => {
     try {
-      // A root volume shares the snapshot's files, which stay unchanged until an instance boots from them.
+      // Only a data volume needs storage of its own. A root volume shares its snapshot's files, which stay unchanged until an instance
+      // boots from them.
       if (volume.kind === 'data') {
         await context.host.volumes.create(volume.id, {
           sizeGiB: volume.sizeGiB,

@@ -10,8 +10,8 @@ import { defineAction, type Action } from './action.js';
 
 /**
  * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_CreateVpc.html
- * moto creates the record and the host creates a Linux bridge. A CIDR block that is in use on the host is refused with `InvalidVpc.Range`.
- * On failure both are removed, so that a retry does not conflict with its own block.
+ * Stores the VPC in moto and creates a Linux bridge for it. A CIDR block that is in use on the host is refused with `InvalidVpc.Range`. On
+ * failure the VPC and bridge are removed, so that a retry finds the block free.
  */
 export const createVpc: Action = defineAction({
   name: 'CreateVpc',

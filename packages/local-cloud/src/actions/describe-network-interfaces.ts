@@ -100,7 +100,7 @@ const motoFilters: ReadonlySet<string> = new Set([
   ...['owner-id', 'requester-id', 'requester-managed', 'source-dest-check', 'status'],
 ]);
 
-/** Whether the request has a filter that moto does not support, in which case none of moto's interfaces match. */
+/** Whether the request has a filter that moto does not support. If so, none of the unattached interfaces, which moto stores, can match. */
 function hasInstanceOnlyFilter(filter: ParamTree): boolean {
   if (typeof filter === 'string') return false;
   return Object.values(filter).some((one) => {

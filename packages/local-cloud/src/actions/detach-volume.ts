@@ -86,7 +86,7 @@ async function detach(context: Context, volumeId: string, { attachment, force }:
     await completeDetach(context, volumeId, { attachment, force });
     return;
   }
-  // Wait outside the instance's queue, so that a forced detach, stop or terminate can run while this detach is stuck.
+  // An injected fault holds this detach. Wait outside the instance's job queue, so that a forced detach, stop or terminate can still run.
   void stuck.released.then(() => {
     context.work.queue(instanceId, `detach ${volumeId}`, () =>
       completeDetach(context, volumeId, { attachment, force }),
@@ -100,7 +100,7 @@ async function completeDetach(
   { attachment, force }: Detachment,
 ): Promise<void> {
   const { volumes } = context.store;
-  // The volume was force-detached in the meantime, and may have a new attachment.
+  // Do nothing if the volume was force-detached while this detach waited, because it may have been attached again since.
   if (volumes.get(volumeId)?.attachment?.id !== attachment.id) return;
   await context.pause(context.latency.detach);
   const volume = volumes.get(volumeId);

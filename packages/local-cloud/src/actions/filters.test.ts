@@ -37,7 +37,7 @@ test.each(reading.filter((name) => !unfiltered.has(name)))(
   },
 );
 
-// An empty result would wrongly suggest that no resource has the tag.
+// These actions must refuse a tag filter, because an empty result would wrongly suggest that no resource has the tag.
 test.each([
   'DescribeIamInstanceProfileAssociations',
   'DescribeInstanceCreditSpecifications',

@@ -57,7 +57,7 @@ async function carryOut(context: Context, { volumeId, original, target }: Volume
   const become = (change: Partial<VolumeModification>) =>
     modifications.change(volumeId, (current) => ({ ...current, ...change }));
   try {
-    // A local root volume is the container's file system, which has no fixed size.
+    // Only data volumes need resizing. A root volume is the container's file system, which has no fixed size.
     const isDevice = volumes.get(volumeId)?.kind === 'data';
     await context.pause(context.latency.modify);
     if (isDevice && target.sizeGiB > original.sizeGiB) {

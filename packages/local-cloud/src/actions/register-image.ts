@@ -62,7 +62,7 @@ export const registerImage: Action = defineAction({
   },
 });
 
-/** Returns the host's id for the root file system that the device mapping names. */
+/** Returns the id of the stored root file system behind the snapshot that the root device's mapping names. */
 function rootContent(context: Context, rootDevice: string, mappings: readonly DeviceRequest[]): string {
   const snapshotId = mappings.find((mapping) => mapping.DeviceName === rootDevice)?.Ebs?.SnapshotId;
   if (snapshotId === undefined) {

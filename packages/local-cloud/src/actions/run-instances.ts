@@ -34,7 +34,7 @@ interface Launched {
 
 async function launch(context: Context, call: Call): Promise<Launched> {
   const params = await withTemplate(context, call.params);
-  // Resources named by the launch template are subject to the same eventual consistency as those in the request.
+  // Simulate eventual consistency for the resources that the launch template names too: a newly created one may be reported as not found.
   context.notVisibleYet.requireVisible(flatten(params));
   const request = parseLaunch(params);
   const tags = tagsFor(request.TagSpecification, [
@@ -52,7 +52,7 @@ async function launch(context: Context, call: Call): Promise<Launched> {
     throw new ApiError('DryRunOperation', 'Request would have succeeded, but DryRun flag is set.', 412);
   }
   requireCapacity(context.faults, { zone: facts.subnet.placement.zone, instanceType: facts.type.name });
-  // The code since planLaunch is synchronous, so no other launch can have taken the same address.
+  // Nothing has been awaited since `planLaunch` chose the addresses, so no other launch can have taken them.
   commit(context, plan, tags);
   for (const { instance } of plan.machines) {
     context.work.queue(instance.id, `boot ${instance.id}`, () =>

@@ -97,7 +97,7 @@ function everyPort(flat: Readonly<Record<string, string>>): Record<string, strin
   return filled;
 }
 
-/** Returns the requested description of a rule that refers to a group. moto stores the descriptions of other rules itself. */
+/** Finds the description that the request gave to a rule that refers to another security group. moto drops it for such rules only. */
 function askedFor(asked: readonly Permission[], rule: ParsedXml): string | undefined {
   const group = leaf(rule, 'referencedGroupInfo', 'groupId');
   if (group === '') return undefined;

@@ -61,7 +61,10 @@ function start(context: Context, instance: Instance): void {
   });
 }
 
-/** If the operating system had already failed to boot before the stop, reports the instance as running again, as EC2 would. */
+/**
+ * Sets an instance to `running` after a failed start if its operating system was already unbootable, because EC2 reports such an instance
+ * as running. Returns whether it did.
+ */
 function keepUnbootedRunning({ store }: Context, instanceId: string): boolean {
   const isDown = store.instances.get(instanceId)?.systemDown === true;
   if (isDown) store.instances.change(instanceId, (current) => ({ ...current, state: 'running' }));

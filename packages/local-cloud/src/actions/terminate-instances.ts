@@ -14,7 +14,7 @@ export const terminateInstances: Action = defineAction({
   params: { InstanceId: requiredList(ids.instance), DryRun: flag },
   check: (context, params) => {
     const { refusal } = splitByProtection(findInstances(context, params.InstanceId));
-    // Only a dry run fails up front. The real call terminates the instances in other zones and then fails.
+    // If an instance is protected, only a dry run fails here. A real call first terminates the instances in other zones, and then fails.
     if (params.DryRun === true && refusal !== undefined) throw refusal;
   },
   run(context, params) {

@@ -125,7 +125,7 @@ export const groupActions: Readonly<Record<string, ScalingAction>> = {
     const { activities = [] } = store.scalingGroups.get(params.AutoScalingGroupName) ?? {};
     return { Activities: { member: activities.map((one) => activityXml(params.AutoScalingGroupName, one)) } };
   }),
-  // StartInstanceRefresh is refused, so no group ever has one.
+  // The list of instance refreshes is always empty, because the local cloud refuses StartInstanceRefresh.
   DescribeInstanceRefreshes: scalingAction({ AutoScalingGroupName }, (context, params) => {
     findGroup(context, params.AutoScalingGroupName);
     return { InstanceRefreshes: {} };

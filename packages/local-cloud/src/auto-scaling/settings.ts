@@ -77,7 +77,7 @@ async function findTemplate(
     .map((one) => ({ id: leaf(one, 'launchTemplateId'), name: leaf(one, 'launchTemplateName') }))
     .find(({ id, name }) => id === LaunchTemplateId || name === LaunchTemplateName);
   if (found === undefined) throw invalid('The specified launch template does not exist.');
-  // Throws if the version does not exist.
+  // This lookup is only for validation: it throws if the launch template has no such version.
   await launches.template({ id: found.id, version });
   return { ...found, version };
 }

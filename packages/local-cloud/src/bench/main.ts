@@ -3,9 +3,9 @@ import { dockerFloor } from './floor.js';
 import { median, timed } from './measure.js';
 import { LocalCloud } from '../cloud.js';
 
-/** The number of measurement pairs. Both sides are measured back to back, so that noise affects them equally. */
+/** How often each benchmark is repeated. The local cloud and its baseline are measured back to back, so that noise affects them equally. */
 const pairs = 5;
-/** Describe calls per side and pair. */
+/** The number of Describe calls per repetition, for the local cloud and for plain moto each. */
 const describes = 40;
 
 interface Row {

@@ -34,7 +34,7 @@ test('on a working host nothing is missing, and the checks of a real start are r
   expect(findings.filter(({ verdict }) => verdict === 'missing')).toEqual([]);
   expect([runs, codes]).toEqual([true, [0]]);
   expect(findings.find(({ check }) => check === 'security groups')?.verdict).toBe('works');
-  // The device filter and moto checks must have really run: one started a container with a block device, the other a moto server.
+  // These messages prove that `doctor` really ran its probes: one started a container with a block device, the other a moto server.
   expect(findings.find(({ check }) => check === 'device filter')?.says).toMatch(/read the block device/);
   expect(findings.find(({ check }) => check === 'moto')?.says).toMatch(/\d+\.\d+\.\d+\.$/);
 });

@@ -42,7 +42,7 @@ test("down --all removes a killed cloud's resources, key and moto server, and sp
   const key = join(defaultRegistryDir, 'running', `${cloudId}.json`);
   const processes = await below(doomed.child.pid ?? 0);
   expect(await exists(key)).toBe(true);
-  // The list excludes the command itself; its descendants are moto and moto's watchdog.
+  // `processes` lists the descendants of the `up` command, which are moto and the shell that watches it.
   expect(processes.length).toBeGreaterThan(0);
 
   doomed.child.kill('SIGKILL');

@@ -87,7 +87,7 @@ export async function removeFault(name: string, options: FaultOptions, terminal:
 function fieldText(value: unknown): string {
   if (Array.isArray(value)) return value.map(fieldText).join(',');
   if (typeof value !== 'object' || value === null) return String(value);
-  // Print one side of a partition without its kind, which is evident from the value.
+  // An object is one side of a network partition. Print only its instance id or zone, or `operator`, which has neither.
   return Object.entries(value)
     .filter(([field, named]) => field !== 'kind' || named === 'operator')
     .map(([, named]) => String(named))

@@ -24,7 +24,7 @@ import {
 
 afterEach(endAll);
 
-/** The number of killed clouds after which cleanup must leave nothing behind. */
+/** How many clouds the test kills. The cleanup must leave nothing of them behind. */
 const kills = 20;
 
 /** The operations that are in progress when a cloud is killed. Their calls may go unanswered without failing the test. */

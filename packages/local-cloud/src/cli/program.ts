@@ -88,7 +88,8 @@ async function runGuarded(terminal: Terminal, act: () => Promise<void>): Promise
   try {
     await act();
   } catch (cause) {
-    // The message may quote several lines of another program's output. Indent them, so that they cannot pass for this command's.
+    // An error may quote several lines of another program's output. Indent them, so that they are not mistaken for messages of
+    // `local-cloud`.
     const lines = errorMessage(cause).split('\n');
     terminal.stderr(`local-cloud: ${lines.map(terminalLine).join('\n  ')}\n`);
     terminal.exit(1);

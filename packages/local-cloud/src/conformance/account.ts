@@ -55,7 +55,8 @@ async function main(): Promise<number> {
     { ec2: new EC2Client({ region }), iam: new IAMClient({ region }) },
     (run) => (values.after === true ? runName(run) === runName(thisRun) : isOver(run, world)),
   );
-  // EC2 lists the tags of deleted resources for a while, so removals are not reported after this run's own tests.
+  // With `--after`, do not report removals: EC2 still lists the tags of resources that the tests just deleted, so they would look like
+  // leftovers.
   for (const name of values.after === true ? [] : removed)
     say(`removed the leftover resources of run ${name}`);
   return 0;

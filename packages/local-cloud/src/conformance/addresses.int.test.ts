@@ -227,7 +227,7 @@ row(
     const keyAt = (asked: string) =>
       on(target, place, at(third), `ssh-keyscan -T 1 -t ed25519 ${asked} 2>/dev/null | cut -d' ' -f3`);
     const [keyOne, keyTwo] = [await keyAt(one.PrivateIpAddress), await keyAt(two.PrivateIpAddress)];
-    // The comparison below is only meaningful with two different host keys.
+    // The test identifies the instance behind an address by its SSH host key, so both keys must be valid and different.
     expect([keyOne, keyTwo]).toEqual([expect.stringMatching(/^AAAA/), expect.stringMatching(/^AAAA/)]);
     expect(keyOne).not.toBe(keyTwo);
     expect(await keyAt(address)).toBe(keyOne);
@@ -238,7 +238,7 @@ row(
       await answering(holder);
       await assign(holder, address, true);
       await imdsShows(holder);
-      // The address must move within one second, so there is a single attempt with that deadline.
+      // The new holder must answer at the moved address within one second, so there is a single attempt with that timeout.
       expect(await keyAt(address)).toBe(key);
     }
   },

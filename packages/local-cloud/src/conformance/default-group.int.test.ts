@@ -34,7 +34,8 @@ row(
   async () => {
     const group = await defaultGroupId();
     const within = (...SecurityGroupIds: string[]) => place.runUp({ SecurityGroupIds });
-    // The test logs in through the fixture's security group. The probed instance has only the default group.
+    // `closed` has only the default security group. The two instances that probe it also need the fixture's group, which lets the test log
+    // in.
     const [closed, member, stranger] = await Promise.all([
       within(group),
       within(group, place.groupId),

@@ -139,7 +139,7 @@ row(
     const make = `sudo mknod /dev/thief b ${major} ${minor}; sudo head -c 6 /dev/thief`;
     const read = await inside(thief, make);
     expect(read).not.toContain('secret');
-    // On EC2 these device numbers are private to the guest. Local instances share one kernel, so access must be denied.
+    // On EC2, another instance's device numbers mean nothing here. Local instances share one kernel, so opening the device must be denied.
     if (target.kind === 'local') expect(read).toContain('Operation not permitted');
   },
 );

@@ -152,7 +152,7 @@ row(
   async () => {
     const instance = await place.runUp();
     const door = { instanceId: instance.InstanceId };
-    // Delete one file from the source image and one created on the instance.
+    // Delete one file that came from the source image and one that was created on the instance. Neither may appear in the new image.
     const change =
       'echo kept | sudo tee /etc/kept; echo secret | sudo tee /etc/deleted; sudo rm /etc/deleted /etc/debian_version; sync';
     await on(target, place, door, change);

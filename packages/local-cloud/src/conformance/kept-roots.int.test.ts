@@ -63,7 +63,10 @@ row(
   },
 );
 
-/** A service that needs its data, which /etc/fstab mounts. Without the volume, cloud-init prints the host keys only after the device timeout. */
+/**
+ * Installs a service that needs a data volume from /etc/fstab. The device timeout is short, because without the volume cloud-init prints
+ * the host keys only after it.
+ */
 const member = `set -e
 sudo mkdir -p /var/lib/member
 echo 'LABEL=member /var/lib/member ext4 defaults,nofail,x-systemd.device-timeout=10s 0 2' | sudo tee -a /etc/fstab

@@ -20,7 +20,8 @@ import { makePlace } from './place.js';
 import { openTarget, type Target } from './target.js';
 import { eventually } from './wait.js';
 
-// On AWS the leftovers of a failed test cost money. Setup and cleanup use the same code on every target.
+// These tests cover the cleanup of conformance tests, whose leftover resources would cost money on AWS. The same code runs on every
+// backend, so they can run locally.
 
 /** Counts the resources of each kind that the suite creates, excluding base images and default networks. */
 async function countResources({ ec2 }: Target): Promise<Record<string, number>> {
@@ -115,7 +116,7 @@ test("a failed test's resources are tagged, and removed when the target is close
 
 test('a setup that fails halfway is cleaned up too', async () => {
   await using target = await openTarget('memory');
-  // When the setup fails in `runnerCidrs`, the VPC, its gateway, its subnets and a security group already exist.
+  // Make the setup fail in `runnerCidrs`, when the VPC, its gateway, its subnets and a security group already exist.
   const failing: Target = {
     ...target,
     runnerCidrs: () => Promise.reject(new Error('nobody knows where this runs')),
@@ -129,7 +130,7 @@ test('a setup that fails halfway is cleaned up too', async () => {
 test('a resource that cannot be removed is reported, and the rest are still removed', async () => {
   await using target = await openTarget('memory');
   await makePlace(target, 56);
-  // The base image belongs to another account, so removing it fails.
+  // Add the base image to the resources to clean up. It belongs to another account, so its removal fails.
   target.ledger.made.images.push(target.imageId);
   await expect(target.ledger.clear()).rejects.toThrow('Some test resources could not be removed');
   expect(await countResources(target)).toEqual(nothing);

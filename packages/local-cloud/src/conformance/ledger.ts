@@ -69,7 +69,10 @@ export function kindOf(resourceType: string): keyof Made | undefined {
   return Object.values(makers).find(({ tagged }) => tagged === resourceType)?.kind;
 }
 
-/** The tag key on every resource that the suite creates. Its value names the run, for cleanup after a kill. */
+/**
+ * The tag key on every resource that the conformance suite creates. Its value names the test run, so that a killed run's resources can be
+ * found.
+ */
 export const runKey = 'conformance-run';
 
 /** The IAM path of the roles that tests create. Each role is named after its run. */
@@ -127,7 +130,10 @@ export function keepLedger(ec2: EC2Client): Ledger {
   return { made, clear: () => removeAll(ec2, made) };
 }
 
-/** Adds the run's tags to a request. Launches from a template are unchanged, because request tags would replace the template's. */
+/**
+ * Adds the test run's tags to a create request. A launch from a template is left unchanged, because request tags would replace the
+ * template's.
+ */
 function tagged(input: Answer, { tagged: ResourceType }: Maker): Answer {
   if (input['LaunchTemplate'] !== undefined) return input;
   const given = (input['TagSpecifications'] ?? []) as { ResourceType: string; Tags: object[] }[];

@@ -52,7 +52,7 @@ async function madeByRuns(client: EC2Client): Promise<ReadonlyMap<string, Made>>
   for await (const { Tags = [] } of paginateDescribeTags({ client }, { Filters })) {
     for (const { ResourceId = '', ResourceType = '', Value = '' } of Tags) {
       const kind = kindOf(ResourceType);
-      // A key pair is deleted by name, which DescribeTags does not return.
+      // Key pairs are listed separately below, because they are deleted by name and DescribeTags returns only their id.
       if (kind !== undefined && kind !== 'keyPairs') madeBy(Value)[kind].push(ResourceId);
     }
   }

@@ -17,7 +17,10 @@ import {
 import type { Target } from './target.js';
 import { eventually } from './wait.js';
 
-/** The VPC fixture for one conformance test file. The target's ledger removes everything in it. */
+/**
+ * The VPC, subnets and security group that the conformance tests of one file share. Disposing of it removes every resource that they
+ * created.
+ */
 export interface Place extends AsyncDisposable {
   readonly vpcId: string;
   readonly subnetId: string;

@@ -53,7 +53,7 @@ export async function removeAll(ec2: EC2Client, made: Made): Promise<void> {
   await each(made.groups, (GroupId) => ec2.send(new DeleteSecurityGroupCommand({ GroupId })));
   await each(made.gateways, (id) => removeGateway(ec2, id));
   await each(made.vpcs, (VpcId) => ec2.send(new DeleteVpcCommand({ VpcId })));
-  // Clear the lists, so that another call removes only newer resources.
+  // Empty the lists of created resources, so that the next cleanup removes only those created after this one.
   for (const ids of Object.values(made) as string[][]) ids.length = 0;
   if (errors.length > 0) throw new AggregateError(errors, 'Some test resources could not be removed.');
 }

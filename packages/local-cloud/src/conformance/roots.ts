@@ -63,7 +63,7 @@ export function rootsOf(fixture: () => { readonly target: Target; readonly place
     withAnotherRoot: (id, volumeId) =>
       eventually('another root is shown', async () => {
         const now = await described(id);
-        // During the swap, a stale read may show no root volume.
+        // Keep waiting if no root volume is shown (''), which a stale read may do during the replacement.
         return ['', volumeId].includes(rootOf(now)) ? undefined : now;
       }),
     async imageOf(InstanceId, Name) {

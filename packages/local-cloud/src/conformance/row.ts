@@ -12,7 +12,7 @@ declare module 'vitest' {
 export interface RowFacts {
   /** The AWS document the behaviour comes from. */
   readonly doc: string;
-  /** The reason to keep a test that also passes on plain moto. */
+  /** Why the test is worth keeping although plain moto, without the local cloud, passes it too. */
   readonly why?: string;
   /** Set for tests that need a running instance, which the `memory` and `moto` targets lack. */
   readonly machines?: boolean;

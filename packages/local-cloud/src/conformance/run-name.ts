@@ -8,7 +8,10 @@ export interface Run {
   readonly host: string;
 }
 
-/** The age after which a run counts as finished on any host (ms). It is longer than the whole suite takes on EC2. */
+/**
+ * The age (ms) after which a conformance run counts as finished, even if it ran on another host. It is longer than the whole suite takes on
+ * EC2.
+ */
 export const lifeMs: number = 6 * 3_600_000;
 
 /** This host's name, reduced to characters that are valid in tags and role names. */

@@ -41,7 +41,7 @@ function readKind(given: string): TargetKind {
   return kind;
 }
 
-/** Starts or finds the target. */
+/** Starts the backend that the conformance tests run against, or connects to AWS. */
 export async function openTarget(kind: TargetKind = targetKind): Promise<Target> {
   switch (kind) {
     case 'aws':
@@ -66,7 +66,7 @@ async function ours(kind: 'local' | 'memory'): Promise<Target> {
   return {
     kind,
     ...made,
-    // The host connects from the VPC's router address, which is inside the VPC.
+    // No extra CIDR block has to be allowed: the tests connect from the VPC's router address, which is inside the VPC.
     runnerCidrs: () => Promise.resolve([]),
     region: cloud.region,
     imageId: cloud.baseImageId,

@@ -12,7 +12,7 @@ interface Fixture {
 interface FixtureSteps {
   /** Receives the fixture and creates the resources that the file's tests share. */
   readonly begin: (fixture: Fixture) => void | Promise<void>;
-  /** Removes resources that the target's ledger does not track, after the VPC is removed. */
+  /** Runs after the VPC is removed, to delete resources that the automatic cleanup does not track. */
   readonly end?: (fixture: Fixture) => Promise<void>;
 }
 

@@ -81,7 +81,7 @@ function system({ platform, uid }: HostFacts): Finding {
     : missing(
         'system',
         `Loop devices, routes and namespaces need root, and this is user ${uid ?? 'unknown'}.`,
-        // Root's PATH may lack the Node.js that this user has.
+        // Pass PATH through sudo, because root's own PATH may lack this user's Node.js.
         `sudo env PATH="$PATH" ${typedCommand('doctor', process.env)}`,
       );
 }

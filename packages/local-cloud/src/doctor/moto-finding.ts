@@ -11,7 +11,10 @@ export type MotoFacts =
 
 const install = `pip install --upgrade "moto[server]>=${oldestMoto}"`;
 
-/** Evaluates moto. An outdated or broken one prevents startup; a missing one does not, because startup pulls its image. */
+/**
+ * Reports whether moto is usable. An outdated or broken moto prevents a cloud from starting; a missing one does not, because startup pulls
+ * its container image.
+ */
 export function moto(found: MotoFacts): Finding {
   switch (found.kind) {
     case 'absent':

@@ -45,8 +45,8 @@ const trialMs = 20_000;
 const codes = { works: 0, deniesAll: 10, deniesNothing: 11 } as const;
 
 /**
- * The test script. Its arguments are the minor numbers of an allowed and a forbidden device; both nodes can be created, but only the first
- * must open.
+ * A script that tests a container's device filter. Its arguments are the minor numbers of an allowed and a forbidden loop device: it
+ * creates both device files, and only the first may be readable.
  */
 const script = `mknod /run/own b 7 "$1" && mknod /run/other b 7 "$2" || exit 2
 head -c 1 /run/own >/dev/null || exit ${codes.deniesAll}

@@ -27,7 +27,7 @@ const keptBytes = 64 * 1024;
 export interface Passing {
   /** The request body if it was already read, or undefined to stream it. */
   readonly body: Buffer | undefined;
-  /** With `lost`, moto executes the request but the client's connection is dropped instead of answered. */
+  /** Set to `lost` by an injected fault: moto executes the request, but the client's connection is dropped instead of answered. */
   readonly answered?: 'yes' | 'lost';
 }
 
@@ -63,7 +63,7 @@ export async function forward(
   const headers = Object.entries(answer.headers).filter(([name]) => !hopByHop.has(name));
   response.writeHead(status, Object.fromEntries(headers));
   if (Number(answer.headers['content-length'] ?? Infinity) <= keptBytes) {
-    // Most responses are short, so they are sent in one write.
+    // Buffer a short response, which most are, and send it in one write instead of streaming it.
     await once(answer, 'end');
     response.end(head());
   } else await pipeline(answer, response);

@@ -52,7 +52,7 @@ export class KeyRing {
     this.#ofAccount.add(accessKeyId);
   }
 
-  /** Whether the key came from another cloud of the same account, which must be asked if it is still valid. */
+  /** Whether another local cloud that shares this AWS account issued the key. That cloud must then be asked whether it is still valid. */
   isOfAccount(accessKeyId: string): boolean {
     return this.#ofAccount.has(accessKeyId);
   }

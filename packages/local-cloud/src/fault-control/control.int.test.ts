@@ -132,7 +132,7 @@ test('machine faults use the same API, and an unsupported one is reported', asyn
   expect((await fault('list')).out).toMatch(
     new RegExp(`^still +pause +- +- +- +instanceId=${instanceId}`, 'm'),
   );
-  // Names are unique across API faults and machine faults.
+  // An API fault must be refused if an instance fault already has its name.
   const lag = { kind: 'tag-lag', name: 'still', seconds: 1 };
   expect((await post(lag)).status).toBe(400);
   expect(await fault('remove', 'still')).toMatchObject({ code: 0 });

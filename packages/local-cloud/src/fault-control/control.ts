@@ -41,7 +41,7 @@ interface Answer {
 
 async function handle(faults: AllFaults, { incoming, url }: Exchange): Promise<Answer> {
   const name = url.pathname.slice(controlPath.length).replace(/^\//, '');
-  // Only GET treats `events` as the event list, so a fault with that name can still be deleted.
+  // The path `events` means the event list only for GET, so that a fault named `events` can still be deleted.
   const below = name === '' ? '' : name === 'events' && incoming.method === 'GET' ? 'events' : 'name';
   switch (`${incoming.method ?? ''} ${below}`.trimEnd()) {
     case 'GET':

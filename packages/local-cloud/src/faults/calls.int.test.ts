@@ -114,7 +114,7 @@ test('latency delays calls, and a retrying client survives a few errors', async 
 
 test('throttling refuses what exceeds the documented buckets, each action for itself', async () => {
   cloud.faults.add({ kind: 'throttling', name: 'limits', scale: 0.05 });
-  // The bucket of 100 scaled by 0.05 allows a burst of five reads and then one per second.
+  // EC2's token bucket for reads holds 100 requests. Scaled by 0.05, it allows a burst of five and then one per second.
   const burst = await Promise.all(Array.from({ length: 8 }, vpcs));
   expect(burst.filter((code) => code === 'done').length).toBeLessThan(8);
   expect(burst).toContain('RequestLimitExceeded');

@@ -68,8 +68,8 @@ export function strikes({ fault, matched, hits }: ArmedFault, draw: () => number
 type OnCall = FaultOf<'error' | 'lost-response' | 'latency' | 'expired-credentials'>;
 
 /**
- * Classifies each kind: `calls` faults are applied by the gateway, and `others` by the code for throttling, launches, volumes, addresses,
- * keys or reads.
+ * Where each kind of fault takes effect: `calls` in the HTTP gateway, before a request is handled, and `others` in the code for throttling,
+ * launches, volumes, addresses, keys or reads.
  */
 const actsOn: { readonly [K in FaultKind]: K extends OnCall['kind'] ? 'calls' : 'others' } = {
   error: 'calls',

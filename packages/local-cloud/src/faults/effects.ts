@@ -35,7 +35,7 @@ interface Passage {
   readonly instanceId: string;
 }
 
-/** Returns a hold if a fault makes this attach or detach get stuck. */
+/** If an injected fault blocks this attach or detach, returns a handle that resolves when it may continue. */
 export function sticks(
   faults: Faults,
   kind: 'stuck-attach' | 'stuck-detach',
@@ -52,7 +52,7 @@ export function sticks(
   return struck && faults.hold(struck.name, what, struck.fault.seconds);
 }
 
-/** The injected outcome of a root volume replacement. `held` is set while it must stay pending. */
+/** The outcome that an injected fault imposes on a root volume replacement. If `held` is set, the task stays pending until it is released. */
 export interface ReplacementFate {
   readonly outcome: 'as-asked' | 'failed' | 'failed-detached' | 'not-booting';
   readonly held?: Hold;
@@ -72,7 +72,7 @@ export function fateOfReplacement(faults: Faults, instanceId: string): Replaceme
   return { outcome: 'as-asked', held: faults.hold(struck.name, what, seconds) };
 }
 
-/** Returns a hold if a fault keeps a terminated instance's addresses in use. */
+/** If an injected fault keeps a terminated instance's addresses in use, returns a handle that resolves when they become free. */
 export function addressesLinger(faults: Faults, instanceId: string): Hold | undefined {
   const what = `addresses of ${instanceId}`;
   const struck = faults.strike(

@@ -56,7 +56,7 @@ const met = async (what: string, ...calls: (() => Promise<unknown>)[]) => {
   return what;
 };
 
-/** The type requires a scenario for every fault kind. */
+/** One test scenario per fault kind. The mapped type makes a missing kind a compile error. */
 const scenarios: { readonly [K in FaultKind]: Scenario } = {
   error: {
     fault: { kind: 'error', ...onVpcs, code: 'Unavailable' },

@@ -4,7 +4,7 @@
  */
 export class FaultNames {
   readonly #taken = new Set<string>();
-  /** A counter per kind, so that faults of one kind do not affect the default names of another. */
+  /** The next number for default fault names, per kind, so that faults of one kind do not change the names of another. */
   readonly #numbers = new Map<string, number>();
 
   /** Reserves the given name, or generates one from the kind and a number. Throws a TypeError if it is taken. */

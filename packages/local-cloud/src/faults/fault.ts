@@ -1,6 +1,6 @@
 import type { ResourceKind } from './resource-kinds.js';
 
-/** Selects which of the matching calls or resources a fault affects. */
+/** Selects which of the matching calls or resources an injected fault affects. Each affected one counts as a hit. */
 export interface Selection {
   /** The name that identifies the fault in lists, removals and logs. Default: its kind and a number. */
   readonly name?: string;
@@ -8,7 +8,7 @@ export interface Selection {
   readonly skip?: number;
   /** The maximum number of hits. Default: unlimited. */
   readonly count?: number;
-  /** The percentage of the remaining matches to hit, drawn from the cloud's seed. Default: 100. */
+  /** The chance in percent that a match is affected, once `skip` matches have passed. The draws follow from the cloud's seed. Default: 100. */
   readonly percent?: number;
 }
 

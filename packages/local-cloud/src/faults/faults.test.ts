@@ -15,7 +15,7 @@ function manualClock(): Clock & { readonly delays: (() => void)[] } {
 const faultsOf = (seed: number, clock: Clock = manualClock()) =>
   new Faults({ seed, clock, signal: new AbortController().signal });
 
-/** Returns the pattern of calls that a 50 % fault hits. */
+/** Sends 64 calls through a fault that hits 50 % of them, and returns one character per call: `x` for a hit, `.` otherwise. */
 function hitsOf(faults: Faults): string {
   faults.add({ kind: 'error', name: 'dice', operations: ['*'], code: 'Unavailable', percent: 50 });
   return Array.from({ length: 64 }, () => (faults.judge(attach).hit.includes('dice') ? 'x' : '.')).join('');
@@ -39,7 +39,7 @@ test('a request must pass the buckets of every throttling fault', () => {
   faults.add({ kind: 'throttling', name: 'whole' });
   faults.add({ kind: 'throttling', name: 'tenth', scale: 0.02 });
   const seen = Array.from({ length: 4 }, () => faults.throttle(asOf(0)));
-  // The bucket of 100 tokens is scaled to a fiftieth, which leaves two.
+  // The fault `tenth` scales a bucket of 100 tokens down to two, so it refuses the third and fourth request.
   expect(seen).toEqual([undefined, undefined, 'tenth', 'tenth']);
   expect(faults.list().map(({ matched, hits }) => [matched, hits])).toEqual([
     [4, 0],

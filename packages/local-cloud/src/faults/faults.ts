@@ -69,7 +69,8 @@ export class Faults {
     const { seed, clock, signal } = this.#parts;
     if (this.#armed.size >= maxFaults) throw new TypeError(`There are ${maxFaults} faults already.`);
     const name = this.names.take(fault.name, fault.kind);
-    // Seed a separate sequence for each name, so that adding or removing a fault does not affect the others.
+    // Give each fault its own random sequence, seeded by its name, so that adding or removing a fault does not change which calls the
+    // others hit.
     const random = seeded(seed ^ createHash('sha256').update(name).digest().readUInt32LE(0));
     const armed: Armed = {
       name,

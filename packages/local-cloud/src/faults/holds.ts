@@ -12,7 +12,7 @@ interface Held {
 
 /** The operations that one fault blocks until they are released, time out or the cloud stops. */
 export class Holds {
-  /** Holds are tracked by identity, because one resource can be held twice and the holds end independently. */
+  /** The blocked operations. Each is a separate object, because two operations on one resource can be blocked and released independently. */
   readonly #held = new Set<Held>();
   readonly #clock: Clock;
   readonly #signal: AbortSignal;
@@ -49,5 +49,5 @@ export class Holds {
   }
 }
 
-/** A hold that is already released. */
+/** A handle for an operation that is not blocked: its `released` promise is already resolved. */
 export const letGo: Hold = { released: Promise.resolve() };

@@ -46,7 +46,8 @@ const booted = '0::/system.slice/docker-ab.scope/init.scope\n';
 test('the block I/O cgroup is found on cgroup v1 and v2, and reported as absent otherwise', () => {
   expect(cgroupOf(v1, 'v1')).toBe('/docker/ab');
   expect(cgroupOf(v2, 'v2')).toBe('/system.slice/docker-ab.scope');
-  // After systemd has booted, the limits must apply to the whole container, not only to its first process.
+  // A booted systemd moves itself into a child cgroup. The container's cgroup must still be found, so that I/O limits cover all its
+  // processes.
   expect(cgroupOf(booted, 'v2')).toBe('/system.slice/docker-ab.scope');
   expect(cgroupOf('3:cpu:/docker/ab\n', 'v1')).toBeUndefined();
 });

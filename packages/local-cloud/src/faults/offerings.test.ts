@@ -27,7 +27,7 @@ test('a zone that lacks a type does not offer it, and refuses to launch it', asy
 test('a launch that names no zone goes where the type is', async () => {
   const cloud = await paperCloud();
   cloud.context.faults.add({ kind: 'not-offered', zone: 'us-east-1a' });
-  // The fixture's only subnet is in the other zone, so the test checks which zone was requested.
+  // The launch may fail, because the fixture has no subnet in us-east-1b. The test checks only that this zone was looked up.
   await cloud.launch().catch(() => undefined);
   const asked = cloud.asked.find(({ action }) => action === 'DescribeSubnets')?.params;
   expect(Object.values(asked ?? {})).toContain('us-east-1b');

@@ -11,7 +11,10 @@ import { codeOf } from './testing/faulty-cloud.js';
 
 afterEach(endAll);
 
-/** Exceeds the burst limit of fifty and returns the error codes. The calls name a missing volume, so they change nothing. */
+/**
+ * Sends more AttachVolume calls than EC2's burst limit of fifty, and returns the error codes. They name a missing volume, so they change
+ * nothing.
+ */
 async function burst(ec2: EC2Client): Promise<ReadonlySet<string>> {
   const attach = () =>
     codeOf(

@@ -12,8 +12,8 @@ import { prefixListsOf, readGroups, type Group } from './group.js';
 /** Keeps the instances' firewalls in sync with the records of security groups, instances and addresses. */
 export interface TrafficKeeper {
   /**
-   * Resolves when the current records are enforced on every instance. A failure is added to the cloud's background failures and also
-   * returned, for callers that have not responded yet.
+   * Resolves once every instance's firewall matches the current security groups and addresses. A failure is logged as a background failure
+   * and also returned, so that a pending API call can report it.
    */
   follow(): Promise<Error | undefined>;
 }
@@ -29,7 +29,7 @@ interface Parts {
 
 const queue = 'traffic';
 
-/** Creates a {@link TrafficKeeper}. Calls share an update that is still queued, because it will read the latest records when it runs. */
+/** Creates a {@link TrafficKeeper}. Concurrent callers share one queued firewall update, because it reads the latest records when it runs. */
 export function keepTraffic(parts: Parts): TrafficKeeper {
   const { work } = parts;
   let waiting: Turn | undefined;
@@ -62,7 +62,7 @@ async function enforcePolicies({ plane, host, store, cuts }: Parts): Promise<voi
   if (!store.instances.all().some(holdsResources)) return;
   const groups = readGroups(await plane.ec2('DescribeSecurityGroups', {}));
   const prefixLists = await readPrefixLists(plane, groups);
-  // The code from here to decideTraffic is synchronous, so the policies reflect a consistent state.
+  // Read the instances and partitions after the last await, so that all policies are computed from one consistent state.
   const policies = decideTraffic({ instances: store.instances.all(), groups, prefixLists, cuts: cuts() });
   const failed: Failed[] = [];
   const told = [...policies].map(([instanceId, policy]) =>

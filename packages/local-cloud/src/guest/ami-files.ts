@@ -10,15 +10,15 @@ export const amiPackages: readonly string[] = [
   ...['libpam-systemd', 'apt-utils', 'iptables', 'less', 'nano', 'vim-tiny', 'whiptail'],
 ];
 
-/** The staging path of the replacement `cloud-init` command, until the package's own has been diverted. */
+/** Where the local cloud's `cloud-init` command is placed until dpkg-divert has moved the real package's command out of the way. */
 const cloudInitCommandPath = '/usr/lib/local-cloud/cloud-init';
 
 /** A drop-in that clears a unit's condition, which would otherwise skip in a container a service that runs on EC2. */
 const clearCondition = (condition: string): string => `[Unit]\n${condition}=\n`;
 
 /**
- * Configures systemd-networkd with the instance's address, as DHCP does on EC2, so that it manages the interface and removes unknown
- * addresses when reconfigured. The file has netplan's name for it.
+ * A script that gives systemd-networkd the instance's address, as DHCP does on EC2, so that networkd manages the interface and removes
+ * unknown addresses when reconfigured. It writes the configuration under the file name that netplan would use.
  */
 const networkScript = String.raw`#!/bin/sh
 set -eu

@@ -30,7 +30,7 @@ export const rebootMark = '/var/lib/local-cloud/reboot';
 
 /** The parts of the final setup script that differ between base images. */
 interface Finish {
-  /** Runs before everything else. */
+  /** Shell commands that run at the start of the base image's setup script. */
   readonly before: string;
   /** Services and timers to mask, in addition to those masked in every base image. */
   readonly masked: string;

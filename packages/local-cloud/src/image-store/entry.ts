@@ -13,7 +13,7 @@ type KeptSnapshot = Omit<Snapshot, 'state' | 'sharedWith'>;
 export interface Entry {
   readonly format: 1;
   readonly image: KeptImage;
-  /** The digest of the root file system, used to detect that the stored files were replaced. */
+  /** The digest of the image's root file system, used to detect that the files in Docker no longer match this entry. */
   readonly content: string;
   readonly snapshots: readonly KeptSnapshot[];
   /** The tags of the image and its snapshots, by resource id. */
@@ -43,7 +43,7 @@ const image: z.ZodType<KeptImage> = z.object({
   rootDeviceName: z.string().min(1),
   devices: z.array(device).min(1),
   imdsSupport: z.literal('v2.0').exactOptional(),
-  // Older entries lack this field. They derive from the base images, which support ENA.
+  // Images that were stored before this field existed default to true, because they derive from base images that support ENA.
   enaSupport: z.boolean().default(true),
   sriovNetSupport: z.literal('simple').exactOptional(),
   bootMode: z.string(),

@@ -152,7 +152,7 @@ test('a deregistered image is removed from the store with its files, and one der
   const ImageId = await bake(first.ec2, first.cloud, 'short-lived');
   await first.ec2.send(new DeregisterImageCommand({ ImageId }));
   const InstanceId = first.cloud.machines()[0]?.instanceId;
-  // The capture needs the instance to stop, and the stop is held until the image is deregistered.
+  // Block the instance's stop, which CreateImage waits for, so that the image is deregistered before it is captured.
   const letStop = first.host.hold('stop');
   const hasty = await first.ec2.send(new CreateImageCommand({ InstanceId, Name: 'never' }));
   await first.ec2.send(new DeregisterImageCommand({ ImageId: hasty.ImageId }));

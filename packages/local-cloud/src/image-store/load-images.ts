@@ -31,7 +31,7 @@ export async function loadImages(parts: StoreParts): Promise<LoadedImages> {
 /** Removes the partial entries of processes that were killed while saving an image. */
 async function clearAbandoned({ folder, host }: StoreParts): Promise<void> {
   for (const { imageId, directory } of await abandoned(folder)) {
-    // An interrupted removal looks like an interrupted save. In both cases the image is discarded.
+    // A leftover temporary directory may come from an interrupted save or an interrupted removal. In both cases the image is discarded.
     await host.images.forget(imageId);
     await rm(directory, { recursive: true, force: true });
   }

@@ -71,7 +71,7 @@ export function createImageStore(parts: StoreParts): ImageStore {
     drop: (imageId) =>
       inTurn(imageId, async () => {
         if (!kept.delete(imageId)) return;
-        // Remove the entry first, so that no reader finds an entry without files.
+        // Remove the image's entry before its files, so that no other cloud finds an entry without files.
         await removeEntry(parts.folder, imageId);
         await host.images.forget(imageId);
       }),

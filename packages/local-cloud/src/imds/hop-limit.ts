@@ -18,7 +18,7 @@ export function createHopLimits(bridge: string, port: number, comment: string): 
     await before?.catch(() => undefined);
     if (before) await removeRules(comment, ['TTL', `${address}/32`]);
     const to = ['-o', bridge, '-p', 'tcp', '--sport', String(port), '-d', address];
-    // Exclude the TCP handshake, so that a caller can still connect after the limit is raised.
+    // The TTL rule skips SYN packets, so that a distant caller can still connect to the metadata service after its hop limit is raised.
     const data = ['!', '--tcp-flags', 'SYN', 'SYN'];
     const match = [...to, ...data, '-j', 'TTL', '--ttl-set', String(hops)];
     await addRule({ table: 'mangle', chain: 'POSTROUTING', match, place: 'last' }, comment);

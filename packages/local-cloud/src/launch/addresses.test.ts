@@ -86,7 +86,7 @@ test('as many instances are launched as there are addresses for, each with all o
     }),
   };
   const cloud = await paperCloud({}, small);
-  // Eleven addresses: five instances with two each, and one address is left over.
+  // The subnet has eleven free addresses, enough for five instances with two each but not for six.
   expect(await refused(`MinCount=6&MaxCount=9&${eni}SecondaryPrivateIpAddressCount=1`, cloud)).toBe(
     'InsufficientFreeAddressesInSubnet',
   );

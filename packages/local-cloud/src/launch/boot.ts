@@ -24,7 +24,8 @@ export async function boot(context: Context, instance: Instance, hostImageId: st
     if (instance.profile !== undefined) {
       await context.roleKeys.prepare(instance.profile.roleName, instance.id);
     }
-    // An instance blocks all traffic until its rules are set, and its peers must allow it before it is reported as running.
+    // Update all firewalls during the boot: a new instance blocks all traffic until its rules are set, and its peers must accept it before
+    // it is reported as running.
     const [failure] = await Promise.all([
       context.traffic.follow(),
       bootMachine(context, instance, hostImageId),

@@ -56,7 +56,7 @@ function planDevice(store: Store, base: ImageDevice | undefined, request: Device
   const snapshotId = ebs.SnapshotId ?? base?.snapshotId ?? '';
   const snapshot =
     ebs.SnapshotId === undefined ? store.snapshots.get(snapshotId) : namedSnapshot(store, ebs.SnapshotId);
-  // The image's device size does not apply if the request names another snapshot.
+  // The volume size in the image's mapping does not apply if the request names its own snapshot for this device.
   const baseSize = ebs.SnapshotId === undefined ? base?.sizeGiB : undefined;
   const sizes = { asked: ebs.VolumeSize, snapshot: snapshot?.sizeGiB, base: baseSize };
   const asked = {

@@ -26,7 +26,7 @@ export interface RootSource {
   readonly isOwnRoot: boolean;
 }
 
-/** The source of a replacement and the outcome that faults impose on it. */
+/** The source of a new root volume, and the outcome that injected faults impose on the replacement. */
 interface Replacement {
   readonly source: RootSource;
   readonly fate: ReplacementFate['outcome'];
@@ -42,7 +42,7 @@ export function beginReplaceRoot(context: Context, task: RootTask, source: RootS
     context.work.queue(task.instanceId, `replace the root of ${task.instanceId}`, () =>
       follow(context, task, { source, fate }),
     );
-  // Wait outside the instance's queue while the task is stuck, so that a stop or terminate can run.
+  // If an injected fault holds the task, wait outside the instance's job queue, so that a stop or terminate can still run.
   if (held === undefined) carryOut();
   else void held.released.then(carryOut);
 }
@@ -55,7 +55,7 @@ async function follow(context: Context, task: RootTask, replacement: Replacement
     rootTasks.change(task.id, (current) => ({ ...current, state, completeTime: context.clock.now() }));
   try {
     const instance = context.store.instances.get(task.instanceId);
-    // The instance was stopped or terminated before this queued job ran.
+    // The replacement cannot proceed if the instance was stopped or terminated while this job was queued.
     if (instance?.state !== 'running') {
       throw new ApiError(
         'IncorrectInstanceState',
@@ -150,7 +150,8 @@ async function exchange(context: Context, keepAs: string | undefined, spec: Mach
   return machines.start(spec.instanceId).then(
     () => true,
     () => {
-      // Set this before the container's exit event arrives, so that it is not mistaken for a guest shutdown.
+      // Record the failed boot before the container's exit event arrives, or that event would be treated as a shutdown from inside the
+      // instance.
       context.store.instances.change(spec.instanceId, (current) => ({ ...current, systemDown: true }));
       return false;
     },

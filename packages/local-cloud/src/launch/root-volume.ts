@@ -44,7 +44,7 @@ export async function attachRoot(context: Context, volumeId: string, attachment:
   store.instances.change(instance.id, (current) => omit(current, 'systemDown'));
 }
 
-/** Records a saved volume as an attached root, and removes the host's now redundant copy of its files. */
+/** Records a detached root volume as attached again, and deletes the copy of its files that was saved at the detach. */
 export async function becomeRoot(context: Context, volume: Volume, attachment: Attachment): Promise<void> {
   context.store.volumes.put(volume.id, {
     ...omit(volume, 'hostImageId'),

@@ -9,7 +9,8 @@ export function moveAddresses(context: Context, instanceIds: readonly string[]):
   context.work.queue(`delay ${what}`, what, async () => {
     await context.pause(context.latency.addressMove);
     context.work.queue('addresses', what, async () => {
-      // Update firewalls before and after, so that both the new and the old holder are group members while they have traffic.
+      // Update the firewalls before and after the move, so that rules that refer to a security group match the address for as long as
+      // either instance uses it.
       await context.traffic.follow();
       for (const id of instanceIds) await deliver(context, id);
       await context.traffic.follow();

@@ -10,7 +10,8 @@ import { beginTerminate } from './terminate.js';
  */
 export function machineExited(context: Context, instanceId: string): void {
   const instance = context.store.instances.get(instanceId);
-  // A pending instance is handled by `arrive`. An instance that failed to boot did not shut down, so it stays running as on EC2.
+  // Ignore the container's exit if the instance is still pending (`arrive` handles that) or failed to boot: on EC2 such an instance stays
+  // `running`.
   if (instance?.state === 'running' && instance.systemDown !== true) handleGuestExit(context, instance);
 }
 

@@ -19,7 +19,7 @@ export async function renewPublicAddress(context: Context, instanceId: string): 
   const instance = context.store.instances.get(instanceId);
   if (instance?.mapsPublicIp !== true || instance.publicIp !== undefined) return;
   const publicIp = context.newPublicIp();
-  // Record it first, so that no other instance picks it and the metadata service can serve it during boot.
+  // Record the address before routing it, so that no other instance picks it and the metadata service can serve it during boot.
   context.store.instances.change(instanceId, (current) => ({ ...current, publicIp }));
   await context.host.machines.setPublicAddress(instanceId, publicIp);
 }

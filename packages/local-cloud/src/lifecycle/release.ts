@@ -20,7 +20,7 @@ export async function releaseInstance(context: Context, instanceId: string): Pro
   void held?.released.then(() =>
     store.instances.change(instanceId, (instance) => omit(instance, 'addressesLinger')),
   );
-  // Update firewalls, because the freed addresses may be reused by an instance outside these groups.
+  // Update the firewalls, so that an instance that reuses the freed addresses does not inherit the access of this one's security groups.
   await context.traffic.follow();
 }
 

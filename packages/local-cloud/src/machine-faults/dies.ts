@@ -22,7 +22,7 @@ export function applyInstanceDiesFault(context: Context, instanceId: string): vo
     `${instanceId} dies`,
   );
   if (struck === undefined) return;
-  // Wait outside the instance's queue, so that other operations can run in the meantime.
+  // Wait for the fault's delay outside the instance's job queue, so that other operations on the instance can run meanwhile.
   void clock.delay((struck.fault.seconds ?? 0) * 1000, work.signal).then(() => {
     if (store.instances.get(instanceId)?.state !== 'running') return;
     leave(context, instanceId, 'shutting-down', internalError);

@@ -132,7 +132,7 @@ test('a zone is partitioned from all others, and the partition heals by itself',
     between: [{ kind: 'zone', zone: other.Placement?.AvailabilityZone ?? '' }],
     and: 'everybody-else',
   } as const;
-  // Heal manually, because on a busy host the probes could outlast any fixed duration.
+  // The partition has no `seconds` and is healed explicitly, because on a busy host the probes could outlast any fixed duration.
   await cloud.machineFaults.inject({ ...zone, name: 'zone' });
   expect(await reaches(first, other)).toBe(false);
   expect(await reaches(first, second)).toBe(true);
@@ -175,7 +175,7 @@ test('a full volume refuses writes, even from root, until it is healed', async (
   expect(await run(first, write.replace(' | tail -n 1', ''))).toContain('No space left on device');
   await cloud.machineFaults.heal('full');
   expect(await run(first, write)).toContain('copied');
-  // The space was only allocated, not written, so the volume's file on the host has not grown.
+  // Healing the fault must have removed the files that filled the volume.
   expect(await run(first, 'ls -A "/da ta"')).toBe('file\nlost+found\n');
   expect(eventsOf('full')).toEqual([`volume-full ${volumeId}`, `healed: volume-full ${volumeId}`]);
 });
@@ -215,7 +215,7 @@ test('a slow volume obeys its limits across a reboot until healed, or is refused
     `2 MiB written: ${fast[0]} s, at 1 MiB/s ${byBytes} s, rebooted ${rebooted} s, healed ${again[0]} s; ` +
       `20 writes: ${fast[1]} s, at 10 a second ${byOperations} s, healed ${again[1]} s`,
   );
-  // Each should take two seconds, but the kernel may allow an initial burst.
+  // Each throttled measurement should take two seconds. The bound is lower, because the kernel may allow an initial burst.
   for (const slowed of [byBytes, rebooted, byOperations]) expect(slowed).toBeGreaterThan(1.2);
   expect(again[0]).toBeLessThan(byBytes / 2);
   expect(again[1]).toBeLessThan(byOperations / 2);

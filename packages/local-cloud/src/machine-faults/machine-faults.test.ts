@@ -72,7 +72,7 @@ const parted: MachineFault = {
   and: 'everybody-else',
 };
 
-/** The type requires an example and its event text for every fault kind. */
+/** An example of each fault kind, with the text of its event. The mapped type makes a missing kind a compile error. */
 const oneOfEach: { readonly [K in MachineFaultKind]: readonly [Extract<MachineFault, { kind: K }>, string] } =
   {
     kill: [{ kind: 'kill', instanceId: ids[0] }, `kill ${ids[0]}`],

@@ -130,7 +130,7 @@ export class MachineFaults {
     try {
       await inForce();
     } catch (cause) {
-      // Some instances may already enforce the partition. A failed rollback is reported as a background failure.
+      // Undo the partition, because some instances may already enforce it. If that fails too, it is logged as a background failure.
       await heal().catch(() => undefined);
       throw cause;
     }
@@ -166,7 +166,8 @@ export class MachineFaults {
     const among = typeof victim === 'string' ? [victim] : victim;
     const stateOf = (id: string) => this.#context.store.instances.get(id)?.state ?? 'gone';
     const running = among.filter((id) => stateOf(id) === 'running');
-    // Draw only if there is a choice to make, so that other faults do not shift later draws.
+    // Draw a random number only when the target is a list with a running instance, so that other faults do not change which instances later
+    // ones pick.
     const draw = typeof victim === 'string' || running.length === 0 ? 0 : this.#random();
     const drawn = running[Math.floor(draw * running.length)];
     if (drawn !== undefined) return drawn;
@@ -179,7 +180,7 @@ export class MachineFaults {
     void clock.delay(seconds * 1000, work.signal).then(() => {
       if (work.signal.aborted) return;
       work.queue(`fault ${name}`, `heal ${name}`, async () => {
-        // The name may have been reused by another fault in the meantime.
+        // Heal only if this same fault is still active: it may have been healed already, and its name reused.
         if (this.#active.get(name) === active) await this.heal(name);
       });
     });

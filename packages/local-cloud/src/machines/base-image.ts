@@ -75,7 +75,7 @@ async function finished(
       const log = (await container.logs({ stdout: true, stderr: true, tail: 20 })).toString();
       throw new Error(`The base image could not be finished (exit ${StatusCode}): ${log}`);
     }
-    // Another cloud may have built the same image meanwhile. Tagging a second one would leave the first dangling.
+    // Stop if another cloud has built the same base image meanwhile, because reusing its tag would leave that image dangling.
     if (await ignoringAbsence(engine.getImage(tag).inspect())) return;
     await flatten(engine, container, tag, { [label.base]: 'finished', [fromLabel]: root.from });
   } finally {

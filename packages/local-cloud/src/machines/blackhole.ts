@@ -3,8 +3,8 @@ import { routeMetric } from './names.js';
 import { HostCommandFailed, hostCommand } from './host-command.js';
 
 /**
- * Adds a blackhole route, so that traffic to a VPC address never leaves this host, where it could reach a real corporate host. It has lower
- * priority than the bridge's route and exists both before and after it.
+ * Adds a blackhole route for a VPC's CIDR block, so that its traffic never leaves this host and reaches a real machine with the same
+ * address. The bridge's route takes precedence; the blackhole is added before it and removed after it.
  */
 export async function addBlackhole(cloudId: string, cidr: string): Promise<void> {
   await hostCommand('ip', ['route', 'replace', 'blackhole', cidr, 'metric', String(routeMetric(cloudId))]);

@@ -49,12 +49,12 @@ export async function bootstrap(engine: Engine, wanted: WantedRoot): Promise<voi
   createInterface({ input: child.stderr }).on('line', (line) => {
     const phase = phaseOf(line);
     if (phase !== undefined) tell(phase);
-    // Other informational lines (`I: `) are not part of an error message.
+    // Collect mmdebstrap's stderr for the error message, except its informational lines (`I: `).
     else if (!line.startsWith('I: ')) errors = `${errors}${line}\n`.slice(-4_000);
   });
   try {
-    // Start the import only once there is output. The request headers are sent with the first byte, and the engine times out after five
-    // minutes without them.
+    // Start the Docker import only once mmdebstrap has output. The request headers are sent with the first byte, and Docker times out after
+    // five minutes without them.
     await once(child.stdout, 'readable');
     if (child.stdout.readableLength > 0) {
       const [repo, version] = tag.split(':');
@@ -66,7 +66,7 @@ export async function bootstrap(engine: Engine, wanted: WantedRoot): Promise<voi
     throw new HostCommandFailed(bootstrapper, { exitCode: exitCode ?? undefined, stderr: errors.trim() });
   } finally {
     signal?.removeEventListener('abort', end);
-    // If the import failed, mmdebstrap would block on its pipe forever. On SIGTERM it removes its own files.
+    // Terminate mmdebstrap, which would block on its pipe forever if the import failed. On SIGTERM it removes its own files.
     end();
   }
 }

@@ -19,7 +19,10 @@ export interface BridgeFacts {
 
 /** One VPC's Linux bridge and the addresses of the containers on it. */
 export interface BridgeNetwork extends BridgeFacts {
-  /** Connects a started container: pins its bridge port and updates all neighbour tables. */
+  /**
+   * Connects a started container: binds its MAC address to its bridge port, and updates the static neighbour (ARP) tables of the host and
+   * all containers.
+   */
   plug(instanceId: string, pid: number): Promise<void>;
   /** Disconnects a stopped container, which keeps its addresses. */
   unplug(instanceId: string): Promise<void>;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { killClouds } from './testing/killed-clouds.js';
 
-/** The number of killed clouds after which cleanup must leave nothing behind. */
+/** How many clouds the test kills. The cleanup must leave nothing of them behind. */
 const kills = 20;
 
 test(

@@ -44,7 +44,7 @@ async function plantForeign() {
     '\n',
   );
   await execa('docker', ['create', '--name', name, '--label', 'cloud=foreign', image, '/bin/true']);
-  // The rule is in an unreferenced chain, so that it has no effect on traffic.
+  // Put the unrelated firewall rule in a new chain that nothing jumps to, so that it has no effect on traffic.
   await execa('iptables', ['-w', '10', '-N', name]);
   await execa('iptables', [
     '-w',

@@ -56,6 +56,6 @@ export async function readUsedBlocks(ours: number): Promise<UsedBlock[]> {
 
 /** Lists the CIDR blocks that this host already routes, which a VPC therefore cannot use. */
 export async function blocksOfThisMachine(): Promise<readonly string[]> {
-  // -1 is not any cloud's metric, so the blocks of all clouds are included.
+  // The argument is the route metric of a cloud whose routes are skipped. No cloud has -1, so all routes are included.
   return (await readUsedBlocks(-1)).map(({ block }) => blockText(block));
 }

@@ -43,7 +43,7 @@ test.each([
       .poll(() => said('ip -4 -o address show dev eth0'), { timeout: 10_000 })
       .not.toContain('.99/32');
     expect(await said('ip -4 -o address show dev eth0')).toContain(address);
-    // The router's neighbour entry must be restored too.
+    // Reconfiguring the interface deletes the static neighbour (ARP) entry of the VPC router, which must be restored.
     await expect.poll(() => said('ip neighbour show'), { timeout: 10_000 }).toContain(`${cloud.prefix}.0.1 `);
   },
   600_000,

@@ -6,8 +6,8 @@ export const deviceList = 'devices';
 
 /**
  * Returns the script that replaces udev in a container. It creates each volume's device node and its links: `/dev/xvdf` for `/dev/sdf`, the
- * NVMe name, the volume id, and the file system's label and UUID. `wait` refreshes the last two, because a file system may have been
- * created since the attach.
+ * NVMe name, the volume id, and the file system's label and UUID. Its `wait` command refreshes the label and UUID links, because a file
+ * system may have been created since the attach.
  */
 export function deviceScript(directory: string): string {
   return `#!/bin/sh

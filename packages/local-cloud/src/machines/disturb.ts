@@ -41,7 +41,7 @@ export function createDisturbances(host: HostContext, whereIs: WhereIs): Disturb
     pause: (id) => ignoringConflict(container(id).pause() as Promise<unknown>),
     resume: (id) => resumed(container(id)),
     fill: (volumeId) => inMachine(volumeId, fillScript()),
-    // A detached volume stays full until it is attached and healed again.
+    // The filler files are removed from inside the instance, so a detached volume stays full until it is attached and healed again.
     unfill: (volumeId) => inMachine(volumeId, unfillScript()),
     slow: (volumeId, limit) => host.speeds.set(volumeId, limit, whereIs(volumeId)),
   };
@@ -57,7 +57,7 @@ async function ignoringConflict(call: Promise<unknown>): Promise<void> {
 /** Unpauses a container if it is paused, because a paused container cannot be stopped or killed. */
 export async function resumed(container: { unpause(): Promise<unknown> }): Promise<void> {
   await container.unpause().catch((error: unknown) => {
-    // For this call, 409 and 500 mean that the container is not paused, and 404 that it is gone.
+    // When unpausing, Docker returns 409 or 500 if the container is not paused, and 404 if it is gone.
     if (![404, 409, 500].some((status) => hasStatus(error, status))) throw error;
   });
 }

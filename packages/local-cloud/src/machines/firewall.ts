@@ -5,7 +5,7 @@ export interface Rule {
   readonly table: 'nat' | 'filter' | 'mangle';
   readonly chain: string;
   readonly match: readonly string[];
-  /** Use `first` if a rule of the host's own firewall could otherwise match earlier. */
+  /** The rule's position in its chain. Use `first` if a rule of the host's own firewall could otherwise match earlier. */
   readonly place: 'first' | 'last';
 }
 

@@ -14,7 +14,8 @@ export async function stageFirstBootFiles(
 ): Promise<void> {
   // Remove files staged for a previous root that never booted.
   await endFirstBoot(bootDir);
-  // Always install the current boot stages, because a stored image may have older ones that support fewer user data formats.
+  // Always install the current cloud-init replacement scripts, because a stored image may have older ones that support fewer user data
+  // formats.
   const files = [...(keepsMachineId ? [] : [blankId]), ...bootStageFiles(), ...(await hostAptFiles())];
   for (const { path, content, mode } of files) {
     const file = join(bootDir, firstBootFolder, path);

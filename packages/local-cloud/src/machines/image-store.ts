@@ -60,7 +60,8 @@ export function createImageStore(engine: Engine, cloudId: string): ImageStore {
     remove: async (imageId) => {
       const tag = tags.get(imageId);
       tags.delete(imageId);
-      // Keep an adopted image's tag until the cloud stops. Otherwise containers created from it would leave dangling layers.
+      // An image that was loaded from an image store keeps its Docker tag until the cloud stops. Otherwise its containers would leave
+      // dangling layers.
       if (adopted.delete(imageId)) return;
       if (tag === imageTag(cloudId, imageId)) {
         // Force removes the tag even while containers use the image, as on EC2. The layers remain until those are removed.

@@ -72,7 +72,7 @@ test('a machine knows its cloud at every boot, and nothing of that is in its ima
   await cloud.host.images.capture('ami-environment', 'i-a');
   expect((await cloud.run('i-a', read)).output).toBe(before);
   expect(await occurrences('ami-environment', 'OWN=kept')).toBe(1);
-  // The variable names are absent too, because the boot script belongs to the container and not to the image.
+  // Even the names of the cloud's variables must be absent from the image, because the boot script that sets them is not part of it.
   expect(await occurrences('ami-environment', 'AWS_ENDPOINT_URL')).toBe(0);
   expect(await occurrences('ami-environment', 'AWS_REGION')).toBe(0);
   await cloud.host.machines.reboot('i-a');
@@ -141,7 +141,7 @@ test('a machine can return to its previous root and keeps its data volume throug
     ['ami-kept-aside', 'later'],
   ] as const) {
     await machines.changeRoot?.({ ...spec, imageId, keepsMachineId: true });
-    // The container now owns the files, so they can be saved again although the image is gone.
+    // The container now has the files itself, so it must still boot and be snapshotted after its source image is removed.
     await cloud.host.images.remove(imageId);
     await machines.start('i-roots');
     expect(await identity()).toBe(before.replace('mine', mark));

@@ -3,8 +3,8 @@ import { isWithin } from './cidr.js';
 import type { Serial } from './serial.js';
 
 /**
- * How long a removed VPC's blackhole route stays, which is longer than a client's connection retries. A new VPC that covers the block
- * removes it early, because the narrower route would win.
+ * How long a removed VPC's blackhole route stays (ms), so that clients' connection retries cannot leave the host. It is removed earlier if
+ * a new VPC covers its CIDR block, because the narrower route would take precedence.
  */
 const lingerMs = 60_000;
 
@@ -12,7 +12,10 @@ const lingerMs = 60_000;
 export interface LingeringBlackholes {
   /** Schedules the removal of this block's route, serialized with other network changes. */
   linger(cidr: string): void;
-  /** Claims a block for a new VPC. Call the returned function once the VPC's own blackhole exists, to remove the narrower ones. */
+  /**
+   * Claims a CIDR block for a new VPC. Call the returned function once the VPC has its own blackhole route, to remove those of earlier VPCs
+   * inside the block.
+   */
   takeOver(cidr: string): () => Promise<void>;
   stop(): void;
 }
@@ -23,7 +26,7 @@ export function createLingering(cloudId: string, serial: Serial): LingeringBlack
     linger: (cidr) => {
       const fade = setTimeout(() => {
         const faded = async (): Promise<void> => {
-          // A new VPC has taken over this block in the meantime.
+          // Keep the blackhole route if a new VPC has claimed its CIDR block since the timer was set.
           if (fading.get(cidr) !== fade) return;
           fading.delete(cidr);
           await removeBlackhole(cloudId, cidr);

@@ -28,7 +28,7 @@ export async function createMachineControl(host: HostContext): Promise<MachineCo
   };
 
   const died = async (id: string): Promise<void> => {
-    // A failed reboot leaves the container stopped, which listeners must be told.
+    // If the container's reboot fails, it stays stopped, so report it to listeners as a stop.
     const exit = await power.afterExit(id).catch(() => 'stopped-by-itself' as const);
     if (exit === 'stopped-by-itself') for (const listener of listeners) listener(id);
   };

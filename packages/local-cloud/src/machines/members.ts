@@ -86,11 +86,11 @@ async function informed(
   const wanted = viewOf(member.addresses, all, router);
   const lines = neighbourLines(known, wanted, 'eth0');
   if (lines.length === 0) return { ...member, port: { pid, known: wanted } };
-  // Save the table first, so that a guest that loses entries right now restores the new ones.
+  // Save the neighbour table to a file before applying it, so that an instance that restores lost entries at this moment gets the new ones.
   await keep(id, neighbourLines(new Map(), wanted, 'eth0').join('\n'));
   const input = lines.join('\n');
-  // The update can fail if the guest changed its table or is shutting down, which must not affect other containers. Its table is then
-  // treated as unknown and fully rewritten next time.
+  // Updating the neighbour table can fail if the instance changed it or is shutting down, which must not affect other containers. The table
+  // is then treated as unknown, and fully rewritten next time.
   const written = await inNamespace(pid, ['ip', '-force', '-batch', '-'], input).then(
     () => wanted,
     () => new Map<string, string>(),

@@ -2,10 +2,9 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 /**
- * Reserves loop device minors for one container at a time.
- *
- * Docker cannot extend a running container's device rules, so each container gets access to its own minors from the start, and a volume
- * uses one only while attached. A rule for all loop devices would expose every volume on the host.
+ * Reserves loop device numbers (minors) for each container.
+ * Docker cannot grant a running container access to more devices, so each gets its own range at creation, and a volume uses one of them
+ * while attached. Access to all loop devices would expose every volume on the host.
  */
 export interface MinorStore {
   /** Returns the container's minors, reserving them on the first call. */
@@ -20,7 +19,10 @@ export const minorsPerMachine = 16;
 /** The first minor to reserve. Lower ones are left for the host's own programs. */
 const firstMinor = 256;
 
-/** The number of reservable blocks of minors, one per container. It limits both the search and the device nodes left in /dev (4096). */
+/**
+ * The number of ranges of loop device numbers that can be reserved, one per container. It limits both the search for a free range and the
+ * device nodes left in /dev (4096).
+ */
 const blocks = 256;
 
 /** Returns the loop device minors in a reserved block. */

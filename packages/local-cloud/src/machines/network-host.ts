@@ -50,7 +50,8 @@ export function createNetworks(
     try {
       live.set(vpcId, await opened(host, facts, services));
     } finally {
-      // Remove the narrower blackholes only now that the wider one exists, so that no address is ever uncovered.
+      // Remove the blackhole routes of earlier, smaller VPCs only now that this VPC has its own, so that their traffic can never leave the
+      // host.
       await removeNarrower();
     }
   };

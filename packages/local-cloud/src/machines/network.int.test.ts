@@ -179,7 +179,7 @@ test('a CIDR that the host already uses is refused by name', async () => {
     'a route through docker0',
   );
   await expect(cloud.host.networks.create('vpc-y', '10.204.0.128/25')).rejects.toThrow(HostConflict);
-  // The host's routed blocks include both the Docker bridge's and the VPC's.
+  // The CIDR blocks in use on the host must include those of Docker's default bridge and of the test VPC.
   expect(await blocksOfThisMachine()).toEqual(expect.arrayContaining([route?.dst, '10.204.0.0/24']));
   await expect(cloud.host.networks.create('vpc-z', '10.0.0.0/8')).rejects.toThrow('between /16 and /28');
 });
@@ -187,7 +187,7 @@ test('a CIDR that the host already uses is refused by name', async () => {
 test("traffic to an unused address of a VPC, even a removed one, never takes the host's default route", async () => {
   await cloud.host.networks.create('vpc-gone', '10.205.0.0/24');
   await cloud.host.networks.remove('vpc-gone');
-  // Wait long enough that an immediate removal of the route would have happened.
+  // The removed VPC's blackhole route must stay for a while. Wait long enough to notice if it were removed right away.
   await sleep(500);
   const after = await routeTo('10.205.0.9');
   expect(after.stderr).toContain('Invalid argument');

@@ -98,7 +98,7 @@ async function killed(container: Docker.Container): Promise<void> {
 
 async function initRuns(pid: number): Promise<true | undefined> {
   const status = await readFile(`/proc/${pid}/status`, 'utf8').catch((cause: unknown) => {
-    // The process has exited, so there is no point in waiting longer.
+    // The status file is gone, so the container's first process has exited. Fail now instead of waiting for systemd.
     throw new Error('its first process ended', { cause });
   });
   return handlesShutdownSignal(status) ? true : undefined;

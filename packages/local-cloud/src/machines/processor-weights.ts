@@ -26,7 +26,7 @@ export function createProcessorWeights(engine: Engine, cloudId: string): Process
       const timer = setTimeout(() => {
         timers.delete(timer);
         const container = engine.getContainer(containerName(cloudId, instanceId));
-        // Ignore failures, because the container may have been removed.
+        // Ignore a failure to restore the CPU shares, because the container may have been removed.
         container.update({ CpuShares: usual }).catch(() => undefined);
       }, bootMs).unref();
       timers.add(timer);

@@ -27,7 +27,8 @@ export async function addPublicAddress(
 ): Promise<void> {
   const { publicIp, privateIp } = addresses;
   await refuseTaken(cloudId, network.bridge, publicIp);
-  // The blackhole has lower priority than the instance's route, and keeps traffic on the host after the instance is gone.
+  // A blackhole route for the whole public range keeps traffic on the host after an instance is gone. The instance's own route takes
+  // precedence until then.
   await addBlackhole(cloudId, publicAddressRange);
   await hostCommand('ip', ['route', 'replace', `${publicIp}/32`, 'dev', network.bridge]);
   const comment = ruleComment(cloudId, network.vpcId);
@@ -47,7 +48,7 @@ export async function addPublicAddress(
     comment,
   );
   const dialled = ['-s', network.cidr, '-d', `${privateIp}/32`, '-m', 'conntrack', '--ctorigdst', publicIp];
-  // The host's own address is in the VPC's block too, and must not be translated.
+  // Exclude the host's own packets from source NAT, although its address is in the VPC's CIDR block too.
   const notLocal = ['-m', 'addrtype', '!', '--src-type', 'LOCAL'];
   const unnamed = [...dialled, ...notLocal, '-j', 'SNAT', '--to-source', natAddress];
   await addRule({ table: 'nat', chain: 'POSTROUTING', match: unnamed, place: 'last' }, comment);

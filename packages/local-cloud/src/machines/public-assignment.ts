@@ -17,7 +17,7 @@ export async function assignPublicAddress(
   }
   if (publicIp === undefined) return;
   const privateIp = network.addressesOf(instanceId)[0] ?? '';
-  // Record it first, so that a partly added address is still removed with the instance.
+  // Record the address before adding its route and rules, so that they are removed with the instance even if adding them fails midway.
   host.publicIps.set(instanceId, publicIp);
   await addPublicAddress(host.cloudId, network, { publicIp, privateIp });
 }

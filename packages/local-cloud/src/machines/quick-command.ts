@@ -19,7 +19,7 @@ interface Waiting extends QuickCommand {
   readonly end: (outcome: Ending | Error) => void;
 }
 
-/** The time limit for a batch. The commands are fast, except that iptables may wait 10 s for its lock. */
+/** The time limit for one shell that runs a batch of host commands. They are fast, except that iptables may wait 10 s for its lock. */
 const limitSeconds = 20;
 
 /** `timeout` signals the whole process group, so that no child of the shell keeps the pipe open. */
@@ -59,7 +59,7 @@ async function runAll(): Promise<void> {
     );
     together.forEach(({ end }, index) => end(outcomes[index] ?? new Error('The shell told of no ending.')));
   }
-  // There is no await since the last check of `waiting`, so no command can be missed.
+  // Nothing was awaited since the queue (`waiting`) was found empty, so no command can be left in it.
   isRunning = false;
 }
 

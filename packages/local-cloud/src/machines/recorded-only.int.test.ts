@@ -21,7 +21,10 @@ let cloud: LocalCloud;
 let ec2: EC2Client;
 const path = process.env['PATH'] ?? '';
 
-/** Only the host's self-test is made to fail. iptables still works, so a wrongly enforced rule would be noticed. */
+/**
+ * A failing `unshare` stub makes the firewall self-test fail, so security groups must not be enforced. iptables still works, so a wrongly
+ * enforced rule would be noticed.
+ */
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'local-cloud-test-'));
   await writeFile(join(folder, 'unshare'), '#!/bin/sh\nexit 1\n');

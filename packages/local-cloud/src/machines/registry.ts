@@ -35,7 +35,8 @@ export async function register(registryDir: string, cloudId: string, stateDir: s
   await mkdir(join(registryDir, 'clouds'), { recursive: true, mode: 0o700 });
   const whole = join(registryDir, `${cloudId}.${process.pid}.partial`);
   await writeFile(whole, JSON.stringify(owner), { flush: true });
-  // link() is atomic and fails if the name exists. A partial record would look like that of a dead owner.
+  // Publish the complete record with link(), which is atomic and fails if the cloud id is taken. A partly written record would look like
+  // that of a dead cloud.
   await link(whole, ownerFile(registryDir, cloudId))
     .catch((error: unknown) => {
       throw new Error(`A cloud named ${cloudId} exists already on this host.`, { cause: error });

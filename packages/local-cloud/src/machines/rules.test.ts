@@ -226,7 +226,7 @@ test('the MAC address is set per network on newer engines, and per container on 
   };
   const IPAMConfig = { IPv4Address: '10.0.0.10' };
   expect(made('1.43')).toEqual([macAddress, { IPAMConfig }]);
-  // From API 1.52 on, the engine refuses the container-wide setting.
+  // From Docker API 1.44 on, the MAC address must be set per network. The container-wide setting is no longer accepted from 1.52.
   for (const version of ['1.44', '1.52', '2.0']) {
     expect(made(version)).toEqual([undefined, { IPAMConfig, MacAddress: macAddress }]);
   }

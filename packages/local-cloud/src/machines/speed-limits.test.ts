@@ -31,7 +31,7 @@ test.each([
     for (const at of [undefined, { instanceId: 'i-1', minor: 256 }]) {
       await expect(limits.set('vol-1', slow, at)).rejects.toThrow('volumes cannot be throttled');
     }
-    // Lifting a limit succeeds even without kernel support.
+    // Removing an I/O limit must succeed even if the kernel cannot throttle block devices.
     await limits.set('vol-1', undefined, undefined);
   },
 );

@@ -9,7 +9,7 @@ export interface SpeedLimits {
   set(volumeId: string, limit: SpeedLimit | undefined, at: Place | undefined): Promise<void>;
   /** Applies a volume's limit after it was attached. */
   attached(volumeId: string, at: Place): Promise<void>;
-  /** Lifts the limit after a detach, so that the next volume on that minor is not throttled. */
+  /** Lifts a volume's I/O limit after its detach, so that the next volume on the same loop device is not throttled. */
   detached(volumeId: string): Promise<void>;
   /** Reapplies limits after a boot, which creates new cgroups. */
   booted(instanceId: string, pid: number): Promise<void>;

@@ -21,7 +21,7 @@ export async function whilePaused(
   if (needsPause) await container.pause();
   try {
     const mounts = mountsOf(await readFile(`/proc/${facts.State.Pid}/mountinfo`, 'utf8'), at.minor);
-    // A guest's symbolic link could redirect this path, but syncing another file system is harmless.
+    // A symbolic link in the instance could redirect a mount path, but the only effect would be to sync another file system.
     for (const path of mounts) {
       await hostCommand('sync', ['--file-system', `/proc/${facts.State.Pid}/root${path}`]);
     }

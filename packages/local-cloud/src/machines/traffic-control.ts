@@ -58,7 +58,7 @@ export function createTrafficControl(options: TrafficControlOptions): TrafficCon
     const now = inForce.get(instanceId);
     if (now?.policy === JSON.stringify(policies.get(instanceId))) return;
     const facts = await ignoringAbsence(engine.getContainer(containerName(cloudId, instanceId)).inspect());
-    // A container that is still booting gets the current policy from `install`.
+    // Skip a container that is stopped or still booting, because `install` applies the current policy during its boot.
     if (!facts?.State.Running || facts.State.Pid !== now?.pid) return;
     const { Pid: pid } = facts.State;
     const at = { instanceId, vpcId: facts.Config.Labels[label.vpc] ?? '', pid };

@@ -20,7 +20,7 @@ const silenceMs = 250;
 /** The addresses of the isolated veth pair. They cannot conflict with anything on the host. */
 const ends = { near: '10.255.255.1', far: '10.255.255.2' } as const;
 
-/** unshare comes from util-linux, like nsenter. */
+/** The program that creates the test's network namespaces. It adds no requirement, because it is in util-linux, like `nsenter`. */
 const isolator = 'unshare';
 
 let result: Promise<Enforcement> | undefined;

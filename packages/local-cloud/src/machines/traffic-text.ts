@@ -8,10 +8,13 @@ export interface CloudServices {
   readonly endpointPort: number | undefined;
 }
 
-/** The chains are in the container's mangle table, because guests often flush `filter` but rarely this one. */
+/**
+ * The iptables chains that enforce security groups. They are in the container's `mangle` table, because software on an instance often
+ * flushes `filter`.
+ */
 const chains = { in: 'LC-IN', out: 'LC-OUT', track: 'LC-TRACK' } as const;
 
-/** The two rules that jump to the chains. They are added once per network namespace. */
+/** The iptables rules that send an instance's traffic through the security group chains. They are added once per network namespace. */
 export const hooks: readonly string[] = [
   `-A PREROUTING -i eth0 -j ${chains.in}`,
   `-A POSTROUTING -o eth0 -j ${chains.out}`,
@@ -36,7 +39,7 @@ export function trafficText(policy: TrafficPolicy, services: CloudServices, hook
   const lines = [
     '*mangle',
     ...Object.values(chains).map((chain) => `:${chain} - [0:0]`),
-    // Only the initiator's packets mark a connection as tracked, so that a reply that matches some rule does not.
+    // Mark a connection as tracked only for packets from its initiator, so that a reply that happens to match a rule does not mark it.
     `-A ${chains.track} -m conntrack --ctdir ORIGINAL -j CONNMARK --set-xmark ${tracked}`,
     ...cuts(policy, services.gateway),
     ...always(services),
@@ -49,13 +52,14 @@ export function trafficText(policy: TrafficPolicy, services: CloudServices, hook
   return `${lines.join('\n')}\n`;
 }
 
-/** Returns the partition rules. They come first, so that they also break established connections. */
+/** Returns the iptables rules of a network partition. They precede all other rules, so that they also break established connections. */
 function cuts(policy: TrafficPolicy, gateway: string): string[] {
   const addresses = policy.cutOff.flatMap((address) => [
     `-A ${chains.in} -s ${address}/32 -j DROP`,
     `-A ${chains.out} -d ${address}/32 -j DROP`,
   ]);
-  // The operator and the cloud's services share the router's address, so they are distinguished by who initiated the connection.
+  // The operator's host and the cloud's own services share the router's address. Drop only the connections that it initiates, so that
+  // instances still reach those services.
   const operator =
     policy.operator === 'by-rules'
       ? []
@@ -64,8 +68,8 @@ function cuts(policy: TrafficPolicy, gateway: string): string[] {
 }
 
 /**
- * Drops instance-initiated traffic to the operator during a partition. These rules follow those for the cloud's services, which share the
- * address, and precede the groups' rules, which would pass tracked connections.
+ * Returns the rules that drop an instance's connections to the operator's host during a partition. They must follow the rules for the
+ * cloud's own services, which share that address, and precede the security group rules, which would pass tracked connections.
  */
 function operatorsAddress({ operator }: TrafficPolicy, gateway: string): string[] {
   if (operator === 'by-rules') return [];
@@ -97,7 +101,7 @@ function directed(
 ): string[] {
   const chain = chains[side];
   const verdicts = rules.flatMap((rule) => verdictsOf(side, rule, others));
-  // Untracked rules come first, because AWS says: "We apply the most permissive rule".
+  // Rules whose connections are not tracked come first, because AWS says of overlapping rules: "We apply the most permissive rule".
   const [untracked, narrow] = [
     verdicts.filter(({ isTracked }) => !isTracked),
     verdicts.filter((v) => v.isTracked),

@@ -169,7 +169,8 @@ test('a tracked connection outlives its rule, a new one does not begin', async (
 });
 
 test('an untracked connection ends with its rule, at once', async () => {
-  // Replies match an egress rule that tracks outgoing connections, but must not make this connection tracked.
+  // The replies of the incoming connection match the egress rule, which must not turn it into a tracked connection that outlives its
+  // ingress rule.
   await set('i-a', closedBut({ ingress: [tcp(7000, everywhere)], egress: openTraffic.egress }));
   const open = line(a);
   expect(await open.answers()).toBe(true);
@@ -197,7 +198,7 @@ test('what a machine has opened outlives its egress rule when it is tracked, and
   await once(server.listen(0, operatorsAddress), 'listening');
   const { port } = server.address() as AddressInfo;
   const out = (peer: string) => ({ egress: [tcp(port, peer)] });
-  // Egress to anywhere without matching ingress from anywhere is still tracked. AWS: "that flow of traffic is tracked".
+  // Even with egress to anywhere, a connection is tracked unless ingress is also open to anywhere. AWS: "that flow of traffic is tracked".
   for (const narrow of [closedBut(out(operator)), closedBut(out(everywhere))]) {
     await set('i-a', narrow);
     const tracked = await lineFrom('i-a', server);
@@ -272,7 +273,7 @@ test("a guest's own firewall rules are kept, but cannot bypass the policy", asyn
   expect(await hostReaches(a)).toBe(true);
   const saved = await inside('iptables-save', '-t', 'mangle');
   expect(saved.split('\n').filter((rule) => rule.startsWith('-A INPUT'))).toHaveLength(1);
-  // The jump rule exists only once, regardless of the number of updates.
+  // The rule that jumps to the security group chain must exist only once, however often the policy was updated.
   expect(saved.split('\n').filter((rule) => rule === '-A PREROUTING -i eth0 -j LC-IN')).toHaveLength(1);
 });
 

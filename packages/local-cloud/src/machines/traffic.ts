@@ -4,8 +4,8 @@ import { hooks, trafficText, type CloudServices } from './traffic-text.js';
 import type { TrafficPolicy } from './traffic-policy.js';
 
 /**
- * Applies a policy atomically in a process's network namespace, keeping the guest's own rules. An `empty` table, in a new namespace, is not
- * checked for existing hooks. Throws HostCommandFailed if the kernel refuses or the process is gone.
+ * Applies a firewall policy atomically in a process's network namespace, keeping the instance's own rules. Pass `table: 'empty'` for a new
+ * namespace, to skip the check for existing jump rules. Throws HostCommandFailed if the kernel refuses or the process is gone.
  */
 export async function enforceTraffic(
   { pid, table }: { readonly pid: number; readonly table: 'empty' | 'used' },

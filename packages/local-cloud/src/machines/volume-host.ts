@@ -39,7 +39,7 @@ export function createVolumeHost(host: HostContext): VolumeHost & { readonly whe
     attach: (volumeId, instanceId, device) =>
       serial(async () => {
         const now = attachments.of(volumeId);
-        // A repeated call is a retry after a lost response.
+        // If the volume is already attached to this instance, the call is a retry and succeeds without a change.
         if (now?.instanceId === instanceId) return;
         if (now) throw new Error(`${volumeId} is attached to ${now.instanceId} as ${now.device}.`);
         await attachments.attach({ volumeId, instanceId, device }, volumeFile(volumeId));

@@ -62,7 +62,7 @@ export const latencyProfiles: Readonly<Record<LatencyName, LatencyProfile>> = {
     // (https://docs.aws.amazon.com/ebs/latest/userguide/monitoring-volume-modifications.html): the low end, as for images.
     modify: [2000, 8000],
     optimize: [60_000, 180_000],
-    // AWS recommends retrying with backoff for up to five minutes, but the usual lag is one to three seconds.
+    // EC2's reads usually lag one to three seconds behind writes, although AWS recommends retrying with backoff for up to five minutes.
     staleness: [0, 3000],
   },
 };

@@ -75,7 +75,10 @@ export const ruleParams: {
 /** A parsed request to authorize or revoke rules. */
 export type RuleRequest = z.output<z.ZodObject<typeof ruleParams>>;
 
-/** Checks that the rules are given in exactly one form and are complete. */
+/**
+ * Checks that a request gives complete security group rules in exactly one form: `IpPermissions`, the legacy single-rule parameters, or
+ * rule ids.
+ */
 export function checkRules(request: RuleRequest, byId: readonly string[] | undefined): void {
   const { IpPermissions, IpProtocol, CidrIp } = request;
   const ways = [IpPermissions, CidrIp, byId].filter((way) => way !== undefined);

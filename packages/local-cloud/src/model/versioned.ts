@@ -51,7 +51,7 @@ export class LaggingTable<T> {
     this.#append(id, value);
   }
 
-  /** Writes a record that predates this cloud, so it is visible immediately. */
+  /** Writes a record that is visible to Describe calls immediately, for resources that existed before this cloud started. */
   restore(id: string, value: T): void {
     this.#histories.set(id, [{ visibleAt: 0, value }]);
   }

@@ -23,7 +23,7 @@ export interface AskedChange {
 }
 
 /**
- * The maximum number of modifications in 24 hours; each must wait for the previous one:
+ * The maximum number of modifications of one volume in 24 hours; each must wait for the previous one:
  * https://aws.amazon.com/about-aws/whats-new/2026/01/amazon-ebs-up-to-four-volume-modifications/
  */
 const most = 4;

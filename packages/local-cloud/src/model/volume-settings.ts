@@ -25,7 +25,10 @@ type Range = readonly [number, number];
 
 interface TypeRules {
   readonly sizeGiB: Range;
-  /** Omitted for types without provisioned IOPS. Without a `usual` default, the request must give a value. */
+  /**
+   * The allowed IOPS and their default (`usual`). Omitted for volume types without provisioned IOPS. Without a default, the request must
+   * give a value.
+   */
   readonly iops?: { readonly range: Range; readonly usual?: number };
   readonly throughput?: { readonly range: Range; readonly usual: number };
 }

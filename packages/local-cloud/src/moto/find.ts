@@ -97,7 +97,7 @@ export function serveCommand(
     case 'container':
       return [
         ...(['docker', 'run', '--rm', '--name', container, '--label', `${label.cloud}=${cloudId}`] as const),
-        // A container does not inherit the environment, so these are passed explicitly.
+        // A container does not inherit the environment, so moto's variables are passed explicitly.
         ...['--env', 'MOTO_EC2_LOAD_DEFAULT_AMIS=false'],
         ...(accountId === undefined ? [] : ['--env', `MOTO_ACCOUNT_ID=${accountId}`]),
         ...['-p', `127.0.0.1:${port}:5000`, source.image],

@@ -115,7 +115,7 @@ async function end(child: ChildProcess): Promise<void> {
 function keepTail(child: ChildProcess): () => string {
   let tail = '';
   child.stderr?.setEncoding('utf8').on('data', (chunk: string) => (tail = (tail + chunk).slice(-2000)));
-  // Ignore the broken pipe after the watchdog has exited.
+  // Ignore the broken pipe on stdin once moto's wrapper shell has exited.
   child.stdin?.on('error', () => undefined);
   return () => tail;
 }

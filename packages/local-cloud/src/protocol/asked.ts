@@ -16,7 +16,7 @@ const defaultValues: Readonly<Record<string, string>> = {
   'NetworkInterface.N.InterfaceType': 'interface',
 };
 
-/** Unsupported parameters for which `false` is not the default and so requests a change. */
+/** Unsupported EC2 parameters for which `false` is not the default. That value asks for a change, so it is refused instead of dropped. */
 const takesAway = new Set(['AssociatePublicIpAddress', 'EnaSupport.Value']);
 
 /**

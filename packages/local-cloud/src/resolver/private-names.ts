@@ -19,7 +19,7 @@ export function privateReply(
   const reverse = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.in-addr\.arpa$/.exec(name);
   if (reverse !== null) {
     const address = reverse.slice(1, 5).reverse().join('.');
-    // Reverse lookups of other addresses are forwarded upstream.
+    // Return undefined for an address that no instance has, so that its reverse lookup is forwarded to the upstream DNS servers.
     if (!has(address)) return undefined;
     return type === 'PTR' ? { kind: 'name', name: hostnameFor(address, region) } : { kind: 'nothing' };
   }

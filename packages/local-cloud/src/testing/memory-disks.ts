@@ -52,7 +52,7 @@ export function memoryVolumes(
   };
 }
 
-/** Fake images without data. Those in `kept` outlive the host. */
+/** Creates a fake image backend without data. `kept` holds the stored images, which a test can pass on to a later cloud. */
 export function memoryImages(images: Set<string>, kept: Set<string>): ImageHost {
   return {
     provideBase(id) {

@@ -4,7 +4,10 @@ import type { Tags } from '../model/store.js';
 import { items, type XmlNode } from '../protocol/answer.js';
 import { tagSet } from './tags.js';
 
-/** The owner accounts of base images: a fictitious one for plain images, and Debian's (https://wiki.debian.org/Cloud/AmazonEC2Image). */
+/**
+ * The AWS accounts that own the base images: a fictitious one for the plain images, and Debian's
+ * (https://wiki.debian.org/Cloud/AmazonEC2Image) for those that imitate its AMIs.
+ */
 const providers = { amazon: '000000000000', debian: '136693071363' } as const;
 
 /** `Image`: https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_Image.html */

@@ -8,13 +8,19 @@ import { expect } from 'vitest';
 import { cleanup } from '../cleanup.js';
 import { leavings, nothing } from './leavings.js';
 
-/** Kills are cleaned up in batches: a host's inotify limit (128 by default) holds about twenty machines at once. */
+/** How many clouds are killed before each cleanup. A host's inotify limit (128 by default) allows only about twenty containers at once. */
 const batch = 5;
 
-/** The latest step at which a cloud is killed. One round has twelve steps, so some kills fall into the second round. */
+/**
+ * The latest step at which a test cloud is killed. It creates resources in a loop of twelve steps, so some kills fall into the second
+ * iteration.
+ */
 const latestStep = 16;
 
-/** The approximate duration of a step on an idle host (ms). Kills are spread across it. */
+/**
+ * The approximate duration of one resource-creating step on an idle host (ms). Kills are delayed by up to this long, to hit different
+ * points in a step.
+ */
 const stepMs = 300;
 
 /**

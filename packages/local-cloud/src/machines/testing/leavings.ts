@@ -2,7 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { execa } from 'execa';
 import { bridgeName, routeMetric } from '../names.js';
 
-/** More rounds than a test cloud can complete before it is killed. */
+/** The iteration numbers that a test cloud may have used in its VPC ids. It is killed long before it reaches the last one. */
 const rounds = Array.from({ length: 20 }, (_, index) => String(index));
 
 /** The host resources of clouds, by kind. */

@@ -27,7 +27,7 @@ function requestOf(service: string, choices: Choices): ServiceImageRequest {
   return { version: recipeOf(service).defaultVersion, settings: {}, architecture: 'x86_64', ...choices };
 }
 
-/** Loads a recipe from a folder outside the repository. */
+/** Loads a service's image definition as if it were in a folder outside the repository. */
 function load(service: string, choices: Choices = {}): Promise<LoadedDefinition> {
   const place = { file: service, folder: join(tmpdir(), 'no-such-team') };
   return checkDefinition(recipeOf(service).image(requestOf(service, choices)), place);

@@ -22,7 +22,10 @@ export type ClusterCommandName =
   | 'status'
   | 'upgrade';
 
-/** The settings of commands for adopted clusters. The cluster's own properties come from its record. */
+/**
+ * The settings that commands for adopted clusters accept. Everything else about the cluster comes from the record that `moult adopt`
+ * stored.
+ */
 export const adoptedSettings: readonly (keyof Config)[] = [
   'cloud',
   'region',

@@ -5,7 +5,7 @@ import { parseReasons, reasonLines } from '@moult/service';
 import { type CommandResult, type EventBody, outputVersion } from './command-events.js';
 import type { OutputFormat } from './output-options.js';
 
-/** The output of a running command. */
+/** Collects the output of a running command for `--json` or `--events`. */
 export interface JsonOutput {
   /** Records a usage error, which Commander prints itself. */
   rejectUsage(message: string): void;
@@ -13,7 +13,7 @@ export interface JsonOutput {
   finish(exitCode: number): void;
 }
 
-/** Lines that cannot serve as the result's message: details, hints and report paths. */
+/** Matches printed lines that must not become the `message` of the `--json` result: details, hints and report paths. */
 const secondary = /^(\s|$|(reason|next|also|report): |to resume, )/;
 
 /** Records a command's output for its result document, and prints its events if `format` selects them. */

@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 
-/** `--json` for a command that has no JSON document of its own: `runProgram` prints the result document. */
+/** The `--json` option for a command without command-specific JSON output. `runProgram` then prints a generic result document. */
 export const resultOption: Option = new Option('--json', 'print the result as JSON');
 
 /** `--json` for a command whose output is always JSON, so that a script can pass the option to any command. */

@@ -64,8 +64,8 @@ export async function runAdoptCommand(
       const checked = await checkBeforeMove(account, adoption, before);
       const moved = await moveRootData(account, { name, survey: checked.survey, confirm });
       if (moved !== 0) return moved;
-      // Keeps the user's answer about Terraform, so that the adoption does not prompt again. The given Terraform state predates the new
-      // volumes, so it is not checked again either.
+      // Reuses the user's answer to whether Terraform manages the instances, so that the adoption does not prompt again. The given
+      // Terraform state is not checked again either, because it predates the new volumes.
       terraform = checked.terraform;
     }
     const request = {

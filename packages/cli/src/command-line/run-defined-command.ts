@@ -56,7 +56,7 @@ interface Options {
   readonly writes?: boolean;
 }
 
-/** A command, and its operands after the environment. */
+/** A command's name, and the operands that follow the environment name on the command line. */
 interface Verb {
   readonly name: DefinedCommandName;
   readonly operands: readonly string[];
@@ -185,7 +185,7 @@ function runAdopted(cluster: DefinedCluster, { name, operands }: Verb): Promise<
   return withAdopted(cluster, name, (account, record) => work(account, record, typed, operands));
 }
 
-/** Checks the image of an adopted cluster in place of a rehearsal. `copy` is a second path for the record. */
+/** Checks the image of an adopted cluster in place of a rehearsal. `copy` is a second path for the rehearsal record. */
 export function rehearseAdoptedCluster(cluster: DefinedCluster, copy?: string): Promise<number> {
   return withAdopted(cluster, 'rehearse', (account, record) =>
     rehearseAdopted(cluster, { account, record }, copy),

@@ -81,7 +81,10 @@ function onSession<Typed>(work: WorkIn<ClusterSession, Typed>): Work {
   return (invocation) => withSession(invocation, (session) => work(session, invocation.options as Typed));
 }
 
-/** A command that opens its own environment, or needs none. `fixed` supplies settings that the user need not give. */
+/**
+ * Wraps a command that creates its own throwaway environment, or needs no environment. `fixed` supplies settings that the user need not
+ * give.
+ */
 function onSessionOptions<Typed>(
   fixed: Readonly<Partial<Config>>,
   work: WorkIn<SessionOptions, Typed>,

@@ -23,7 +23,7 @@ export interface CheckOptions extends Pick<
   readonly full?: true;
 }
 
-/** The name or file name of the requested service, and the description files to search. */
+/** The requested service's name or file name, and the YAML service descriptions to search. */
 interface Wanted {
   readonly name: string;
   readonly files: readonly DescriptionFile[];

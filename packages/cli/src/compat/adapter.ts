@@ -4,8 +4,8 @@ import { clusterValues, observerOf } from '@moult/operator';
 import type { Service } from './service.js';
 
 /**
- * Remembers the original properties and the `ServiceDefinition` of each built-in `Service`. An unmodified service maps back to that
- * definition, which has more capabilities.
+ * Maps each built-in legacy `Service` to its original properties and its `ServiceDefinition`. If a program has not modified the service,
+ * that definition is used, because it has more capabilities.
  */
 const builtIn = new WeakMap<Service, { readonly members: Service; readonly definition: ServiceDefinition }>();
 
@@ -21,7 +21,8 @@ export function serviceDefinition(service: Service | ServiceDefinition): Service
 
 function adapt(service: Service): ServiceDefinition {
   const { name, renewal, rpcTls, authority, access, client } = service;
-  // The casts narrow parameters from the contract's structural types to the classes that the operator passes.
+  // Legacy services expect Moult's concrete classes where `ServiceDefinition` declares interfaces. The casts are safe, because Moult passes
+  // those classes.
   const optional = withoutUndefined({
     rotations: withoutUndefined({ default: renewal, rpc: rpcTls, authority }),
     access,

@@ -32,7 +32,7 @@ interface KeyWriter {
   deleteKey(key: string, limits?: RequestLimits): Promise<void>;
 }
 
-/** Maps the service contract's structural types to the concrete classes that Moult passes, which a legacy `Service` may rely on. */
+/** Replaces the interfaces of `@moult/service` in a type with the concrete classes that Moult passes, which a legacy `Service` may rely on. */
 type Concrete<Value> = Value extends SecretStore
   ? ClusterSecrets
   : Value extends ClusterLayout

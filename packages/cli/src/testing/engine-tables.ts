@@ -26,7 +26,7 @@ const meanings: Readonly<Record<Exclude<keyof Settings, 'deadlinesMs'>, string>>
   callMs: 'longest call; a lease that expires sooner is renewed first',
 };
 
-/** Descriptions of the steps of `swap` and `replace`, in the order of `swap`. */
+/** Descriptions of the upgrade steps of the `swap` and `replace` strategies, in the order in which `swap` runs them. */
 const steps: Readonly<Record<Exclude<StepName, DataStep | RootStep>, string>> = {
   'set-guard': 'stops Consul from removing absent servers',
   launch: 'launches the new instance',

@@ -33,7 +33,7 @@ export interface LoginVariables {
   readonly parameter: string;
   /** The variable that holds the user, as `NAME` or `NAME:PASSWORD`. Omit if the service uses tokens. */
   readonly user?: string;
-  /** The service's term for the credential: `token (ACL)`. */
+  /** The service's word for the credential in messages, such as `token (ACL)`. */
   readonly term: string;
   /** The advice to print when a member denies access. */
   readonly advice: string;
@@ -107,6 +107,6 @@ export interface AdoptionSupport {
    * `client`.
    */
   clientVariables?(urls: readonly string[], api: MemberApi): ClientSettings['variables'];
-  /** Replaces the definition's `rules` if the service's defaults differ from the settings in Moult's images. */
+  /** Replaces `ServiceDefinition.rules` for adopted clusters, if the service's default settings differ from those in Moult's images. */
   rules?(seen: ServiceSeen, version: string): ServiceRules;
 }

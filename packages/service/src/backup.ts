@@ -72,8 +72,8 @@ export type BackupSupport = (SnapshotMethod | VolumeMethod) & {
   /** The secrets that `repairLogins` needs. They are stored with the backup, encrypted. */
   secrets(stores: BackupStores): Promise<ReadonlyMap<string, string>>;
   /**
-   * The names of operator-only secrets that are needed to log in to restored data. A safety copy that an upgrade took cannot be restored
-   * once one of them has changed.
+   * The names of operator-only secrets that are needed to log in to restored data. Once one of them has changed, a snapshot that an earlier
+   * upgrade took can no longer be restored.
    */
   readonly passwords?: readonly string[];
   /**

@@ -1,7 +1,7 @@
 import { CommandFailed } from './command-failed.js';
 import type { ServiceDefinition } from './definition.js';
 
-/** The optional members of a definition that commands depend on. */
+/** The name of an optional property of `ServiceDefinition` that a command may require, such as `backup`. */
 export type Capability = Exclude<
   keyof ServiceDefinition,
   'contractVersion' | 'driver' | 'name' | 'observer' | 'rules'
@@ -21,8 +21,8 @@ const purposes: Readonly<Record<Capability, string>> = {
 };
 
 /**
- * A capability of a service.
- * @throws {CommandFailed} (1) that names the capability if the service lacks it.
+ * Returns an optional feature of a service, such as `backup`.
+ * @throws {CommandFailed} (1) that names the feature if the service lacks it.
  */
 export function requireCapability<Name extends Capability>(
   service: ServiceDefinition,

@@ -54,7 +54,7 @@ export interface ClusterConnection {
    * not run on machines of their own.
    */
   readonly run?: (node: string, script: NodeScript) => Promise<ScriptResult>;
-  /** The secrets that `Provisioning.operatorSecrets` names, read once. Never log or store them. */
+  /** Returns the secrets that the driver needs, as listed in `Provisioning.operatorSecrets`. They are read once; never log or store them. */
   secrets(): Promise<ReadonlyMap<string, string>>;
   /** The existing secrets among `Provisioning.operatorOnlySecrets`, read once. Absent if members need no authentication. */
   operatorOnly?(): Promise<ReadonlyMap<string, string>>;

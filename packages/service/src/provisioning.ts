@@ -11,11 +11,11 @@ export interface Port {
 
 /** A port that applications connect to. */
 export interface ClientPort extends Port {
-  /** `both`: members and other clients also connect to this port of a client, as in a gossip protocol. */
+  /** `both`: the port is also opened on the clients, because members and other clients connect to them, as in a gossip protocol. */
   readonly ways?: 'both';
 }
 
-/** The input for secrets that nodes may not read. */
+/** The input for creating the secrets that only operators may read. */
 export interface OperatorSecretsInput {
   /** The store for secrets that only operators may read. */
   readonly operators: SecretStore;
@@ -41,7 +41,7 @@ export interface SharedSecret {
 /** A security feature that a cluster may use and an older image may lack. */
 export type SecurityFeature = 'authentication' | 'rpc-tls';
 
-/** The capability to create clusters from images that follow Moult's guest conventions. */
+/** The capability to create clusters, from images that have the systemd units and boot test that Moult requires. */
 export interface Provisioning {
   /** The SSH user of the images. */
   readonly loginUser: string;
@@ -77,7 +77,10 @@ export interface Provisioning {
    * and never regenerated.
    */
   readonly sharedSecret?: SharedSecret;
-  /** The features that the cluster uses and this definition's images lack. Rejects if the secret that records a feature is lost. */
+  /**
+   * The security features, such as authentication, that the cluster uses and this definition's images lack. Rejects if the secret that
+   * records a feature is lost.
+   */
   missingFeatures?(secrets: SecretStore, operators?: SecretStore): Promise<readonly SecurityFeature[]>;
   /** A command that shows the cluster's state on a node, and its form if members require authentication. */
   readonly inspectCommand: { readonly anonymous: string; readonly authenticated?: string };

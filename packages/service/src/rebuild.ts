@@ -9,8 +9,9 @@ export interface RebuildContext {
 }
 
 /**
- * The capability to replace a member that has lost its data. Moult calls `remove`, prepares the data volume, calls `add`, and then starts the
- * service. It repeats all three after an error. Paths are relative to the data volume; a top-level directory belongs to the user of its name.
+ * The capability to replace a member that has lost its data. Moult calls `remove`, prepares the data volume, calls `add`, and then starts
+ * the service. It repeats all three after an error. Paths are relative to the data volume; each top-level directory is owned by the user
+ * with the same name.
  */
 export interface Rebuild {
   /** Which members must be healthy for the service to accept a new one: a `quorum`, or `all` others. */

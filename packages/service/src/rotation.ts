@@ -21,7 +21,10 @@ export interface RotationContext {
   readonly now: number;
 }
 
-/** Rotates a running cluster's secrets in stages. Every node is replaced between two stages that change what nodes read. */
+/**
+ * Rotates a running cluster's secrets in stages. After each stage that changes the secrets that nodes read, every node is replaced before
+ * the next stage begins.
+ */
 export interface Rotation {
   /** Returns the lines to print before the rotation begins, or null if there is nothing to do. */
   plan?(secrets: SecretStore): Promise<readonly string[] | null>;

@@ -99,8 +99,8 @@ export interface Workload {
   /** The longest failover after the leader has died (ms). Default: 10 s. */
   readonly takeoverMs?: number;
   /**
-   * Creates what clients need in a new cluster, such as a table and a user, and returns their credentials. If it is defined, clients always
-   * connect as an application.
+   * Creates what the rehearsal's clients need in a new cluster, such as a table and a user, and returns their credentials. If it is
+   * defined, they connect over the network like an application, instead of through the operator's tunnels.
    */
   readonly prepare?: (connection: ClusterConnection) => Promise<ClientCredentials>;
   /**

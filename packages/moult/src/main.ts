@@ -36,7 +36,7 @@ for (const program of programs) {
     .argument('[arguments...]')
     .action((args: readonly string[]) => start(program, args));
 }
-// `create` and `upgrade` exist only for releases. Clusters of `moult.config.ts` use `apply` for both.
+// Points users of `moult create` or `moult upgrade` to `apply`, because those two commands exist only for ready-made releases.
 const [first = ''] = process.argv.slice(2);
 if (['create', 'upgrade'].includes(first))
   top.error(

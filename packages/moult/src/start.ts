@@ -15,7 +15,7 @@ const bootstrap = 'tools/src/bootstrap/main';
  */
 export async function start(program: Program, args: readonly string[]): Promise<void> {
   process.env['MOULT_COMMAND'] ??= beginning(process.argv[1] ?? '');
-  // `test-upgrade` starts from the bundled previous release. In a checkout, that release is packed first.
+  // In the bundled package, tells `test-upgrade` where the previous release is. In a checkout, `test-upgrade` packs that release itself.
   if (isThere(new URL('infra/v1/src/main.js', root).href))
     process.env['MOULT_RELEASES'] ??= fileURLToPath(root);
   loadFoundTools();
@@ -25,7 +25,7 @@ export async function start(program: Program, args: readonly string[]): Promise<
     ...(program.begins ?? []),
     ...(['completion', 'rehearse'].includes(program.name) ? args : args.map(shippedImage)),
   );
-  // These options start no local cloud.
+  // With these options, `rehearse` starts no local cloud, so its prerequisites need not be installed.
   const needsNoCloud = args.some((one) => /^(--help|-h|--clean-up|--data-from(=.*)?)$/.test(one));
   if (program.name === 'rehearse' && !needsNoCloud && !(await namesAdoptedCluster(args, process.cwd()))) {
     await load(bootstrap);

@@ -89,7 +89,10 @@ function observerOf(
   };
 }
 
-/** Converts a member's state for the engine. A marker has the form `PLAN_HASH NODE`. */
+/**
+ * Converts a member's state to the engine's format. `marker` is the value of the test key that Moult writes before each node: `PLAN_HASH
+ * NODE`.
+ */
 function answerOf(
   { problems, version, leader, voters, position, member, same }: MemberState,
   marker: string | undefined,

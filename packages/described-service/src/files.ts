@@ -10,7 +10,7 @@ export interface DescriptionFile {
 
 const fileName = /^([a-z][a-z0-9-]{0,39})\.moult\.ya?ml$/i;
 
-/** The descriptions that ship with Moult. */
+/** The YAML service descriptions that ship with Moult. */
 export function shippedDescriptions(): readonly DescriptionFile[] {
   return descriptionsIn(join(import.meta.dirname, '../descriptions'));
 }

@@ -11,7 +11,7 @@ const notChecked = {
   same: 'that all members report the same cluster',
 } as const;
 
-/** The traits and the version rules of a description. Pure. */
+/** Derives a service's rules from its YAML description: features such as leadership transfer, and the allowed upgrades and rollbacks. Pure. */
 export function rulesOf({ name, path, description, digest }: LoadedDescription): ServiceRules {
   const { handOver, snapshot, electionTimeout, unproved = [] } = description;
   const ruling = (key: 'rollbacks' | 'upgrades', from: string, to: string): Ruling => {

@@ -10,7 +10,7 @@ import { DescribedMember } from './members/member.js';
 import { type MemberTrace, type QueryContext, queryMember } from './members/query.js';
 import { rulesOf } from './rules.js';
 
-/** The service that a description defines. `trace` receives every query of a member. */
+/** Builds a service definition from a YAML service description. `trace` receives every query of a member. */
 export function describedService(
   loaded: LoadedDescription,
   trace?: (trace: MemberTrace) => void,
@@ -55,7 +55,7 @@ function discoveryOf(description: Description): Omit<AdoptionSupport, 'health'> 
   };
 }
 
-/** The environment variables of a description's secrets. */
+/** The environment variables from which a YAML service description reads its secrets. */
 function secretsOf({ http, programs }: Description): readonly string[] {
   const names = stringsIn([http, programs]).flatMap(([, text]) => placeholdersIn(text));
   return [...new Set(names)].flatMap((name) =>

@@ -15,13 +15,13 @@ export interface Call {
   readonly as?: 'json' | 'pairs' | 'text';
 }
 
-/** The first arguments and the environment that several commands share. */
+/** The leading arguments and the environment variables that several commands in a service description share. */
 interface Program {
   readonly run: readonly Scalar[];
   readonly env?: Readonly<Record<string, Scalar>>;
 }
 
-/** The checks that a description may omit. */
+/** The keys of the safety checks that a YAML service description may omit. */
 export const proofs = ['marker', 'member', 'same'] as const;
 
 /** A description file's content. `schema.ts` documents each key. */

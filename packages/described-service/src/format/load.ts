@@ -21,7 +21,7 @@ import type { Description } from './description.js';
 import { type Problem, referenceProblems } from './references.js';
 import { descriptionSchema } from './schema.js';
 
-/** A valid description. */
+/** A YAML service description that has passed validation. */
 export interface LoadedDescription extends DescriptionFile {
   readonly description: Description;
   /** The SHA-256 of the description's parsed values. Comments, layout and encoding do not change it. */
@@ -117,7 +117,7 @@ function problemsOf(issue: z.core.$ZodIssue): readonly Problem[] {
   return [{ at, message: issue.input === undefined ? 'is missing' : issue.message }];
 }
 
-/** The start of the key at a path, or of its nearest ancestor that exists. */
+/** The character offset in the YAML text of the key at a path, or of its nearest ancestor that exists. */
 function offsetOf(document: Document, at: readonly string[]): number | undefined {
   if (at.length === 0) return undefined;
   const parent = document.getIn(at.slice(0, -1), true);

@@ -18,7 +18,7 @@ export function fill(
   return text.replaceAll(placeholder, (_, name: string) => encode(values.get(name) ?? ''));
 }
 
-/** Every string in a JSON value, with its keys from the top. */
+/** Every string in a JSON value, each with the path of keys that leads to it. */
 export function stringsIn(
   value: unknown,
   at: readonly string[] = [],

@@ -1,7 +1,7 @@
 import { type Call, type Description, proofs } from './description.js';
 import { placeholdersIn, stringsIn } from './placeholders.js';
 
-/** A mistake in a description, and the keys that lead to it. */
+/** A mistake in a YAML service description, and the path of the key where it is. */
 export interface Problem {
   readonly at: readonly string[];
   readonly message: string;

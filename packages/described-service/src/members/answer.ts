@@ -1,7 +1,7 @@
 import { type Asked, MemberRefused, MemberUnreadable } from '@moult/member-probe';
 import type { Call } from '../format/description.js';
 
-/** An HTTP status that the description does not accept, or a command's exit code other than 0. */
+/** An HTTP status that the service's YAML description does not accept, or a command's exit code other than 0. */
 export class CallRefused extends MemberRefused {
   override readonly name = 'CallRefused';
   /** The HTTP status of the response; undefined if the call was a command. */

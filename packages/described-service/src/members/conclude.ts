@@ -6,7 +6,10 @@ import { fill } from '../format/placeholders.js';
 /** The parsed responses to the description's `ask` calls, by call name. */
 export type Answers = Readonly<Record<string, unknown>>;
 
-/** The values that a description selects from a member's answers. Peers are still named as the member names them. */
+/**
+ * The values that a YAML service description extracts from a member's responses. Peers still have the names that the member reports, and
+ * not node names.
+ */
 export interface Reported {
   readonly version: string;
   /** Empty if the member knows no leader. */
@@ -41,8 +44,8 @@ export function reportedIn(description: Description, answers: Answers, address: 
 }
 
 /**
- * The conditions under the description's `healthy` key that a member's responses do not meet, for each entry. A missing value never
- * satisfies an equality. Pure.
+ * For each entry under `healthy` in the service's YAML description, the conditions that a member's responses do not meet. A missing value
+ * never satisfies an equality. Pure.
  */
 export function failedConditions(
   { healthy }: Description,

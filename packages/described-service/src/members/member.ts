@@ -13,7 +13,7 @@ import type { Call, Description, Scalar } from '../format/description.js';
 import { fill, secretPrefix } from '../format/placeholders.js';
 import { CallRefused, parseAnswer } from './answer.js';
 
-/** The limits of a call, and the values of its own placeholders. */
+/** The limits of one request or command, and the values of the placeholders that only it uses. */
 export interface CallInput extends CallOptions {
   readonly values?: Readonly<Record<string, string>>;
 }
@@ -23,7 +23,7 @@ const defaultDeadlineMs = 10_000;
 /** The size limit of a command's output, because the SSH connection keeps only the last 64 KiB. */
 const maxOutputBytes = 64 * 1024;
 
-/** Sends a description's calls to one member. Its errors contain no secret. */
+/** Sends the requests and commands of a YAML service description to one member. Its errors contain no secret. */
 export class DescribedMember {
   readonly node: string;
   /** The values of the placeholders that every call has. */
@@ -159,7 +159,7 @@ export class DescribedMember {
   }
 }
 
-/** A call as the description spells it, for messages. */
+/** Formats a request or command as it is written in the YAML service description, for messages. */
 export function callText(call: Call): string {
   if (call.run !== undefined) return [call.program ?? [], call.run].flat().join(' ');
   const { method, path } = requestOf(call);

@@ -12,7 +12,10 @@ import {
 } from './conclude.js';
 import { type CallInput, callText, type DescribedMember } from './member.js';
 
-/** The state of a member that has answered every call. Peers are named by node, unless no node has their address. */
+/**
+ * The state of a member that has answered every status call. Its peers are given by node name, or as reported if their address matches no
+ * node.
+ */
 export interface MemberState extends Omit<Reported, 'leader'> {
   readonly kind: 'answered';
   readonly node: string;
@@ -38,7 +41,10 @@ export interface QueryContext {
   readonly trace?: ((trace: MemberTrace) => void) | undefined;
 }
 
-/** Sends all calls of `ask`. Safety rule: it rejects if any call fails or a value is missing, so an unknown state is never healthy. */
+/**
+ * Sends a member all status calls (`ask` in the YAML description). Safety rule: it rejects if any call fails or a value is missing, so an
+ * unknown state is never healthy.
+ */
 export async function queryMember(
   context: QueryContext,
   member: DescribedMember,
@@ -129,7 +135,10 @@ function noLeader(reported: string): string {
   return reported === '' ? 'it reports no leader' : `its leader ${reported} is not one of the nodes`;
 }
 
-/** Reads the marker key from a member's own data. Undefined if the description has no marker or the read fails. */
+/**
+ * Reads the test key that Moult writes during a run (`marker`) from a member's local data. Undefined if the YAML description defines none
+ * or the read fails.
+ */
 export async function readMarker(
   { marker }: Description,
   member: DescribedMember,

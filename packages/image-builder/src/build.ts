@@ -32,7 +32,8 @@ export async function build(loaded: LoadedDefinition, given: BuildSettings): Pro
   try {
     return await buildOrFind(loaded, { ...given, ec2 });
   } catch (error) {
-    // When a local cloud stops, its instances stop too, so the first error may be a lost SSH connection.
+    // If the EC2 endpoint is gone, report that as the cause: a local cloud takes its instances with it, so the first error may be only a
+    // lost SSH connection.
     throw gone === undefined ? error : endpointGone(gone, error);
   }
 }
@@ -54,7 +55,7 @@ async function buildOrFind(loaded: LoadedDefinition, given: BuildSettings): Prom
     retryWhileStarting(() => findBase(settings.ec2, definition, settings), { signal: settings.signal, tell }),
   );
   const sources = await step(context, 'obtain sources', (tell) => obtainAll(loaded, settings, { tell, log }));
-  // Fail before creating any resource if the sources do not fit in the image's tag.
+  // Called only for validation: it throws, before any resource is created, if the list of sources is too long for an EC2 tag.
   sourcesTag(definition, sources);
   const world = { build: name, here: settings.owner, now: settings.now() };
   await step(context, 'remove leftovers', () => sweep(settings.ec2, world, context));
@@ -85,7 +86,7 @@ async function buildOrFind(loaded: LoadedDefinition, given: BuildSettings): Prom
   return finish({ outcome: settings.mode === 'test' ? 'tested' : 'built', imageId, status: 'tested', tests });
 }
 
-/** Finds an existing image with the same digest and marks it as the newest, so that upgrades select it. */
+/** Finds an existing image that was built from the same inputs (same digest), and marks it as the newest so that upgrades select it. */
 async function unchanged(
   { ec2, now, watch, kmsKey }: BuildSettings,
   { name, version }: Pick<LoadedDefinition['definition'], 'name' | 'version'>,

@@ -32,7 +32,7 @@ const needs: Readonly<Record<ChildProgram, readonly RegExp[]>> = {
   apt: [everybody, network, apt],
   micromamba: [everybody, network, micromamba],
   mvn: [everybody, network, maven],
-  // An SSH `ProxyCommand` can be any program, such as `aws ssm start-session` or `nc`.
+  // ssh also gets the Docker and AWS variables, because its `ProxyCommand` can be any program, such as `aws ssm start-session` or `nc`.
   ssh: [everybody, network, engine, registryLogin, shell],
 };
 

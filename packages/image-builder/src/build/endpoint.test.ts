@@ -86,7 +86,7 @@ async function built(endpoint: string): Promise<{
   return { events, end };
 }
 
-// If the outage went undetected, the build would wait silently: five minutes for the instance and two for each cleanup.
+// If the lost endpoint went undetected, the build would wait silently: five minutes for the instance, and two for each cleanup step.
 test('a build whose endpoint disappears reports the endpoint, the leftover resources and the next step', async () => {
   const { endpoint } = await cloud(() => 200, { at: 'RunInstances' });
   const { events, end } = await built(endpoint);

@@ -33,7 +33,7 @@ export interface BuildSettings {
   readonly tags?: Readonly<Record<string, string>> | undefined;
   /** The ARN of the KMS key that encrypts the image. Default: the account's default key for EBS. */
   readonly kmsKey?: string | undefined;
-  /** Restricts all sources to this kind. */
+  /** Downloads all software by this method only, such as from a URL or as a Debian package. */
   readonly sourceKind?: SourceVariant['kind'] | undefined;
   readonly keepOnFailure: boolean;
   readonly signal?: AbortSignal | undefined;

@@ -9,14 +9,17 @@ export const tagKeys = {
   status: 'moult:status',
   sources: 'moult:sources',
   base: 'moult:base',
-  /** `all` on an image that routes its service address to every CIDR block of the VPC. Older images know only the primary block. */
+  /**
+   * Has the value `all` if the image's scripts route a node's service address to every CIDR block of the VPC. Older images route only the
+   * primary block.
+   */
   vpcBlocks: 'moult:vpc-blocks',
   /**
-   * When a build last reused this image although newer ones of its name and version existed (ISO 8601). It replaces the creation date when
-   * the newest image is selected.
+   * The time (ISO 8601) at which a build reused this image although newer ones had the same name and version. Upgrades use it instead of
+   * the creation date to find the newest image.
    */
   found: 'moult:found',
-  /** The prefix of one key for each account that an image is shared with. */
+  /** A tag key prefix, followed by an account id. An image has one such tag for each account that it is shared with. */
   sharedWith: 'moult:shared-with:',
   /** Set on every temporary resource, and on an image until it is published. */
   build: 'moult:build',

@@ -4,14 +4,14 @@ import type { Watch } from './events.js';
 /** The delay before a wait is first reported (ms). */
 const firstMs = 5_000;
 
-/** The interval between later reports (ms). It keeps logs readable: six lines per minute at most, or two if the status is unchanged. */
+/** The interval (ms) between progress lines about a long wait: `news` if its status has changed, `same` if not. It keeps logs readable. */
 const againMs = { news: 10_000, same: 30_000 } as const;
 
-/** A handle for one pending wait. Dispose of it when the wait is over. */
+/** A long-running operation that is reported in the progress output. Dispose of it when the operation is over. */
 export interface Wait extends Disposable {
   /** Records the latest status of the wait. */
   know(news: string): void;
-  /** Postpones the next report, because the caller has just printed a line about this wait. */
+  /** Postpones the next progress line about this operation, because the caller has just printed one itself. */
   mentioned(): void;
 }
 

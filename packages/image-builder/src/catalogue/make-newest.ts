@@ -14,7 +14,7 @@ export async function makeNewest(
   const others = among.filter(({ imageId }) => imageId !== image.imageId).map(countsFrom);
   const last = others.sort().at(-1) ?? '';
   if (countsFrom(image) > last) return 'was';
-  // The other timestamps come from EC2's clock, which may be ahead of the local one.
+  // Use a time after that of every other image, because theirs come from EC2's clock, which may be ahead of the local one.
   const found = new Date(Math.max(now.getTime(), Date.parse(last) + 1)).toISOString();
   await ec2.send(
     new CreateTagsCommand({ Resources: [image.imageId], Tags: tags({ [tagKeys.found]: found }) }),

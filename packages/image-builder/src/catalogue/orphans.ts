@@ -17,8 +17,8 @@ export interface OrphanSnapshot {
 }
 
 /**
- * Finds snapshots left behind when an image's removal was killed halfway: they have an image's tags, belong to no registered image and have
- * no build tags (the next build removes those). The snapshot's own tags suffice, so no state is stored.
+ * Finds snapshots that were left behind by an interrupted image removal: they have an image's tags, but belong to no registered image.
+ * Snapshots with build tags are skipped, because the next build removes those. The tags suffice, so no state is stored.
  */
 export async function orphanSnapshots(client: EC2Client): Promise<OrphanSnapshot[]> {
   const [images, snapshots]: [Image[], Snapshot[]] = [[], []];

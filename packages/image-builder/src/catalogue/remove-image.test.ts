@@ -8,7 +8,7 @@ test('an image that is not yet visible is removed with its snapshots once it app
     if (action !== 'DescribeImages') return {};
     looks += 1;
     if (looks === 1) throw ec2Error('InvalidAMIID.NotFound');
-    // EC2 lists the image before it lists its snapshots.
+    // Simulate eventual consistency: the second DescribeImages call shows the image without its snapshot.
     const Ebs = looks === 2 ? {} : { SnapshotId: 'snap-1' };
     return { Images: [{ ImageId: 'ami-1', BlockDeviceMappings: [{ Ebs }] }] };
   });

@@ -42,7 +42,8 @@ export async function firstEncryptedWith<One extends { readonly imageId: string 
  * https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/how-ami-copy-works.html#copy-ami-across-accounts
  */
 export async function shareImage(ec2: EC2Client, image: Image, account: string): Promise<void> {
-  // The tag comes first, so that a revocation finds the account even if this process is killed.
+  // Record the account in a tag before granting access, so that revoking the image finds the account even if this process is killed in
+  // between.
   const Tags = tags({ [`${tagKeys.sharedWith}${account}`]: 'true' });
   await ec2.send(new CreateTagsCommand({ Resources: [image.ImageId ?? ''], Tags }));
   await changePermissions(ec2, image, { Add: [{ UserId: account }] });

@@ -17,7 +17,7 @@ export function liveRenderer(screen: Terminal['screen'], options: { readonly ver
   const spinner = ora({
     stream: screen,
     isEnabled: true,
-    // Ctrl-C must reach the build, so that it cleans up.
+    // The spinner must not swallow keyboard input, because Ctrl-C has to reach the build so that it cleans up.
     discardStdin: false,
     prefixText: () => `  ${seconds(performance.now() - startedAt)}`,
   });

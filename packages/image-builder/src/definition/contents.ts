@@ -26,7 +26,7 @@ export async function readContents(
   const onDisk = (path: string): string => locate(path, folder, definition.folders);
   const script = (): Reader => 'interpreter';
   const named = [
-    // Files come first, so that a path that is both copied and run is normalized as a script.
+    // List copied files before scripts: if a path is both, the later entry wins and its line endings are normalized as a script's.
     ...definition.files.map(({ from, to }, index) => ({
       field: `files[${index}].from`,
       path: from,

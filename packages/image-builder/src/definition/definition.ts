@@ -53,7 +53,7 @@ export interface ImageDefinition {
    * part of the digest.
    */
   readonly serves?: { readonly from: string; readonly to: string } | undefined;
-  /** The locations of files that a package ships, by path prefix. They are not part of the digest. */
+  /** Maps path prefixes to folders, for files and scripts that ship with an npm package. The folders do not affect the image's digest. */
   readonly folders?: Folders | undefined;
   readonly files: readonly ImageFile[];
   readonly provision: readonly Script[];

@@ -18,7 +18,7 @@ const maxDefinitionBytes = 16 * 1024 * 1024;
 export interface LoadedDefinition {
   readonly definition: ImageDefinition;
   readonly contents: Contents;
-  /** The locked checksums of upstream downloads. Omitted if no source has a `release`. */
+  /** The recorded checksums of files from their publishers (`sources.lock.json`). Omitted if no source has a `release` field. */
   readonly lock?: SourceLock | undefined;
   /** The service version requested for this build. No fallback to another version is allowed. */
   readonly exactly?: string | undefined;
@@ -116,7 +116,8 @@ async function importFile(file: string, modules: ProvidedModules): Promise<objec
 async function importCompiled(file: string, modules: ProvidedModules): Promise<object> {
   const [{ createJiti }, imageBuilder] = await Promise.all([import('jiti'), import('../index.js')]);
   const cache = pathVariable(process.env, 'XDG_CACHE_HOME') ?? join(homedir(), '.cache');
-  // An installed package takes precedence, as it does when Node.js loads the file itself.
+  // Moult supplies a module to the definition only if it is not installed: an installed package wins, as when Node.js loads the file
+  // itself.
   const resolver = createJiti(file, { fsCache: false });
   const missing = Object.entries(modules).filter(
     ([name]) => resolver.esmResolve(name, { try: true }) === undefined,
@@ -124,7 +125,7 @@ async function importCompiled(file: string, modules: ProvidedModules): Promise<o
   const provided = await Promise.all(missing.map(async ([name, load]) => [name, await load()] as const));
   const compiler = createJiti(import.meta.url, {
     virtualModules: { ...Object.fromEntries(provided), '@moult/image-builder': imageBuilder },
-    // The shared temporary directory is avoided, because other users could replace the compiled files there.
+    // Cache compiled files in the user's own directory, because other users could replace them in the shared temporary directory.
     fsCache: join(cache, 'moult', 'compiled'),
   });
   return compiler.import<object>(file);

@@ -87,7 +87,8 @@ test('a signature with any byte changed or truncated anywhere is invalid', () =>
   const document = Buffer.from('sums');
   const signature = publisher.sign(document);
   expect(isSignedBy(key, document, signature)).toBe(true);
-  // These bytes are not verified: two repeat the start of the digest, and the length in bits is rounded up.
+  // The offsets of the signature bytes that verification ignores: a bit count that is rounded up, and two bytes that repeat the start of
+  // the digest.
   const idle = new Set([11, 12, 14]);
   for (const at of signature.keys()) {
     const changed = Buffer.from(signature);

@@ -12,7 +12,8 @@ export function readableBy(reader: Reader, bytes: Buffer): Buffer {
   const wide = utf16Of(bytes);
   const text = wide === undefined ? bytes : Buffer.from(new TextDecoder(wide).decode(bytes));
   const marked = text.subarray(0, 3).equals(byteOrderMark);
-  // Leave scripts with an embedded binary or archive unchanged. For the rest, Latin-1 preserves every byte.
+  // A NUL byte means that the script embeds a binary or an archive, so leave it unchanged. Other scripts are edited as Latin-1, which
+  // preserves every byte.
   if (text.includes(0)) return bytes;
   const unix = text
     .subarray(marked ? 3 : 0)

@@ -45,7 +45,7 @@ export async function scriptDefinition(image: ScriptImage): Promise<LoadedDefini
   const script = basename(image.script);
   const definition = {
     name,
-    // Releases select images by name and version, and none has this version.
+    // Ready-made releases select images by name and version. None uses the version `script`, so none can select this image.
     version: 'script',
     base: { name: baseName, owners: [base.OwnerId] },
     instanceType: base.Architecture === 'arm64' ? 't4g.small' : 't3.small',

@@ -10,7 +10,7 @@ export interface ServiceImageRequest {
   readonly architecture: 'x86_64' | 'arm64';
   /** Default: the Debian release that this version is tested on. */
   readonly base?: { readonly name: string; readonly owners?: readonly string[] | undefined } | undefined;
-  /** Whether the cluster requires authentication. Only `problems` reads it: the image is the same either way. */
+  /** Whether the cluster requires authentication. It is used only to validate the request: the image is the same either way. */
   readonly authentication?: boolean;
 }
 

@@ -23,7 +23,10 @@ export type SourceVariant =
     }
   | (CondaBuild & {
       readonly kind: 'conda';
-      /** Packages to download only if this variant is used. Each becomes a source named after its package. */
+      /**
+       * Further conda packages that this one needs. They are downloaded only if this variant is used, each as a source named after its
+       * package.
+       */
       readonly dependencies?: readonly CondaBuild[] | undefined;
     })
   | {

@@ -21,7 +21,7 @@ export async function docker(
     take(text);
   });
   child.stderr.setEncoding('utf8').on('data', take);
-  // A command that exits without reading its input closes the pipe. Its exit status is more informative than that error.
+  // Ignore the broken pipe if the command exits without reading its input. Its exit status is more informative.
   child.stdin.on('error', () => undefined);
   child.stdin.end(input ?? '');
   // The flag is in an object, because TypeScript's narrowing does not see that the timer callback sets it.

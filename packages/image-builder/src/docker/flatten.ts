@@ -26,7 +26,7 @@ export async function flatten(
     stdio: ['pipe', 'ignore', 'pipe'],
   });
   const ends = [ended('export', source), ended('import', sink)];
-  // The exit statuses are more informative than a broken pipe error.
+  // Ignore a broken pipe between `docker export` and `docker import`, because their exit statuses are more informative.
   await pipeline(source.stdout, sink.stdin).catch(() => undefined);
   const failed = (await Promise.all(ends)).filter((end) => end !== undefined);
   signal?.throwIfAborted();

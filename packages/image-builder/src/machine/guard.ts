@@ -9,7 +9,7 @@ export interface Guarded {
   readonly input: string;
   /** The client-side timeout in seconds, slightly longer than the remote deadline. */
   readonly clientSeconds: number;
-  /** Removes the deadline marker, which only `judge` needs, from the output. */
+  /** Removes the marker that the wrapper prints on a timeout, so that users do not see it in the script's output. */
   shown(text: string): string;
   /** Corrects the outcome to `deadline` if the script timed out. */
   judge<Outcome extends RunOutcome>(outcome: Outcome): Outcome;
@@ -18,7 +18,7 @@ export interface Guarded {
 /** The delay between SIGTERM and SIGKILL. */
 const killAfterSeconds = 5;
 
-/** Extra time for network and machine latency. */
+/** How much longer than a script's deadline the client waits for it, to allow for network and machine latency. */
 const graceSeconds = 10;
 
 /**

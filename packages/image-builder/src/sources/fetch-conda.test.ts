@@ -58,7 +58,7 @@ test('micromamba only downloads the locked build, in a temporary home and withou
   );
   const env = await readFile(join(bin, 'env'), 'utf8');
   expect(env).not.toContain('AWS_SECRET_ACCESS_KEY');
-  // This suffix lets the next build remove the folder of a killed build.
+  // The temporary home folder is named after this process, so that the next build can remove it if this one is killed.
   expect(/^HOME=(.*)$/m.exec(env)?.[1]).toContain(partName(''));
 });
 

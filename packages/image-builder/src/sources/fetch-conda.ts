@@ -63,7 +63,10 @@ export async function fetchConda(
   }
 }
 
-/** The layout of the package cache depends on the version of micromamba, and the archive's format on the age of the build. */
+/**
+ * Reads the downloaded archive. It is searched recursively and in both formats, because the cache layout depends on micromamba's version
+ * and the format on the package's age.
+ */
 async function readArchive(packages: string, id: string): Promise<Buffer> {
   const names = [`${id}.conda`, `${id}.tar.bz2`];
   const archive = (await readdir(packages, { recursive: true })).find((path) =>
@@ -79,6 +82,6 @@ function reason(error: unknown): string {
   if ('killed' in error && error.killed === true)
     return `micromamba did not finish within ${String(downloadMs / 1000)} s`;
   const lines = 'stderr' in error && typeof error.stderr === 'string' ? error.stderr.trim().split('\n') : [];
-  // The last line is often generic ("Could not solve for environment specs"); the cause precedes it.
+  // Quote three lines of stderr, because the last is often generic ("Could not solve for environment specs") and the cause precedes it.
   return `micromamba failed (${lines.slice(-3).join(' ').replaceAll(/\s+/g, ' ').trim() || 'no output'})`;
 }

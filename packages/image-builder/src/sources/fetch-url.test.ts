@@ -72,7 +72,8 @@ test('a slow download does not time out', async () => {
       response.end();
     }, 500);
   });
-  // The total time exceeds the idle limit, but each pause is far shorter, so a busy host cannot fail the test.
+  // The download takes longer than the idle timeout in total, but each pause between chunks is far shorter, so a busy host cannot fail the
+  // test.
   const bytes = await fetchUrl(slow, undefined, { ...limits, silenceMs: 2500 });
   expect(bytes.toString()).toBe('xxxxxx');
 });

@@ -109,7 +109,7 @@ test('any cached variant is preferred to the network, and the skipped variants a
   expect(one.variant).toBe(debian);
   expect(one.passedOver).toEqual(['url: skipped, because the cache has tool 1.8.7-1']);
   expect(asked).toEqual([]);
-  // Requesting the first variant's kind bypasses the cached fallback.
+  // With `only: 'url'`, the cached Debian package must not be used as a fallback.
   await expect(obtain({ only: 'url', fetcher })).rejects.toThrow('variants[0]: no server answers');
 });
 

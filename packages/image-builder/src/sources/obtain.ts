@@ -22,7 +22,7 @@ export interface ObtainedSource {
   readonly accordingTo?: string;
   /** The reasons why earlier choices were skipped; empty if the first choice was used. */
   readonly passedOver: readonly string[];
-  /** The origins that were tried first without success. Omitted if the upstream file was used. */
+  /** The download locations that were tried first and were unreachable. Omitted if the publisher's own file was used. */
   readonly unreachable?: readonly string[];
 }
 

@@ -4,7 +4,7 @@ import type { FileSignature, PublishedRelease } from '../definition/source.js';
 import { fetchUrl } from './fetch-url.js';
 import { isSignedBy, readPinnedKey, readPublisherKey } from '../definition/openpgp.js';
 
-/** Lists of checksums and signatures are a few kilobytes. */
+/** Download limits for checksum lists and signatures, which are only a few kilobytes. */
 const limits = { answerMs: 10_000, silenceMs: 30_000, bytes: 1024 * 1024 };
 
 /**
@@ -66,7 +66,7 @@ export async function verifyFileSignature(
 
 /** Finds a file's checksum in `sha256sum` output, in text or binary mode. Returns undefined if it is missing or ambiguous. Pure. */
 export function checksumIn(list: string, name: string): string | undefined {
-  // Some publishers have a file for each download, with nothing but the checksum.
+  // Some publishers provide one checksum file per download, which contains only the checksum and no file name.
   if (/^[0-9a-fA-F]{64}$/.test(list.trim())) return list.trim().toLowerCase();
   const found = list.split('\n').flatMap((line) => {
     const [, sha256, file] = /^([0-9a-fA-F]{64}) [ *](?:\.\/)?(.+?)\r?$/.exec(line) ?? [];

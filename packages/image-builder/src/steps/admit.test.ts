@@ -68,7 +68,7 @@ async function admitted(
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, 'ssh'), `#!/bin/sh\necho "${ssh}"\n`, { mode: 0o755 });
   const { ec2 } = fakeEc2(() => ({}));
-  // Pass no other variables, because another proxy setting would bypass the stub.
+  // Pass only these variables, because any other proxy setting of the host would bypass the test's proxy.
   const environment = { PATH: folder, HTTPS_PROXY: process.env['HTTPS_PROXY'] };
   return resolveAllowedCidr({ ec2, admit, environment }, subnet, 'admin');
 }

@@ -22,7 +22,7 @@ export async function resolveAllowedCidr(
 ): Promise<string | undefined> {
   const { admit: given, environment } = settings;
   if (given !== undefined) return requireSingleAddress(given);
-  // A local cloud's instances run on this host and are never reached through a bastion.
+  // A local cloud needs no address lookup, because its instances run on this host and are never reached through a bastion.
   if (overBastion(settings).through === undefined) return undefined;
   const isPublic = MapPublicIpOnLaunch === true;
   const [host = ''] = CidrBlock.split('/');
@@ -56,7 +56,7 @@ export async function admit(
   await ec2
     .send(new AuthorizeSecurityGroupIngressCommand({ GroupId: groupId, IpPermissions: [rule], ...tagged }))
     .catch((error: unknown) => {
-      // The rule already exists for the second instance of a build.
+      // Ignore a duplicate SSH rule: a build's second instance reuses the security group of its first.
       if (!(error instanceof Error && error.name === 'InvalidPermission.Duplicate')) throw error;
     });
   return cidr;

@@ -50,7 +50,7 @@ test('the first boot waits for cloud-init and unattended upgrades, and prevents 
 });
 
 test('waits for every apt lock, including the one that apt itself does not wait for', async () => {
-  // The lock is released once the script has started to wait.
+  // The fake `sleep` creates the file `waited`, which tells the lock holder below to release the lock.
   programs({ systemctl: '', sleep: `: >${folder}/waited` });
   const lock = join(folder, 'var/lib/apt/lists/lock');
   // Take the lock as apt does, with a per-process fcntl lock.

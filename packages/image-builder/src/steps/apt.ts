@@ -6,7 +6,7 @@ import { aptCaSetting, authorityFiles, authorityVariables, mergeCaBundles } from
 import { rootOnly, type Provisioning } from './provision.js';
 import { workDir } from './work-dir.js';
 
-/** The time limit for a first boot that installs a month of security updates on a small instance. */
+/** How long to wait for the base image's first boot, which may install a month of security updates on a small instance. */
 const firstBootSeconds = 900;
 
 /**

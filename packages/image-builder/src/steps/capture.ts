@@ -86,7 +86,8 @@ export async function capture(
 
 function imageTags({ loaded, digest, base, sources }: BuildRun): Tag[] {
   const { name, version } = loaded.definition;
-  // An image supports VPCs with several CIDR blocks if its scripts read this metadata key. A boot test would need such a VPC to check it.
+  // Detect from its scripts whether the image supports VPCs with several CIDR blocks: they then read this metadata key. Testing it at boot
+  // would need such a VPC.
   const readsAllBlocks = [...loaded.contents.values()].some((bytes) =>
     bytes.includes('vpc-ipv4-cidr-blocks'),
   );

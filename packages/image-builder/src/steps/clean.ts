@@ -5,7 +5,7 @@ import { codes, wholeCleanScript } from './clean-script.js';
 import { imageTestFailed } from './image-test-failed.js';
 import type { Provisioning } from './provision.js';
 
-/** Filling a large root volume with zeros takes minutes. */
+/** The time limit of the cleaning script, which takes minutes to fill a large root volume with zeros. */
 const cleanSeconds = 1800;
 
 /** Cleans the machine, which must be the last action on it, and returns the names of the built-in tests that passed. */

@@ -93,7 +93,7 @@ async function awaitRunning(
       if (found !== undefined && state === 'running') return { kind: 'done', value: found };
       const reason = found?.StateReason?.Message;
       requireNotStopped(instanceId, state, reason);
-      // EC2 often repeats the state as the reason.
+      // Omit the state reason from the message if it only repeats the instance's state, as it often does on EC2.
       const why = reason === undefined || reason === state ? '' : `: ${reason}`;
       return { kind: 'not-yet', because: `${instanceId} is ${state}${why}` };
     },

@@ -1,6 +1,6 @@
 import { newLoginKey, type LoginKey } from '@moult/aws';
 
-/** Eight invalid keys in a row have a probability of 1 in 2^64. */
+/** How often to generate an SSH key pair before giving up. One in 256 is invalid, so eight in a row have a probability of 1 in 2^64. */
 const tries = 8;
 
 /** The size of an Ed25519 public key in SSH format: two length fields, the type name and 32 bytes (RFC 8709). */

@@ -29,7 +29,7 @@ export async function obtainAll(
       settings.watch({ kind: 'note', text, topic: 'fallback' });
     }
     obtained.push(one);
-    // A dependency takes the index of its source, so that errors point to where it is declared.
+    // Obtain each dependency at the array index of the source that needs it, so that error messages point to where it is declared.
     for (const dependency of dependenciesOf(one)) {
       const sources = definition.sources.with(index, dependency);
       obtained.push(await obtain({ ...definition, sources }, index, options));
@@ -78,7 +78,8 @@ async function lockNew(
     await writeLock(lock, added);
     note(`locked in ${lock.path}: ${names.join(', ')}; commit this file`);
   } catch (error) {
-    // An installed package may be read-only. The image is unaffected, and the next build reads the publisher's list again.
+    // The lock file may be in a read-only installed package. Only report that: the image is unaffected, and the next build fetches the
+    // publisher's checksums again.
     note(`not locked, because ${lock.path} cannot be written: ${(error as Error).message}`);
   }
 }

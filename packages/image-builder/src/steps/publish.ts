@@ -4,7 +4,10 @@ import { tagKeys, tags } from '../build/tags.js';
 import { imageSnapshotIds } from '../catalogue/remove-image.js';
 import { unmark } from './unmark.js';
 
-/** Marks the image as tested, then removes its build tags. In this order, a crash between the two calls leaves an image that cleanup keeps. */
+/**
+ * Marks the image as tested, then removes its build tags. In this order, an image is safe from the cleanup of dead builds even after a
+ * crash between the two calls.
+ */
 export async function publish({ settings }: BuildRun, imageId: string): Promise<void> {
   const Resources = [imageId, ...(await imageSnapshotIds(settings.ec2, imageId))];
   await settings.ec2.send(new CreateTagsCommand({ Resources, Tags: tags({ [tagKeys.status]: 'tested' }) }));

@@ -22,7 +22,7 @@ export async function runInstance(run: LaunchContext, access: Access, what: Laun
   const { Instances = [] } = await poll<RunInstancesCommandOutput>(
     async () => {
       try {
-        // The call is not abortable, because an instance whose id was never received would keep running.
+        // RunInstances gets no abort signal, because an instance whose id was never received would keep running.
         return { kind: 'done', value: await ec2.send(command) };
       } catch (error) {
         const failure = failureOf(error);
@@ -50,13 +50,13 @@ function launchCommand(
 ): RunInstancesCommand {
   const Tags = markTags(mark);
   const own = tags(mark.tags ?? {});
-  // The image's snapshot inherits the key of the root volume.
+  // Encrypt the instance's root volume with the requested KMS key, because the image's snapshot inherits that key.
   const key = settings.kmsKey === undefined ? {} : { KmsKeyId: settings.kmsKey };
   const { rootGiB } = loaded.definition;
   const size = rootGiB === undefined ? {} : { VolumeSize: rootGiB };
   return new RunInstancesCommand({
     ImageId: what.imageId,
-    // EC2 validates the type, which may be newer than this SDK.
+    // The cast is safe because EC2 validates the instance type, which may be newer than this SDK.
     InstanceType: loaded.definition.instanceType as _InstanceType,
     MinCount: 1,
     MaxCount: 1,

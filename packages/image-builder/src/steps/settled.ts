@@ -1,9 +1,9 @@
 import type { Leftover } from './leftovers.js';
 
 /**
- * How long an image must appear as a dead build's candidate before it is removed (ms). It may have been published just before the build
- * died, and tags are eventually consistent (https://docs.aws.amazon.com/ec2/latest/devguide/eventual-consistency.html). EC2 guarantees no
- * bound; an image removed by mistake is rebuilt.
+ * How long (ms) an image of a dead build must stay tagged as unpublished before it is removed. It may have been published just before the
+ * build died, and tags are eventually consistent (https://docs.aws.amazon.com/ec2/latest/devguide/eventual-consistency.html). EC2
+ * guarantees no bound; an image removed by mistake is rebuilt.
  */
 export const settleMs = 5_000;
 

@@ -26,7 +26,7 @@ test('checksums are shortened if there are many sources', () => {
 });
 
 test('sources that still do not fit in the tag are refused, not truncated', () => {
-  // Eight sources need 8 × 21 characters and seven commas, which leaves 81 characters for their names.
+  // A tag value holds 256 characters. Eight sources need 8 × 21 of them and seven commas, which leaves 81 for their names.
   const names = (last: number) =>
     [...Array.from({ length: 7 }, () => 'a'.repeat(10)), 'b'.repeat(last)].map(source);
   expect(sourcesTag(definition, names(11))).toHaveLength(256);

@@ -63,7 +63,8 @@ test('a tested image only loses its build tags, but a candidate is removed', () 
   const dead = { ...here, started: '1' };
   expect(judge(marked(dead, { kind: 'image', status: 'tested' }), world)).toEqual({ kind: 'unmark' });
   expect(judge(marked(dead, { kind: 'snapshot', status: 'released' }), world)).toEqual({ kind: 'unmark' });
-  // A running build that has published its image is about to remove its tags, so it does not block another build of the definition.
+  // A published image of a running build is left alone and does not block another build, because its own build is about to remove the build
+  // tags.
   expect(judge(marked(here, { kind: 'image', status: 'tested' }), world)).toEqual({ kind: 'spare' });
   expect(judge(marked(dead, { kind: 'image', status: 'candidate' }), world)).toEqual({ kind: 'remove' });
 });

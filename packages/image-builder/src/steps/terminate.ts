@@ -2,7 +2,7 @@ import { DescribeInstancesCommand, TerminateInstancesCommand, type EC2Client } f
 import { poll } from '@moult/aws';
 import { settleMs } from './settled.js';
 
-/** Termination can take minutes, and the security group cannot be deleted until it finishes. */
+/** How long to wait for an instance's termination (ms). It can take minutes, and the build's security group cannot be deleted before. */
 const terminateMs = 600_000;
 
 /** How long a failing TerminateInstances call is retried before the error counts as permanent (ms). */

@@ -39,7 +39,7 @@ umount "$2/proc" "$2/sys" "$2/dev" "$2/usr" "$2"`;
 interface Disk {
   /** The device that was mounted as the root file system. */
   readonly root: string;
-  /** The canary strings found in the raw disk. */
+  /** The marker strings, written by the test, that can still be found on the raw disk. */
   readonly found: readonly string[];
   /** The number of bytes ever written to the disk, provided that nothing was trimmed. */
   readonly writtenBytes: number;

@@ -6,15 +6,15 @@ import { duration, grouped, plural } from './words.js';
 /** Whether acknowledged writes survived the run. `unknown` is never shown as zero. */
 export interface LostWrites {
   readonly kind: 'none' | 'check-failed' | 'unknown';
-  /** `0 of 2,957`, `check failed`, `not checked` or `not confirmed`. */
+  /** The short form of the result: `0 of 2,957`, `check failed`, `not checked` or `not confirmed`. */
   readonly value: string;
-  /** The reason for the value. */
+  /** A short explanation of the result, such as `read back from every member`. */
   readonly note: string;
-  /** `0 of 2,957 acknowledged writes lost`. */
+  /** The result as a phrase, such as `0 of 2,957 acknowledged writes lost`. */
   readonly sentence: string;
 }
 
-/** The main results of a run, in the words that the page and the terminal share. */
+/** The main results of a run, worded once for both the HTML report and the terminal. */
 export interface Headline {
   /** `Consul 1.7.3 → 1.8.7`, with the versions that the nodes reported. */
   readonly versions: string;
@@ -58,7 +58,7 @@ function systemChange(from: ImageFacts | null, to: ImageFacts): string | null {
     : `Debian ${before} → ${after}`;
 }
 
-/** Stored reports identify these checks only by name, so the names must not change. */
+/** The names of the two checks for lost writes. Stored reports identify checks only by name, so these must not change. */
 const readBackCheck = 'no acknowledged write was lost';
 const historyCheck = 'the history is linearizable';
 

@@ -45,7 +45,7 @@ const origins: Readonly<Record<string, string>> = {
   url: 'the URL in the definition',
 };
 
-/** Describes the kind of source that an image's tag records. Other values are returned unchanged. */
+/** Turns a download method from an image's sources tag, such as `url`, into text for the report. Other values are returned unchanged. */
 export function describeOrigin(from: string): string {
   return origins[from] ?? from;
 }

@@ -3,12 +3,12 @@ import type { BeforeAfter, NodeRow } from '../model/node-row.js';
 import type { QuorumSeen } from '../model/quorum.js';
 import type { Check } from '../model/verdict.js';
 
-/** The inputs of the derived checks. */
+/** The inputs of the checks that the report computes itself, such as whether every node kept its volume. */
 export interface DerivedFrom {
   readonly plan: Plan;
   readonly rows: readonly NodeRow[];
   readonly quorum: QuorumSeen | null;
-  /** Whether the run finished. Only then must every node have been replaced; a halted run already fails because it halted. */
+  /** Whether the run finished. Only a finished run is checked for having replaced every node, because a halted one fails anyway. */
   readonly run: 'done' | 'not-done';
 }
 

@@ -29,7 +29,7 @@ const phaseOf: Readonly<Record<StepName, Phase>> = {
   'restore-guard': 'cluster',
 };
 
-/** One lane for the cluster, then one per node in the plan's order. A skipped node has an empty lane. */
+/** The rows of the timeline chart: one for the cluster, then one per node in the plan's order. A skipped node's row is empty. */
 export function lanesOf(plan: Plan, steps: readonly StepTaken[]): readonly Lane[] {
   const moved = plan.moves.map(({ node }) => node);
   const others = plan.nodes.map(({ name }) => name).filter((name) => !moved.includes(name));
@@ -45,7 +45,8 @@ export function lanesOf(plan: Plan, steps: readonly StepTaken[]): readonly Lane[
 function spansOf(plan: Plan, { node, ...step }: StepTaken): readonly Span[] {
   const phase = step.step in phaseOf ? phaseOf[step.step as StepName] : 'cluster';
   if (step.step !== 'prove' || step.state !== 'passed') return [{ ...step, phase }];
-  // A node must stay healthy for its whole bake time to pass, so it had caught up by this time at the latest.
+  // The journal does not record when a member caught up. It then stayed healthy for the bake time, so it had caught up that long before the
+  // step ended, at the latest.
   const caughtUp = Math.max(step.from, step.to - bakeMs(plan, node));
   return [
     { ...step, phase: 'catch-up', to: caughtUp },

@@ -10,7 +10,10 @@ const kinds: ReadonlySet<string> = new Set<PhaseFact['kind']>([
   ...(['halted', 'paused', 'resumed', 'aborted', 'finished'] as const),
 ]);
 
-/** The latest such fact; undefined if the run is still in progress or was killed. */
+/**
+ * The latest journal event that halted, paused, resumed, aborted or finished the run; undefined if there is none, as in a run that is in
+ * progress or was killed.
+ */
 export function lastPhase(entries: readonly Entry[]): PhaseFact | undefined {
   return entries.map(({ fact }) => fact).findLast((fact): fact is PhaseFact => kinds.has(fact.kind));
 }

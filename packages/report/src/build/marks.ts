@@ -14,7 +14,7 @@ export interface Fault {
 export function marksOf(entries: readonly Entry[], faults: readonly Fault[]): readonly Mark[] {
   let runners = 0;
   const marks = entries.flatMap((entry): Mark[] => {
-    // The first runner starts the run. Only a later one is a takeover.
+    // Count the processes that executed the run. The first one started it, so only later ones are marked as takeovers.
     if (entry.fact.kind === 'runner-attached') runners += 1;
     const mark = markOf(entry);
     return mark === null || (mark.kind === 'runner' && runners === 1) ? [] : [mark];

@@ -85,7 +85,7 @@ export function reportOf(parts: ReportParts): RunReport {
   };
 }
 
-/** Appends the later run to each lane. Its runner does not count as a takeover. */
+/** Builds the timeline of a run, including the steps of a later run such as a rollback. The start of that run is not marked as a takeover. */
 function timelineOf({ plan, entries, faults, followed }: ReportParts, steps: readonly StepTaken[]): Timeline {
   const lanes = lanesOf(plan, steps);
   const marks = marksOf(entries, faults);
@@ -123,7 +123,7 @@ function windowOf({ entries, followed, traffic, quorum, faults }: ReportParts): 
   return { from: reduce(instants, Math.min), to: reduce(instants, Math.max) };
 }
 
-/** Avoids spreading into `Math.min`, because a long journal exceeds the argument limit. */
+/** The minimum or maximum of many timestamps. Spreading them into `Math.min` would exceed the argument limit for a long journal. */
 function reduce(instants: readonly number[], pick: (a: number, b: number) => number): number {
   return instants.reduce((a, b) => pick(a, b));
 }

@@ -2,7 +2,10 @@ import type { Entry } from '@moult/rolling-upgrade';
 import type { RunReport } from '../model/report.js';
 import type { RunCheck } from '../model/run-check.js';
 
-/** The journaled results of the checks between nodes. Without any, the key is omitted, so that older readers accept the report. */
+/**
+ * The journaled results of user-defined checks, such as hooks and alarms. If there are none, `runChecks` is omitted, so that older versions
+ * can parse the report.
+ */
 export function runChecksOf(entries: readonly Entry[]): Pick<RunReport, 'runChecks'> {
   const runChecks = entries.flatMap(({ at, fact }): RunCheck[] => {
     if ((fact.kind !== 'checked' && fact.kind !== 'paused') || fact.check === undefined) return [];

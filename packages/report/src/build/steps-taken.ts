@@ -22,7 +22,7 @@ export function stepsTaken(entries: readonly Entry[]): readonly StepTaken[] {
   return fold.end(entries.at(-1)?.at ?? 0);
 }
 
-/** The node of a journal subject; null for the cluster-wide subjects, which contain a dot. */
+/** The node that a journal entry is about; null for the cluster-wide phases, whose names (such as `cluster.opening`) contain a dot. */
 export function nodeOf(subject: string): string | null {
   return subject.includes('.') ? null : subject;
 }
@@ -40,7 +40,7 @@ class Fold {
       this.#halted = { subject, step, from: at };
       this.#close(this.#halted, { to: at, state: 'halted', says: because });
     } else if (fact.kind === 'resumed' && this.#halted !== null) {
-      // The step restarts at the resume, so that the halted time is not counted.
+      // The halted step gets a new time span from the resume on, so that the time spent halted is not counted.
       this.#begin({ ...this.#halted, from: at });
       this.#halted = null;
     } else if ('step' in fact) {
@@ -66,7 +66,7 @@ class Fold {
         break;
       }
       case 'step-reopened': {
-        // Close the other unfinished steps of this node or cluster too, because they depended on the reopened step.
+        // When a step must be repeated, end the time spans of all unfinished steps of the same node, because they depended on it.
         const undone = [...this.#open.values()].filter((open) => open.subject === subject);
         for (const open of undone) this.#close(open, { to: at, state: 'reopened', says: fact.because });
         this.#attempts.set(keyOf(fact), fact.attempt);

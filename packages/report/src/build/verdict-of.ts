@@ -15,7 +15,7 @@ export interface VerdictParts {
   readonly checks: readonly Check[];
   /** The caller's speed checks. If null, the longest write pause is checked here. */
   readonly speed: readonly Check[] | null;
-  /** The number of checks that the caller supplied, excluding derived ones. */
+  /** The number of checks that the caller supplied, excluding those that the report computes itself. */
   readonly made: number;
   readonly traffic: TrafficSeen | null;
   readonly environment: Environment;
@@ -87,7 +87,7 @@ function checkCause({ name, held, evidence }: Check): readonly Cause[] {
   return [held === 'no' ? fails(cause) : open(cause)];
 }
 
-/** An undecided speed check's evidence already explains why it is undecided. */
+/** Turns an undecided speed check into a remark on the verdict. Only its evidence is shown, which already says why it is undecided. */
 function remark({ name, evidence }: Check): Cause {
   const says = evidence === '' ? `not judged: ${name}` : evidence;
   return open(`${says.charAt(0).toUpperCase()}${says.slice(1)}.`);

@@ -44,7 +44,7 @@ export function extent(frame: Frame, { from, to }: Stretch, least = 1.5): { x: n
   return { x, width: Math.max(least, frame.x(to) - x) };
 }
 
-/** The approximate width of a text at font size 11. Browsers differ, so a label that barely fits is omitted. */
+/** Estimates the width of a text at font size 11, to decide whether a label fits. Browsers differ, so a label that barely fits is omitted. */
 export function textWidth(text: string): number {
   return text.length * 6.3;
 }

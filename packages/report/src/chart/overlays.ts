@@ -12,7 +12,7 @@ export function gapBands(
 ): readonly Markup[] {
   const { traffic } = report;
   if (traffic === null) return [];
-  // Ignore pauses near the write interval, and short ones that would distract from the longest.
+  // Draw only write pauses of at least four write intervals and a third of the longest pause. Shorter ones would only distract.
   const least = Math.max(4 * traffic.everyMs, (traffic.gaps[0]?.ms ?? 0) / 3);
   return traffic.gaps
     .filter(({ ms }) => ms >= least)

@@ -1,11 +1,11 @@
 import type { Phase, Span } from '../model/timeline.js';
 
-/** The name of a phase on a lane and in tables. */
+/** The label of a phase of a node's replacement, in the timeline chart and in tables. */
 export function phaseWord(phase: Phase): string {
   return phase.replace('-', ' ');
 }
 
-/** The move phase is the longest part of a node's downtime, so its steps are labelled separately. */
+/** Labels for the steps that move a node's volume and address. They make up most of its downtime, so the chart labels each one. */
 const moves: Readonly<Record<string, string>> = {
   'detach-volume': 'detach',
   'move-address': 'address',

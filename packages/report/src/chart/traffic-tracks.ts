@@ -64,7 +64,7 @@ function rect(x: number, width: number, [top, bottom]: readonly [number, number]
 
 function drawLatency(frame: Frame, { series }: TrafficSeen): readonly Markup[] {
   const values = series.flatMap(({ p50, p99 }) => [p50 ?? [], p99 ?? []].flat());
-  // A log scale has no zero, and no network responds faster than 0.1 ms.
+  // The latency axis starts at 0.1 ms or more, because a log scale has no zero and no network responds faster.
   const least = Math.max(
     0.1,
     values.reduce((a, b) => Math.min(a, b), 1000),

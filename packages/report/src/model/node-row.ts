@@ -22,9 +22,12 @@ export interface NodeRow {
   readonly replacedMs: number | null;
   /** How long the node was not a voter; null if the members were not sampled. */
   readonly outMs: number | null;
-  /** The number of terms started during its replacement; null without samples, or if it was not replaced. */
+  /**
+   * The number of election terms that started while this node was replaced; null if the members were not sampled or the node was not
+   * replaced.
+   */
   readonly termIncrements: number | null;
-  /** The number of leader changes during its replacement; null in the same cases as `termIncrements`. */
+  /** The number of leader changes while this node was replaced; null if the members were not sampled or the node was not replaced. */
   readonly leaderChanges: number | null;
 }
 

@@ -7,7 +7,7 @@ export interface PlannedMove {
   /** The reason for the node's position in the replacement order. */
   readonly because: string;
   readonly canary: boolean;
-  /** Present if the plan has waves. */
+  /** The number of the batch of nodes that are replaced together. Omitted if nodes are replaced one at a time. */
   readonly wave?: number;
 }
 

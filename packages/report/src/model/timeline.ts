@@ -18,7 +18,7 @@ const phases = [
 /** A kind of work on a node. */
 export type Phase = (typeof phases)[number];
 
-/** One step's time span on a lane. Its state is `open` if the journal ends during the step. */
+/** One step's time span in a row of the timeline chart. Its state is `open` if the journal ends during the step. */
 export interface Span extends Stretch {
   readonly phase: Phase;
   readonly step: string;

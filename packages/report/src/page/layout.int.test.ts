@@ -54,7 +54,7 @@ test.each(['light', 'dark'] as const)(
     const { page } = await browser.open(html, { ...desktop, scheme });
     const fills = (selector: string): Promise<string[]> =>
       page.locator(selector).evaluateAll((all) => all.map((rect) => getComputedStyle(rect).fill));
-    // The swatch of a write pause is a translucent band with an outline.
+    // Leave the write pause swatch (`.gap`) out of the colour comparison: it is a translucent band that is recognized by its outline.
     const swatches = await fills('.legend rect:not(.gap)');
     const channels = (fill: string): number[] => (fill.match(/\d+/g) ?? []).map(Number);
     const distance = (a: string, b: string): number =>

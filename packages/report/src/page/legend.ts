@@ -6,7 +6,7 @@ import { memberWords } from '../words.js';
 /** The CSS classes of a swatch, and its label. */
 type Item = readonly [classes: string, label: string];
 
-/** Phases that share a colour in the chart's style sheet. A segment's label or tooltip names its phase. */
+/** The legend's entries, each for the replacement phases that share a colour in the chart. A bar's label or tooltip names its exact phase. */
 const stages: readonly (readonly [phases: readonly [Phase, ...Phase[]], label: string])[] = [
   [['boot', 'test'], 'boot and test'],
   [['fence', 'move'], 'fence, move volume and address'],

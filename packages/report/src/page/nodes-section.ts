@@ -53,7 +53,7 @@ function replaced({ replacedMs }: NodeRow): string {
   return replacedMs === null ? 'not replaced' : duration(replacedMs);
 }
 
-/** Replacing the leader takes one election or handover; replacing any other node takes none. */
+/** The number of new election terms expected while a node is replaced: one for the leader, and none for any other node. */
 function plannedTerms({ moves }: RunReport['plan'], node: string): number {
   return moves.some((move) => move.node === node && move.place === 'leader') ? 1 : 0;
 }

@@ -43,7 +43,7 @@ describe('in a browser', () => {
     for (const html of [passed, failed, compared]) {
       const { page, errors, requests } = await browser.open(html);
       await page.locator('h1').waitFor();
-      // The page has no script, and its Content Security Policy would block a script's requests anyway.
+      // The page has no script. Attempt a request anyway, to check that its Content Security Policy blocks it.
       const blocked = await page.evaluate(() =>
         fetch('http://127.0.0.1:9/').then(
           () => 'sent',
@@ -110,7 +110,7 @@ describe('in a browser', () => {
         boxes.slice(index + 1).flatMap((b) => {
           const wide = Math.min(a.at.right, b.at.right) - Math.max(a.at.left, b.at.left);
           const high = Math.min(a.at.bottom, b.at.bottom) - Math.max(a.at.top, b.at.top);
-          // Line boxes are taller than letters, so a small overlap is invisible.
+          // Tolerate a small vertical overlap of two labels, because their line boxes are taller than their letters.
           return wide > 1 && high > 5 ? [`${a.says} / ${b.says}`] : [];
         }),
       );

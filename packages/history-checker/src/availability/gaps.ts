@@ -10,11 +10,11 @@ export interface Silence {
 /** A time without any acknowledged write. */
 export interface Gap extends Silence {
   readonly ms: number;
-  /** The intervals that overlap the gap, longest overlap first. Empty if the caller supplied none for this time. */
+  /** The named activities, such as upgrade steps, that overlap this gap in writes, longest overlap first. Empty if there were none. */
   readonly during: readonly Overlap[];
 }
 
-/** How much of a gap an interval covers. */
+/** How long a named activity, such as an upgrade step, overlapped a gap in writes. */
 export interface Overlap {
   readonly name: string;
   readonly ms: number;

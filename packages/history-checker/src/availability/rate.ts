@@ -9,7 +9,7 @@ export interface Second {
 }
 
 const secondMs = 1000;
-/** One day. A longer window is probably in the wrong unit, and would allocate one row per second. */
+/** The longest accepted measurement window: one day. A longer one is probably in the wrong unit, and would allocate one row per second. */
 export const longestWindowMs: number = 86_400 * secondMs;
 
 /** Counts the writes sent and acknowledged in each second of the window. */
@@ -47,9 +47,9 @@ export interface Thin {
 }
 
 /**
- * Finds the first period with fewer writes than the minimum rate requires. Periods are as long as the allowed gap, in whole seconds: a
- * shorter client pause only lengthens the measured gap, but a longer one could hide an outage. The minimum is prorated for a short last
- * period.
+ * Finds the first period in which the clients sent too few writes for a verdict. Each period is as long as the allowed downtime, in whole
+ * seconds: a shorter client pause only lengthens the measured downtime, but a longer one could hide an outage. The minimum is prorated for
+ * a short last period.
  */
 export function findLowTraffic(
   seconds: readonly Second[],

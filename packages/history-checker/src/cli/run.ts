@@ -15,7 +15,7 @@ export async function run(words: readonly string[], outside: Outside): Promise<v
     }
     // eslint-disable-next-line no-restricted-syntax -- this package depends on nothing of ours
     const message = cause instanceof Error ? cause.message : String(cause);
-    // The message of an unreadable file is already escaped and has one line per problem.
+    // Escape control characters in the message, except for `UnreadableFile`, whose message is already escaped and has one line per problem.
     outside.stderr(`history-checker: ${cause instanceof UnreadableFile ? message : spelled(message)}\n`);
     outside.exit(2);
   }

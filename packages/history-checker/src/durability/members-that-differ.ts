@@ -8,8 +8,8 @@ interface Answer extends Held {
 }
 
 /**
- * Reports members whose values for a key differ when each is read after the workload. A write that timed out may still be applied between
- * those reads, so its value counts only if two members report different values at the same log index.
+ * Reports members that hold different values for a key after the workload. A write that timed out may still be applied while the members
+ * are being read, so its value counts as a difference only if two members disagree at the same log index.
  */
 export function findDivergentMembers(history: KeyHistory, members: FinalReads): Finding[] {
   const { key } = history;

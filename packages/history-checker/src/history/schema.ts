@@ -5,7 +5,7 @@ import type { Operation, Value } from './operation.js';
 export const formatVersion = 1;
 
 const value = z.string().nullable();
-/** Milliseconds. JSON has no infinity, so an unknown end time is omitted. */
+/** A timestamp in milliseconds. JSON has no infinity, so an unknown end time is omitted instead. */
 const instant = z.number();
 const asked = {
   client: z.string().min(1),

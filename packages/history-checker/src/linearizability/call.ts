@@ -10,7 +10,7 @@ export type Effect =
   | { readonly kind: 'set'; readonly value: Value }
   | { readonly kind: 'swap'; readonly expected: Value; readonly value: Value };
 
-/** An operation as modelled by the search: an effect at some instant within an interval. */
+/** An operation as the linearizability search models it: an effect on the key at some instant between `start` and `end`. */
 export interface Call {
   readonly operation: Operation;
   readonly effect: Effect;
@@ -39,7 +39,8 @@ function effectOf(operation: Operation): Effect | undefined {
     case 'compare-and-set': {
       const { expected, value } = operation;
       if (operation.outcome === 'ok' && !operation.returned) return { kind: 'differ', value: expected };
-      // For a compare-and-set with an unknown outcome, a failed comparison is equivalent to never taking effect.
+      // A compare-and-set with an unknown outcome is modelled as a successful one that may never happen, which also covers a failed
+      // comparison.
       return { kind: 'swap', expected, value };
     }
   }

@@ -47,7 +47,8 @@ function describeViolation(history: KeyHistory, calls: readonly Call[], limits: 
       steps: limits.steps * shrinkingShare,
     }).kind;
   const { calls: prefix, culprit } = smallestPrefix(calls, decide);
-  // Shrink before `settle`, so that the evidence that an open operation took effect stays in the counterexample.
+  // Shrink the calls as recorded, before `settle` resolves unknown outcomes, so that the counterexample keeps the evidence that such an
+  // operation took effect.
   const small = shrink(prefix, decide).sort((a, b) => a.start - b.start);
   return {
     key: history.key,

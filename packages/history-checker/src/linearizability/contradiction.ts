@@ -5,7 +5,7 @@ import type { Call } from './call.js';
 export interface Stale {
   readonly seen: Operation;
   readonly value: Value;
-  /** Evidence that a newer value existed before `seen` began: its write, or an operation that observed it. */
+  /** The operation that proves a newer value existed before the stale operation (`seen`) began: that value's write, or a read of it. */
   readonly newer: Operation;
   readonly newerValue: Value;
 }

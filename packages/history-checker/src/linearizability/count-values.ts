@@ -1,7 +1,7 @@
 import type { Value } from '../history/operation.js';
 import { type Call, isOpen, neededBy, writtenBy } from './call.js';
 
-/** Counts how often each value can enter the register: once per writer, plus once for the initial value. */
+/** Counts how often a key can take on each value: once per operation that writes it, plus once for the initial value. */
 export function countWriters(calls: readonly Call[], initial: Value): Map<Value, number> {
   const counts = new Map<Value, number>([[initial, 1]]);
   for (const call of calls) {

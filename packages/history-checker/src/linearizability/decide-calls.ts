@@ -4,10 +4,13 @@ import type { Limits } from './limits.js';
 import { type Found, search } from './search.js';
 import { settle } from './settle.js';
 
-/** Whether the calls of one key can be ordered. */
+/** Decides whether the operations on one key are linearizable. */
 export type Decide = (calls: readonly Call[]) => Found['kind'];
 
-/** Resolves the open calls whose outcome the history implies, then searches for an order. The order refers to the resolved calls. */
+/**
+ * Decides whether one key's operations are linearizable. Unknown outcomes that the history implies are resolved first, and the returned
+ * order refers to the resolved list.
+ */
 export function decideCalls(calls: readonly Call[], initial: Value, limits: Limits): Found {
   return search(settle(calls, initial), initial, limits);
 }

@@ -55,7 +55,10 @@ function swappedTwice({ calls, initial }: Contradiction): Explanation | undefine
   return undefined;
 }
 
-/** A compare-and-set was refused, and without that refusal there would be no contradiction. */
+/**
+ * Explains a minimal counterexample by a compare-and-set in it whose comparison failed: without that failure there would be no
+ * contradiction.
+ */
 function refused({ calls }: Contradiction): Explanation | undefined {
   const call = calls.find(({ effect }) => effect.kind === 'differ');
   return call === undefined ? undefined : { kind: 'refused-though-equal', refused: call.operation };

@@ -5,13 +5,16 @@
 export interface Limits {
   /** The maximum number of search states cached per key; each takes about 100 bytes. */
   readonly configurations: number;
-  /** The maximum number of search steps per key. It bounds histories with many open operations, whose states are expensive. */
+  /**
+   * The maximum number of search steps per key. It bounds the time for histories with many operations of unknown outcome, whose states are
+   * expensive.
+   */
   readonly steps: number;
   /** Polled periodically; `true` stops the search. Callers use it for a deadline, because the search has no clock. */
   readonly expired?: () => boolean;
 }
 
-/** Two million configurations are about 200 MB; a history with unique values needs about one per operation. */
+/** The default search limits. Two million cached states take about 200 MB; a history with unique values needs about one per operation. */
 export const defaultLimits: Limits = { configurations: 2_000_000, steps: 200_000_000 };
 
 /** Which limit was reached. */

@@ -3,8 +3,8 @@ import { type Call, type Effect, isOpen, neededBy } from './call.js';
 import { countObservers, countWriters } from './count-values.js';
 
 /**
- * The register of one key during the search: its current value and the calls that still have to observe it. It prunes steps that cannot be
- * part of any valid order earlier than the timeline alone would.
+ * The state of one key during the linearizability search: its current value, and the operations that still have to observe each value. It
+ * rules out impossible orders earlier than timestamps alone would.
  */
 export class Register {
   #value: Value;
@@ -37,8 +37,8 @@ export class Register {
   }
 
   /**
-   * Whether the call may change the register now. A value that is written only once must not be overwritten until all calls that observed
-   * it are placed. This rule makes histories with unique values cheap to check.
+   * Whether this operation may change the key's value next. A value that is written only once must not be overwritten until every operation
+   * that observed it is in the order. This rule makes histories with unique values cheap to check.
    */
   admits(call: Call): boolean {
     const { effect } = call;

@@ -48,7 +48,7 @@ describe('the search agrees with trying every order', () => {
       }),
       { numRuns: 1500, seed: 1 },
     );
-    // The comparison is only meaningful if the generator produces both verdicts.
+    // The comparison with the brute-force checker is only meaningful if many generated histories are linearizable and many are not.
     expect(verdicts.linearizable).toBeGreaterThan(150);
     expect(verdicts.violation).toBeGreaterThan(150);
   });

@@ -4,7 +4,10 @@ import { Budget, type Exhausted, type Limits } from './limits.js';
 import { Register } from './register.js';
 import { head, Timeline } from './timeline.js';
 
-/** The result of a search. `order` lists call indices; open calls that are not listed never took effect. */
+/**
+ * The result of the search for a valid order. `order` lists operations by index; those of unknown outcome that are not listed never took
+ * effect.
+ */
 export type Found =
   | { readonly kind: 'order'; readonly order: readonly number[] }
   | { readonly kind: 'none' }
@@ -23,7 +26,7 @@ interface Placed {
   readonly call: number;
   /** The register's value before this call. */
   readonly before: Value;
-  /** True for a read that was placed greedily. Backtracking over it alone would reach no new state. */
+  /** True for a read that was added to the order as soon as it matched the value. Undoing only that read would reach no new state. */
   readonly forced: boolean;
 }
 
@@ -34,7 +37,10 @@ class Search {
   readonly #budget: Budget;
   readonly #tried = new Set<string>();
   readonly #placed: Placed[] = [];
-  /** The number of completed calls not yet placed. At zero the search succeeds, because open calls may be omitted. */
+  /**
+   * The number of completed operations that are not in the order yet. At zero the search succeeds, because those of unknown outcome may be
+   * left out.
+   */
   #missing: number;
 
   constructor(calls: readonly Call[], initial: Value, limits: Limits) {
@@ -53,7 +59,7 @@ class Search {
       if (exhausted !== undefined) return { kind: 'undecided', exhausted };
       const index = this.#timeline.startsAt(entry);
       if (index === undefined) {
-        // The search reached the end of a call that it could not place, so it must backtrack.
+        // This entry is the end of an operation that could not be added to the order, so the search must backtrack.
         const back = this.#takeBack();
         if (back === undefined) return { kind: 'none' };
         entry = this.#timeline.after(this.#timeline.startOf(back));
@@ -96,7 +102,7 @@ class Search {
         continue;
       }
       this.#place(index, true);
-      // `next` may have been the call's own end entry, which was just removed.
+      // Look up the next entry only now, because the one that followed may have been this read's own end entry, which was just removed.
       entry = this.#timeline.after(entry);
     }
   }
@@ -123,8 +129,9 @@ class Search {
   }
 
   /**
-   * Returns a key that identifies the search state exactly: the register's value and the calls that start before the first end entry in the
-   * list. No later call can have been placed. The key is text, not a hash, because a collision would report a valid history as a violation.
+   * A cache key that identifies the search state exactly: the current value, and the remaining operations that start before the earliest
+   * remaining end. No later operation can be in the order yet. It is text, not a hash, because a collision would report a valid history as
+   * a violation.
    */
   #configuration(): string {
     let entry = this.#timeline.after(head);

@@ -13,7 +13,7 @@ import { countWriters } from './count-values.js';
 export function settle(calls: readonly Call[], initial: Value): Call[] {
   let settled = [...calls];
   if (!settled.some(isOpen)) return settled;
-  // Each round closes or drops at least one open call, so there are at most as many rounds as calls.
+  // The loop terminates: every round but the last resolves or drops at least one operation of unknown outcome.
   for (;;) {
     const next = dropUnobservedWrites(closeObservedWrites(settled, initial));
     if (next.length === settled.length && next.every((call, index) => call === settled[index])) return next;
@@ -33,7 +33,8 @@ function closeObservedWrites(calls: readonly Call[], initial: Value): Call[] {
     const value = writtenBy(call);
     if (value === undefined || !isOpen(call) || writers.get(value) !== 1) return call;
     const end = seenAt.get(value);
-    // Clamp the end to the start. If the value was observed before its write began, the search then finds that no valid order exists.
+    // The write must have ended when its value was first observed, but not before its own start. If the value was observed earlier, the
+    // search finds that no valid order exists.
     return end === undefined ? call : { ...call, end: Math.max(call.start, end) };
   });
 }

@@ -21,7 +21,7 @@ export function shrink(calls: readonly Call[], decide: Decide): Call[] {
         } else from += size;
       }
     }
-    // A later removal may enable one that failed earlier, so repeat the pass if few calls remain.
+    // Removing one operation may make another removable, so repeat the pass, but only if few operations remain.
     again &&= rest.length <= smallEnoughToRepeat;
   }
   return rest;

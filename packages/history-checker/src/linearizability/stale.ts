@@ -5,7 +5,7 @@ import type { Contradiction, Explanation, Stale } from './contradiction.js';
 /** Finds a read of a value that an acknowledged write had replaced before the read began. */
 export function findStaleRead(contradiction: Contradiction): Explanation | undefined {
   const { calls } = contradiction;
-  // `settle` gives some open writes an end time too, but they were never acknowledged, so they are excluded.
+  // Keep only acknowledged writes. A write of unknown outcome may have an inferred end time, which differs from the recorded one.
   const changes = calls.filter((call) => call.end === call.operation.end && writtenBy(call) !== undefined);
   return firstStale(contradiction, changes, (change) => {
     const value = writtenBy(change);

@@ -62,7 +62,7 @@ const plants: Readonly<Record<PlantName, Plant>> = {
     corruptRead(site, (read, writes) => writes.find(({ start }) => start > read.end)?.value),
   'lost-write': (site) => append(site, [write('x', 1), write('y', 3), look('x', 5)]),
   'swapped-twice': (site) => append(site, [write('x', 1), swap('x', 'y', 3), swap('x', 'z', 3.5)]),
-  // A write with an unknown outcome could take effect in between and make the refusal correct.
+  // Not injected if an operation on the key has an unknown outcome: it could take effect in between and make the failed comparison correct.
   'refused-though-equal': (site) =>
     site.history.operations.some(({ outcome, key }) => outcome === 'unknown' && key === site.key)
       ? undefined

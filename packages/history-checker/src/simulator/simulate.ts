@@ -87,7 +87,7 @@ interface Moment {
   readonly current: Value;
   readonly value: string;
   readonly expected: Value;
-  /** Decides the kind of the operation. */
+  /** A random number that selects whether the operation is a read, a write or a compare-and-set. */
   readonly choice: number;
 }
 

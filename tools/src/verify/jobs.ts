@@ -1,4 +1,4 @@
-import { locksOf } from './locks.js';
+import { exclusive, locksOf } from './locks.js';
 import type { Queued } from './queue.js';
 import { projectOf, type Tier } from './tiers.js';
 
@@ -66,8 +66,9 @@ export function fileJob(file: string, tier: Exclude<Tier, 'unit'>): Job {
   const built = [types.name, bundle.name];
   switch (tier) {
     case 'rehearsal':
-      // The rehearsal runs from the sources, so it can start building its images without waiting for the compiler.
-      return { ...job, stage: 'rehearsal' };
+      // The rehearsal runs alone. If other jobs use all cores, Consul misses heartbeats and keeps electing leaders, so the upgrade waits
+      // for a healthy cluster until the test times out. It runs from the sources, so it need not wait for the compiler.
+      return { ...job, stage: 'rehearsal', locks: [exclusive] };
     case 'integration':
       return { ...job, stage: 'integration tests', after: built };
     case 'machines':

@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import type { Job } from './jobs.js';
 import { sharedResources } from './locks.js';
 import { planQueues, type Request, startFirst } from './plan.js';
+import { runQueue } from './queue.js';
 import { isUnder, machineParts, soakParts, tierOf, withoutMachines } from './tiers.js';
 import { listTestFiles } from './workspace.js';
 
@@ -62,6 +63,18 @@ test('npm test has the unit tests, one rehearsal and the static checks, and mach
   expect(jobs.map(({ name }) => name)).toEqual(expect.arrayContaining(['formatting', 'lint', 'types']));
   const core = filesOf(jobsOf('machines', { parts: ['core'] }));
   expect(filesOf(jobsOf('check', { parts: ['core'] }))).toEqual([...filesOf(jobs), ...core].toSorted());
+});
+
+test('no job competes with the rehearsal for the CPU', async () => {
+  const running = new Set<string>();
+  const withRehearsal = new Set<string>();
+  await runQueue(jobsOf('check'), 4, async ({ stage }) => {
+    running.add(stage);
+    if (running.has('rehearsal')) for (const other of running) withRehearsal.add(other);
+    await new Promise((done) => void setImmediate(done));
+    running.delete(stage);
+  });
+  expect([...withRehearsal]).toEqual(['rehearsal']);
 });
 
 test('a change limits the tests to the affected projects, plus the unit tests that read all projects', () => {

@@ -17,7 +17,7 @@ export interface SiteOptions {
   readonly packages: readonly PublicPackage[];
 }
 
-/** The start page, test data and changelogs are not in the menu. */
+/** Markdown files that get no entry in the manual's menu: the root README, which is the start page, test data and changelogs. */
 const excluded = /^README\.md$|(^|\/)(testdata\/|CHANGELOG\.md$)/;
 
 /** Builds the manual and the API reference with TypeDoc. Throws if a link in a page or a comment is broken. */
@@ -31,7 +31,7 @@ export async function buildSite({ root, site, files, packages }: SiteOptions): P
     tsconfig: join(root, 'packages/site/tsconfig.api.json'),
     displayBasePath: root,
     alwaysCreateEntryPointModule: true,
-    // `tsc --build` checks the types.
+    // TypeDoc need not check the types, because `tsc --build` already does.
     skipErrorChecking: true,
     excludePrivate: true,
     excludeInternal: true,
@@ -39,7 +39,7 @@ export async function buildSite({ root, site, files, packages }: SiteOptions): P
     hideGenerator: true,
     searchInDocuments: true,
     highlightLanguages: ['bash', 'hcl', 'javascript', 'json', 'python', 'sql', 'typescript', 'yaml'],
-    // Each page has its own title.
+    // TypeDoc adds no heading, because each Markdown page starts with its own.
     headings: { readme: false, document: false },
     navigation: { includeGroups: true, includeFolders: false },
     groupOrder: [...sections.map(([title]) => title), '*'],
@@ -67,7 +67,10 @@ export async function repositoryFiles(root: string): Promise<readonly string[]> 
   return (await list('--cached', '--others', '--exclude-standard')).filter((path) => !deleted.has(path));
 }
 
-/** TypeDoc names a page after its file unless it has front matter, which GitHub would display. */
+/**
+ * Names each manual page after its first heading. TypeDoc would use the file name, unless the page had front matter, which GitHub would
+ * display.
+ */
 function namePages(project: ProjectReflection, root: string): void {
   for (const page of project.documents ?? []) {
     const path = project.files.getReflectionPath(page) ?? '';

@@ -11,7 +11,7 @@ const root = join(import.meta.dirname, '../../..');
 const folder = await mkdtemp(join(tmpdir(), 'moult-site-'));
 const site = join(folder, 'site');
 const files = await repositoryFiles(root);
-// One small package, because the API pages take most of the time.
+// Build the API pages of only one small package, because they take most of the test's time.
 const packages = (await publicPackages(root, files)).filter(({ name }) => name === '@moult/history-checker');
 
 afterAll(() => rm(folder, { recursive: true }));

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Machine } from './probe.js';
 
-/** A successful check is cached for a day: long enough to spare most runs the wait, and short enough to notice a change. */
+/** How long the success of a slow prerequisite check is cached. A day spares most runs the wait, and is short enough to notice a change. */
 const cacheMs = 24 * 3600 * 1000;
 
 /** The checks that are cached between runs, because they take seconds. */

@@ -36,7 +36,8 @@ describe('on a host with all prerequisites', () => {
     expect(again.stderr).not.toContain('installing');
   });
 
-  // A second run usually takes 1.5 s, about 4.5 times a bare start of its runtime. Starting moto would double that.
+  // A second run of the bootstrap script usually takes 1.5 s, about 4.5 times as long as its runtime needs just to start. If it also
+  // started moto, the AWS emulator, that would double.
   test('a second run costs less than seven bare starts of its runtime, its children included', async () => {
     await bootstrap({});
     const ratios: number[] = [];

@@ -57,7 +57,7 @@ describe('without an engine', () => {
       reason: 'no Docker Engine is running.',
       next: 'sudo env PATH="$PATH" npm run bootstrap',
     });
-    // An installation from a package or a git URL has no npm scripts.
+    // When Moult is installed from a package or a git URL there are no npm scripts, so the hint must name the `moult` command instead.
     expect(await probeDocker(machine({ isRoot: false, env: { MOULT_COMMAND: 'npx moult' } }))).toMatchObject({
       next: 'sudo env PATH="$PATH" npx moult rehearse',
     });

@@ -20,7 +20,10 @@ const root = resolve(import.meta.dirname, '../../..');
 /** Distinguishes a repository checkout from an installed package, which has no lock file. */
 const isCheckout = existsSync(join(root, 'package-lock.json'));
 
-/** The folder for bootstrap's own files and detected settings. In an installed package it is where rehearsals look for them. */
+/**
+ * `MOULT_HOME` overrides the folder for bootstrap's files and detected settings. It applies only to an installed package, whose rehearsals
+ * read them from there.
+ */
 const givenHome = process.env['MOULT_HOME']?.trim() ?? '';
 const home = isCheckout ? join(root, '.moult') : resolve(givenHome === '' ? '.moult' : givenHome);
 const foundFile = isCheckout ? join(root, '.env.local') : join(home, 'found.env');

@@ -95,7 +95,7 @@ async function downloadPackage(
     stdin: 'ignore',
     timeout: downloadMs,
   });
-  // The layout of the cache depends on the version of micromamba.
+  // Search the cache recursively for the archive, because the cache's layout depends on the version of micromamba.
   const name = `${idOf(pinned)}.conda`;
   const archive = (await readdir(cache, { recursive: true })).find((path) => basename(path) === name);
   if (archive === undefined) throw new Error(`micromamba did not download ${name}`);

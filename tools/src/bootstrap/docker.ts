@@ -53,7 +53,7 @@ function usable({ version, rootless }: Engine, socket: string): Probe {
 async function start(machine: Machine, dockerd: string | undefined): Promise<Found> {
   if (dockerd === undefined) await installEngine(machine);
   const socket = machine.dockerSocket;
-  // Installing the package may have started the engine already, where an init system runs.
+  // If systemd is running, start Docker through it, because installing the package may already have started that unit.
   if (existsSync('/run/systemd/system')) await execa('systemctl', ['start', 'docker']);
   else if ((await queryEngine(socket)).kind !== 'engine')
     return found(await spawnEngine(machine, socket), socket);

@@ -20,7 +20,8 @@ export async function probeMoto(machine: Machine): Promise<Probe> {
   if (await succeeds(machine, 'docker', ['image', 'inspect', motoImage])) return found(`image ${motoImage}`);
   const server = await onPath(machine, 'moto_server');
   if (server !== undefined) {
-    // Even `--help` loads all of moto, which would take most of bootstrap's time.
+    // Skip test-running `moto_server` if that succeeded recently. Even `--help` loads all of moto, which would take most of bootstrap's
+    // time.
     if (await succeededRecently(machine, 'moto', server)) return found(server);
     if (await succeeds(machine, server, ['--help']))
       return { ...found(server), files: answered(machine, 'moto', server) };
@@ -41,7 +42,8 @@ async function installable(machine: Machine): Promise<Probe> {
     const reason = `the local cloud's AWS emulator is not installed: there is no image ${motoImage} and no moto_server on the PATH.`;
     return { kind: 'missing', name, reason, next: `docker pull ${motoImage}` };
   }
-  // Debian's version is unknown until the package lists are updated, which a probe may not do.
+  // Without apt's package lists, Debian's moto version is unknown, and this check must not change the host by fetching them. The choice
+  // between package and image is left to the installation.
   if (mayInstall && !(await hasPackageLists(machine))) {
     const what = `Debian's ${pythonModule}, or image ${motoImage} if that is too old`;
     return { kind: 'installable', name, what, install: () => installEither(machine) };

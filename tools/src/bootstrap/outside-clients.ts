@@ -2,7 +2,10 @@ import { execa } from 'execa';
 import { onPath } from './on-path.js';
 import type { Machine, Probe } from './probe.js';
 
-/** The consequence of a missing client. The AWS SDK for JavaScript is a dependency, so it is always tested. */
+/**
+ * The message about what is lost if the AWS CLI or boto3 is not installed. The AWS SDK for JavaScript is a dependency, so it is always
+ * tested.
+ */
 const without = 'the local cloud is not tested with this client.';
 
 /** Finds the AWS CLI, but never installs it. A test exercises the local cloud with every AWS client that the host has. */

@@ -1,6 +1,6 @@
 /**
- * The result of checking one prerequisite. Probing changes nothing: `installable` only carries an action, which runs once no prerequisite
- * is missing.
+ * The result of checking one prerequisite. The check itself changes nothing: an `installable` result carries an installation function,
+ * which runs only if no other prerequisite is `missing`.
  */
 export type Probe =
   | Found
@@ -53,7 +53,7 @@ export interface Machine {
   readonly arch: string;
   /** The folder for bootstrap's own files (inside the checkout, and ignored by git). */
   readonly stateDir: string;
-  /** The folder below which system-wide provider mirrors are searched: `/`. */
+  /** The root folder below which system-wide Terraform provider mirrors are searched. It is `/` except in tests. */
   readonly systemRoot: string;
   /** Docker's socket, unless `DOCKER_HOST` overrides it. */
   readonly dockerSocket: string;

@@ -35,7 +35,7 @@ export async function probeProvider(machine: Machine): Promise<Probe> {
   if (!machine.offline && (await succeededRecently(machine, 'registry', registry))) return onFirstUse;
   if (!machine.offline && (await isReachable(machine, `https://${registry}/.well-known/terraform.json`)))
     return { ...onFirstUse, files: answered(machine, 'registry', registry) };
-  // conda-forge's mirror is of no use to OpenTofu.
+  // Offer the provider from conda-forge only for Terraform, because OpenTofu ignores mirrors of Terraform's registry.
   const micromamba = maker === 'Terraform' ? await findMicromamba(machine) : undefined;
   if (micromamba !== undefined) {
     const what = `${version} from conda-forge`;

@@ -4,8 +4,9 @@ import type { Found, Machine, Probe } from './probe.js';
 const name = 'inotify limit';
 
 /**
- * An inotify limit for eighty local instances. Each runs systemd, which uses about six of root's inotify instances. Four concurrent test
- * suites run about fifteen, and the default of 128 supports about twenty; a further one exits at boot without a reason.
+ * The `max_user_instances` limit of inotify that supports eighty local cloud instances; each runs systemd, which uses about six inotify
+ * instances. Four concurrent test suites run about fifteen cloud instances. The default of 128 supports about twenty, and any further one
+ * exits at boot without an error message.
  */
 const enough = 512;
 

@@ -8,7 +8,7 @@ const name = 'system tools';
 
 const keyring = 'debian-archive-keyring.gpg';
 
-/** A command or the keyring file, and its Debian package. */
+/** A command or keyring file that the local cloud needs, and the Debian package that provides it. */
 interface Tool {
   readonly is: string;
   readonly debianPackage: string;
@@ -22,7 +22,7 @@ const tools: readonly Tool[] = [
   { is: 'mkfs.ext4', debianPackage: 'e2fsprogs' },
   { is: 'nsenter', debianPackage: 'util-linux' },
   { is: 'mmdebstrap', debianPackage: 'mmdebstrap' },
-  // mmdebstrap only recommends these two, and without them apt on Ubuntu cannot verify Debian's archive.
+  // mmdebstrap's package only recommends gpg and Debian's keyring, but without them apt on Ubuntu cannot verify Debian's archive.
   { is: 'gpg', debianPackage: 'gpg' },
   { is: keyring, debianPackage: 'debian-archive-keyring' },
 ];
@@ -51,7 +51,7 @@ export async function probeSystemTools(machine: Machine): Promise<Probe> {
 }
 
 async function absentTools(machine: Machine): Promise<Tool[]> {
-  // Debian keeps some of these in sbin, which is not on an ordinary user's PATH.
+  // Also search the sbin folders: Debian installs some of the required tools there, and they are not on an ordinary user's PATH.
   const path = `${machine.env['PATH'] ?? ''}:/usr/sbin:/sbin`;
   const wide = { ...machine, env: { ...machine.env, PATH: path } };
   const there = await Promise.all(

@@ -28,7 +28,7 @@ test('every command starts from the bundle alone, and an unknown one is refused'
   expect((await type('infra-v9')).exitCode).toBe(1);
 });
 
-// `image.js` stands in for newer Node.js versions, which load TypeScript natively.
+// The `image.js` case simulates newer Node.js versions, which load an `image.ts` natively instead of through a loader.
 test.each(['image.ts', 'image.js'])(
   'a user’s %s finds the image builder without any other package',
   async (name) => {
@@ -55,7 +55,7 @@ export const image = { ...consul, tests: [...consul.tests, { script: 'missing.sh
   const env = { AWS_ENDPOINT_URL: 'http://127.0.0.1:9', AWS_REGION: 'us-east-1' };
   const args = [join(folder, 'one/main.js'), 'image', 'build', own];
   const { stderr } = await execa(process.execPath, args, { cwd: folder, env, reject: false });
-  // The missing test script is read after all files of the recipe, so this error shows that those were found.
+  // The build reads the deliberately missing test script last, so this error proves that the bundle contains all of the recipe's own files.
   expect(stderr).toContain('missing.sh cannot be read');
 });
 
@@ -63,7 +63,8 @@ const images = ['consul', 'etcd', 'postgres'].flatMap((service) =>
   ['v1', 'v2', 'v3'].map((version) => `${service}/${version}`),
 );
 
-// If the definitions differed, an image built in a checkout would be built again, and a cluster would have two images with one name.
+// If the bundled definition differed from the checkout's, the bundle would rebuild an existing image, and a cluster would have two images
+// with one name.
 test.each(images)('the definition of image %s is the same in the bundle', async (image) => {
   const [here, there] = await Promise.all(
     [root, join(folder, 'one')].map((place) => loadDefinition(join(place, 'images', image))),

@@ -14,7 +14,7 @@ export interface BundleRequest {
   readonly programs: Readonly<Record<string, string>>;
   /** Patterns of data files, which are copied unchanged. */
   readonly files: readonly string[];
-  /** Packages whose manifest is read for their name and version. */
+  /** The packages whose package.json the bundled programs read at run time, for their name and version. */
   readonly manifests: readonly string[];
 }
 

@@ -16,7 +16,7 @@ let kept: string;
 const folders: string[] = [];
 
 beforeAll(async () => {
-  // The first rehearsal builds the images, and the second reuses them.
+  // A folder that both tests share, so that the second rehearsal reuses the images that the first one built.
   kept = await emptyFolder();
 });
 
@@ -44,7 +44,7 @@ async function rehearsedWith(spec: string): Promise<void> {
   });
   expect(outcomeSchema.parse(JSON.parse(ran.stdout)).verdict.kind, ran.stderr).toBe('passed');
   expect(ran.exitCode).toBe(0);
-  // Moult's files are in MOULT_HOME, so this folder has only the installation.
+  // The working folder must contain only npm's files, because Moult writes its own to MOULT_HOME.
   expect((await readdir(cwd)).sort()).toEqual(['node_modules', 'package-lock.json', 'package.json']);
 }
 

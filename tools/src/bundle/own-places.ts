@@ -15,7 +15,8 @@ export function preserveSourcePaths(root: string): Plugin {
         if (own.startsWith('..') || own.includes('node_modules/')) return undefined;
         return { contents: rewriteImportMeta(await readFile(path, 'utf8'), own), loader: 'ts' };
       });
-      // jiti loads its compiler through `createRequire`, which esbuild cannot follow.
+      // Patch jiti, the TypeScript loader, so that its compiler is bundled. It loads that compiler through `createRequire`, which esbuild
+      // cannot follow.
       build.onLoad({ filter: /[\\/]jiti[\\/]lib[\\/]jiti\.mjs$/ }, async ({ path }) => {
         const text = await readFile(path, 'utf8');
         const bundled = text.replace(
@@ -41,7 +42,7 @@ export function bundleHeader(up: string): string {
   return [
     "import { createRequire as moultRequire } from 'node:module';",
     "import { fileURLToPath as moultToPath } from 'node:url';",
-    // CommonJS packages need these globals.
+    // Define `require` and the other CommonJS globals, which bundled CommonJS packages need but ES modules lack.
     'const require = moultRequire(import.meta.url);',
     'const __filename = moultToPath(import.meta.url);',
     'const __dirname = import.meta.dirname;',

@@ -38,7 +38,8 @@ const watched = [...sources, ...manifests, 'node_modules/.package-lock.json'];
 const inputs: Record<string, number> = {};
 for (const path of watched) {
   const { mtimeMs } = await stat(join(root, path));
-  // A file that changed during the build may be bundled in its old state; 0 forces the next build.
+  // Record a modification time of 0 for a file that changed during the build. It may have been bundled in its old state, and 0 forces a
+  // rebuild.
   inputs[path] = mtimeMs < startedAt ? mtimeMs : 0;
 }
 await writeFile(

@@ -80,7 +80,7 @@ interface TextFile {
   readonly text: string;
 }
 
-/** The catalogue that the manifests among `files` declare. Throws an Error that names an invalid manifest. */
+/** Collects the services and releases that the package.json files among `files` declare. Throws an Error that names an invalid one. */
 export function catalogueOf(files: readonly TextFile[]): Catalogue {
   const projects = files
     .filter(({ path }) => /^(e2e|(images|infra|packages)\/[^/]+)\/package\.json$/.test(path))

@@ -20,13 +20,16 @@ const kept = '--dpkgopt=path-include=/usr/share/doc/*/copyright';
 
 const path = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
-/** A reproducible installation: it deletes files that vary between builds, and gives the rest a fixed date. */
+/**
+ * The shell commands that install the base image's packages reproducibly: they delete files that vary between builds, and give the rest a
+ * fixed date.
+ */
 const install = [
   'touch /begun',
   'apt-get update',
   `apt-get install -y --no-install-recommends ${packages.join(' ')}`,
   'rm -rf /var/lib/apt/lists/* /var/cache/apt/* /var/cache/ldconfig/* /var/log/*',
-  // Only these folders are changed, because the other top-level folders contain Docker's mounts.
+  // Reset file dates only in these folders, because the other top-level folders contain Docker's mounts.
   'find /etc /opt /root /run /tmp /usr /var -xdev -newer /begun -exec touch --no-dereference --date=@0 {} +',
   'rm /begun',
 ].join(' && ');
@@ -76,7 +79,7 @@ async function fromPackages(tag: string): Promise<void> {
   const options = ['--quiet', '--variant=minbase', `--include=${packages.join(',')}`, ...left, kept];
   const child = spawn('mmdebstrap', [...options, suite, '-'], {
     stdio: ['ignore', 'pipe', 'inherit'],
-    // mmdebstrap uses this as every file's date.
+    // mmdebstrap uses SOURCE_DATE_EPOCH as every file's date, which makes the image reproducible.
     env: { ...process.env, SOURCE_DATE_EPOCH: '0' },
   });
   const ended = once(child, 'exit') as Promise<[number | null]>;

@@ -92,7 +92,7 @@ async function toolsImage(
     MOULT_TF_CLI_CONFIG_FILE: '/opt/moult/terraform/terraform.rc',
     // The folder into which `infra/run` puts the previous release.
     MOULT_RELEASES: '/opt/moult/previous',
-    // The prefix of printed commands, unless the script passes the path by which it was called.
+    // The command name that Moult prints in its hints. The `infra/run` script overrides it with the path by which it was called.
     MOULT_COMMAND: 'infra/run',
     NODE_NO_WARNINGS: '1',
   };

@@ -62,7 +62,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-/** Builds the same image with another umask and other file dates. */
+/** Builds the test's container image from files with the given umask and modification time. */
 async function built(name: string, umask: number, seconds: number): Promise<void> {
   const files = await mkdtemp(join(folder, 'files-'));
   const moult = join(files, 'opt/moult');

@@ -11,7 +11,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true }));
 
-/** Writes the same two files with another umask and other dates. */
+/** Writes the test's two files with the given umask and modification time. */
 async function written(name: string, umask: number, seconds: number, program = 0o777): Promise<string> {
   const place = join(folder, name);
   await mkdir(join(place, 'opt'), { recursive: true });

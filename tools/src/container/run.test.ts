@@ -119,7 +119,7 @@ test('the working folder, keys and credentials are mounted at their host paths, 
   expect(lines[lines.indexOf('--user') + 1]).toBe(
     `${String(process.getuid?.())}:${String(process.getgid?.())}`,
   );
-  // The test has no terminal.
+  // `infra/run` must not pass `--tty` to Docker, because this test runs it without a terminal.
   expect(lines).not.toContain('--tty');
 });
 
@@ -148,7 +148,8 @@ test('the image builder uses the same download cache as without a container', as
   expect(lines).toContain(`XDG_CACHE_HOME=${cache}`);
 });
 
-// `script` provides a terminal, but a redirected stream is not one.
+// These cases run `infra/run` in a pseudo-terminal from `script`, with and without a redirected stream, which no longer counts as a
+// terminal.
 test.each([
   ['', { own: ['--interactive', '--tty'] }],
   [' >out', { lent: '02' }],

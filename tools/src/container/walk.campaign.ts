@@ -97,7 +97,7 @@ test('two container images suffice to test, create, upgrade and destroy a cluste
   await succeeded(`v1 image build consul/v1 --subnet ${subnet}`, 'v1 test-create', 'v1 create');
   const volumes = await lab.volumes('prod');
 
-  // The guide's `docker run` line, pointed at the local cloud.
+  // Take the `docker run` line from the documentation, and pass it the local cloud's endpoint.
   const status = (await documentedLine('status')).replace(' infra:v1', ' -e AWS_ENDPOINT_URL infra:v1');
   const options = { cwd: folder, uid, gid, env: environment(), extendEnv: false, reject: false } as const;
   const shown = await execa('script', ['-qec', status, '/dev/null'], options);
@@ -117,7 +117,7 @@ test('two container images suffice to test, create, upgrade and destroy a cluste
 
   await succeeded('v2 destroy --yes --delete-data');
   await expect.poll(() => lab.census('prod'), { timeout: 20_000 }).toEqual({});
-  // The folder's owner can delete everything that the container wrote.
+  // Check that the unprivileged user who owns the folder can delete everything that the container wrote.
   await execa('rm', ['-r', join(folder, '.moult')], { uid, gid });
 }, 3_600_000);
 

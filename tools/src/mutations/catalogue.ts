@@ -29,7 +29,10 @@ import type { DataInvariant, Mutation } from './mutation.js';
 
 const engineSources = 'packages/rolling-upgrade/src';
 
-/** The engine's rules, in the order of its `docs/invariants.md`. Their paths are relative to the engine's `src`. */
+/**
+ * The mutation tests for the upgrade engine's safety rules, in the order of its `docs/invariants.md`. Their paths are relative to the
+ * engine's `src`.
+ */
 export const engineRules: readonly Mutation[] = [
   ...planRules,
   ...takeDownRules,
@@ -64,7 +67,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...backupInvariants,
 ];
 
-/** Every mutation, with its rule prefixed by `engine: ` or `data/ID: `. */
+/** All mutation tests, with their rule names prefixed by `engine: ` or `data/ID: `. */
 export const allMutations: readonly Mutation[] = [
   ...engineRules.map((mutation): Mutation => ({
     ...mutation,

@@ -15,7 +15,7 @@ export function copyWorkspace(root: string, copy: string): void {
     encoding: 'utf8',
     maxBuffer: Infinity,
   });
-  // Git also lists files whose deletion is not staged yet.
+  // Skip files that no longer exist, because Git also lists those whose deletion is not staged yet.
   const files = listing.split('\0').filter((file) => file !== '' && existsSync(join(root, file)));
   for (const file of files) {
     mkdirSync(dirname(join(copy, file)), { recursive: true });
@@ -29,7 +29,7 @@ export function copyWorkspace(root: string, copy: string): void {
 
 function linkModules(from: string, to: string): void {
   mkdirSync(to, { recursive: true });
-  // Hidden entries are caches, which the copy must not write to.
+  // Do not link the hidden entries of node_modules. They are caches, and the workspace copy would write to the originals.
   for (const name of readdirSync(from).filter((entry) => !entry.startsWith('.'))) {
     if (name === workspaceScope) copyLinks(join(from, name), join(to, name));
     else symlinkSync(join(from, name), join(to, name));

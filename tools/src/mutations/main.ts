@@ -22,7 +22,7 @@ async function main(): Promise<number> {
     return 1;
   }
   const copy = realpathSync(mkdtempSync(join(tmpdir(), 'moult-mutations-')));
-  // Vitest calls process.exit on SIGINT and SIGTERM, which skips `finally` blocks.
+  // Delete the workspace copy in an exit handler, because Vitest calls process.exit on SIGINT and SIGTERM, which skips `finally` blocks.
   process.once('exit', () => rmSync(copy, { recursive: true, force: true }));
   copyWorkspace(join(import.meta.dirname, '../../..'), copy);
   process.chdir(copy);
@@ -42,7 +42,10 @@ async function main(): Promise<number> {
   return killed === mutations.length ? 0 : 1;
 }
 
-/** A mutant runs past a safety check, possibly into a client that its test has not faked. That client must find no credentials. */
+/**
+ * Hides the user's AWS credentials. With a safety check removed, the code may reach an AWS client that its test has not faked, and must not
+ * change a real account.
+ */
 function hideAwsCredentials(copy: string): void {
   for (const name of Object.keys(process.env))
     if (name.startsWith('AWS_')) Reflect.deleteProperty(process.env, name);

@@ -19,9 +19,9 @@ export interface Mutation {
 export interface DataInvariant {
   /** The row's first column. */
   readonly id: string;
-  /** Edits inside the functions that implement the rule. */
+  /** Mutations inside the functions that implement this invariant. */
   readonly rules: readonly Mutation[];
-  /** Edits that leave those functions intact, and skip a call or ignore its result. */
+  /** Mutations in the callers of the functions that implement this invariant: they skip a call or ignore its result. */
   readonly callSites: readonly Mutation[];
 }
 

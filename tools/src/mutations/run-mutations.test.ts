@@ -26,7 +26,7 @@ async function run(results: { baseline: TestRun; mutant: TestRun }, mutations = 
   const copy = mkdtempSync(join(tmpdir(), 'moult-mutations-'));
   onTestFinished(() => rmSync(copy, { recursive: true }));
   writeFileSync(join(copy, 'a.ts'), source);
-  // Like Vite, the fake sees a change only after an invalidation.
+  // Like Vite, the fake test runner caches the source file, and sees a change only after `invalidate`.
   let cached = source;
   const seen: string[] = [];
   const runner = {

@@ -56,7 +56,7 @@ export class TestRunner implements AsyncDisposable {
     this.#vitest.setGlobalTestNamePattern(new RegExp(names.map(escapeRegExp).join('|')));
     const specification = this.#vitest.getRootProject().createSpecification(path);
     const limit = AbortSignal.timeout(runLimitMs);
-    // The first cancellation waits for the current test, and the second one kills the worker.
+    // Cancel twice, because Vitest's first cancellation waits for the current test, and only the second one kills the worker.
     const cancel = (): void => {
       void this.#vitest.cancelCurrentRun('keyboard-input');
       void this.#vitest.cancelCurrentRun('keyboard-input');

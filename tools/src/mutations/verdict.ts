@@ -16,7 +16,10 @@ interface TestFailure {
   readonly message: string;
 }
 
-/** Only `killed` shows that a test protects the rule. `invalid` means that the mutation or its test needs repair. */
+/**
+ * The result of one mutation test. Only `killed` (the test failed once the safety rule was removed) shows that the rule is tested.
+ * `invalid` means that the mutation or its test needs repair.
+ */
 export interface Verdict {
   readonly kind: 'killed' | 'survived' | 'invalid';
   readonly detail: string;
@@ -33,7 +36,7 @@ export function findBaselineProblem(run: TestRun, name: string): string | null {
 
 /** Judges the run of a mutant whose tests pass without the mutation. */
 export function judgeMutant(run: TestRun): Verdict {
-  // Some rules bound a loop, so their tests never finish without them.
+  // A timeout counts as detecting the mutation: some safety rules end a loop, so their tests never finish without them.
   if (run.kind === 'timed-out') return { kind: 'killed', detail: 'the test did not finish' };
   if (run.kind === 'broken') return { kind: 'invalid', detail: run.error };
   // A ReferenceError means that the mutation uses a renamed identifier, which would fail any test.

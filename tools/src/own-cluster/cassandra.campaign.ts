@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { terraformVariables } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
 
-// These tests depend on each other, and run in order.
+// The timeout of each test (ms). The tests in this file depend on each other, and run in order.
 const stepMs = 1_500_000;
 const nodes = ['cassandra-1', 'cassandra-2', 'cassandra-3'] as const;
 
@@ -47,7 +47,8 @@ beforeAll(async () => {
   cleanUp.push(() => lab[Symbol.asyncDispose]());
   team.variables = { ...lab.env('dev'), ...terraformVariables(), MOULT_HOME: '' };
   build = `build --subnet ${await bakerySubnet(lab.clients.ec2)}`;
-  // This host has an address in the cluster's VPC, so the application can run here.
+  // Give the VPC a CIDR block that is free on this host. The host gets an address in it, so the test application can connect to the nodes
+  // directly.
   const cidr = `10.${String(await takeBlock(64, 26))}.0.0/16`;
   await team.write('application.cjs', application);
   await team.write('jvm.options', '-Xmx768m\n');
@@ -83,7 +84,7 @@ async function asAdmin(...statements: string[]): Promise<string> {
   return moult('connect dev -- node application.cjs');
 }
 
-/** Connects over the network, with the credentials of `access issue`. */
+/** Runs CQL statements as the application `shop`, over the network and with the credentials from `access issue`. */
 async function asShop(...statements: string[]) {
   await team.write('statements.cql', statements.join('\n'));
   const host = (await lab.describe()).nodes[0]?.serviceAddress ?? '';
@@ -91,7 +92,7 @@ async function asShop(...statements: string[]) {
   return team.run('env', ...variables, 'SSL_CERTFILE=shop/ca.pem', process.execPath, 'application.cjs');
 }
 
-/** Adds an order, and expects all of them and this version. */
+/** Inserts one more row, and expects that all rows so far are readable and that every node runs this version. */
 async function expectServing(version: string): Promise<void> {
   orders.push(String(orders.length));
   const insert = `INSERT INTO shop.orders (id) VALUES ('${orders.at(-1) ?? ''}')`;
@@ -216,7 +217,7 @@ test('after the last mode, finalize rewrites the files of 4.1', { timeout: stepM
 
 test('revoked credentials are rejected', { timeout: stepMs }, async () => {
   await moult('access dev end shop');
-  // Members cache credentials for 2 s.
+  // Poll for the rejection, because Cassandra caches credentials for 2 s.
   await expect
     .poll(async () => (await asShop('SELECT id FROM shop.orders')).said, { timeout: 30_000 })
     .toContain('AuthenticationError');

@@ -49,7 +49,7 @@ test('an upgrade with a window, hooks, approval and an alarm pauses, rolls back,
     );
   const build = `build --subnet ${await bakerySubnet(lab.clients.ec2)}`;
 
-  // The window is closed and the alarm does not exist, which must not delay a creation.
+  // Configure a maintenance window that is closed and a CloudWatch alarm that does not exist. Neither may delay the cluster's creation.
   await team.write('moult.config.ts', definition('3.5.16', 6 * hour));
   await team.moult(build);
   await team.moult('apply dev --yes');
@@ -58,7 +58,8 @@ test('an upgrade with a window, hooks, approval and an alarm pauses, rolls back,
     await etcdService.members(opened.reach).write(values);
   }
   const [old] = await images();
-  // The next node's instance may be running already, so only those with a data volume count.
+  // Count an instance of the new image as upgraded only once it has a data volume, because the next node's replacement may already be
+  // running.
   const upgraded = async () => {
     const { Reservations = [] } = await lab.clients.ec2Reads.send(new DescribeInstancesCommand({}));
     return Reservations.flatMap(({ Instances = [] }) => Instances).filter(

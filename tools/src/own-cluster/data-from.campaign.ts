@@ -27,7 +27,10 @@ const reports = join(root, '.moult/reports');
 const cluster = 'orders';
 const secret = 'card-4242-of-a-customer';
 
-/** Real data, two keys of which have the names that a rehearsal without `--data-from` writes. */
+/**
+ * The production data in the backup. Two of its keys have names that an ordinary rehearsal writes, to show that `--data-from` does not
+ * overwrite them.
+ */
 const backedUp = new Map(
   ['orders/customer-17', 'rehearsal/traffic/000', 'rehearsal/loaded/0000'].map((key) => [key, secret]),
 );
@@ -75,14 +78,14 @@ async function filesBelow(folder: string): Promise<readonly string[]> {
   return entries.filter((one) => one.isFile()).map((one) => join(one.parentPath, one.name));
 }
 
-/** Runs a script on a machine without SSH, because only the rehearsal has the copy's key. */
+/** Runs a script on a local cloud instance through `docker exec`, because only the rehearsal has the SSH key of the copied cluster. */
 async function onMachine(instance: string, script: string): Promise<string> {
   const { stdout: container } = await execa('docker', ['ps', '--quiet', '--filter', `name=${instance}`]);
   return (await execa('docker', ['exec', '-i', container, 'sh', '-s'], { input: script, reject: false }))
     .stdout;
 }
 
-/** Starts a listener on this host, at its address in a VPC. The result tells whether a machine gets its answer. */
+/** Starts an HTTP server on this host's address in a VPC. The returned `answers` tests whether an instance can reach it. */
 async function listenAt(cidr: string) {
   const server = createServer((_, response) => response.end('outside'));
   await once(server.listen(0, cidr.replace(/0\/\d+$/, '1')), 'listening');
@@ -94,7 +97,7 @@ async function listenAt(cidr: string) {
   };
 }
 
-/** The account's resources, images with their tags, objects with their times, and folders of secrets. */
+/** Lists the account's resources, images with their tags, S3 objects with their times, and SSM parameter folders, to detect any change. */
 async function inventory({ clients: { ec2Reads, s3, ssm }, bucket }: Laboratory): Promise<unknown> {
   const { VpcEndpoints = [] } = await ec2Reads.send(new DescribeVpcEndpointsCommand({}));
   return {
@@ -119,7 +122,10 @@ async function expectNothingLeft(
   }
 }
 
-/** Inspects the first upgraded node of the copy, which lives until the rehearsal ends. */
+/**
+ * Inspects the first upgraded node of the cluster that was restored from production's backup. That cluster exists only until the rehearsal
+ * ends.
+ */
 async function inspectCopy(lab: Laboratory, environment: string): Promise<void> {
   const { ec2, ec2Reads, ssm } = lab.clients;
   const operators = new ClusterSecrets(ssm, { environment, cluster: `${cluster}-access` });
@@ -151,9 +157,9 @@ async function inspectCopy(lab: Laboratory, environment: string): Promise<void> 
   using inCopy = await listenAt(copy.cidr);
   const [original] = await clusterInstances(ec2Reads, { environment: 'prod', cluster });
   expect(await inProd.answers(original?.id ?? '')).toBe('outside');
-  // curl's exit code for a timeout.
+  // The isolated node must reach neither test server. 28 is curl's exit code for a timeout.
   expect(await Promise.all([inProd.answers(node), inCopy.answers(node)])).toEqual(['28', '28']);
-  // The same node reaches the listener with the egress rule of an ordinary cluster.
+  // Positive control: with the egress rule of an ordinary cluster, the isolated node does reach the test's HTTP server.
   const rule = {
     GroupId: copy.securityGroupId,
     IpPermissions: [{ IpProtocol: '-1', IpRanges: [{ CidrIp: '0.0.0.0/0' }] }],
@@ -209,7 +215,7 @@ test('a rehearsal upgrades an isolated copy of the backup while a client writes 
       await sleep(500);
     }
   })();
-  // A failed write is reported where the loop is awaited.
+  // Avoid an unhandled rejection. A failed write is reported later, when the test awaits `writing`.
   writing.catch(() => undefined);
   try {
     await using interrupted = new Rehearsal(team, '--yes');
@@ -240,7 +246,7 @@ test('a rehearsal upgrades an isolated copy of the backup while a client writes 
   await writing;
   expect(written.size).toBeGreaterThan(100);
   await using afterwards = await lab.openForObservation('prod', cluster);
-  // One request for each member: `missing` would open a connection for each of more than a thousand keys.
+  // Read all keys with one prefix query per member. The helper `missing` would open a connection for each of more than a thousand keys.
   for (const node of afterwards.reach.nodes) {
     const member = await etcdMember(afterwards.reach, node);
     const read = (prefix: string) => member.readPrefix(prefix, 'serializable', { deadlineMs: 10_000 });

@@ -13,7 +13,7 @@ import { bakerySubnet, Laboratory } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { firstSteps, TeamFolder } from './team-folder.js';
 
-// These tests depend on each other, and run in order.
+// The timeout of each test (ms). The tests in this file depend on each other, and run in order.
 const stepMs = 900_000;
 const values = new Map([['orders/1', 'paid']]);
 
@@ -64,7 +64,7 @@ test(
   async () => {
     lab = await Laboratory.open(etcdService, 3, [], { imageStore: join(team.path, '.moult/images') });
     cleanUp.push(() => lab[Symbol.asyncDispose]());
-    // The laboratory also sets ENV and MOULT_DATA_VOLUME_GIB, which a definition ignores.
+    // Set MOULT_NODES, which a cluster from `moult.config.ts` must ignore, like the ENV and MOULT_DATA_VOLUME_GIB that `lab.env` sets.
     team.variables = { ...lab.env('dev'), MOULT_HOME: '', MOULT_NODES: '5' };
     build = `build --subnet ${await bakerySubnet(lab.clients.ec2)}`;
     await team.moult('infra-setup create');
@@ -197,7 +197,7 @@ test(
     const said = await team.moult('destroy prod --yes --delete-data');
     expect(snapshots).not.toEqual([]);
     expect(snapshots.filter(({ id }) => !said.includes(`removing snapshot ${id}`))).toEqual([]);
-    // Snapshots are deleted last, and Describe calls are eventually consistent.
+    // Poll, because `destroy` deletes the snapshots last, and EC2's Describe calls are eventually consistent.
     await expect.poll(resources, { timeout: 3_000 }).toEqual([]);
     expect((await lab.objectNames()).filter((name) => /prod\/orders\/(definition|files)/.test(name))).toEqual(
       [],

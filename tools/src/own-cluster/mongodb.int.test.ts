@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { terraformVariables } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
 
-// These tests depend on each other, and run in order.
+// The timeout of each test (ms). The tests in this file depend on each other, and run in order.
 const stepMs = 900_000;
 const [before, after] = ['7.0.34', '8.0.23'];
 
@@ -37,7 +37,8 @@ beforeAll(async () => {
   cleanUp.push(() => lab[Symbol.asyncDispose]());
   team.variables = { ...lab.env('prod'), ...terraformVariables(), MOULT_HOME: '' };
   build = `build --subnet ${await bakerySubnet(lab.clients.ec2)}`;
-  // This host has an address in the cluster's VPC, so the application can run here.
+  // Give the VPC a CIDR block that is free on this host. The host gets an address in it, so the test application can connect to the nodes
+  // directly.
   const cidr = `10.${String(await takeBlock(64, 26))}.0.0/16`;
   await team.write('application.cjs', application);
   await team.write(

@@ -8,7 +8,7 @@ import { TeamFolder } from './team-folder.js';
 
 const inGuide = await commandsOf('replace-a-failed-machine.md');
 
-/** A command of the guide, for this environment and these nodes. */
+/** Checks that the documentation has this command, and returns it with the test's environment and node names substituted. */
 function fromGuide(pattern: string, ...nodes: string[]): string {
   return inGuide(pattern).replace(/etcd-\d( etcd-\d)*/, nodes.join(' '));
 }
@@ -38,7 +38,7 @@ class Cluster {
     for (const [key, value] of values) this.#values.set(key, value);
   }
 
-  /** Every member has every value in its own copy, and nothing is left to do. */
+  /** Expects that every member has every written value in its local data, and that `status` suggests no further step. */
   async expectWhole(): Promise<void> {
     await using opened = await this.lab.openForObservation();
     expect(await asService(this.service).members(opened.reach).missing(this.#values)).toEqual([]);

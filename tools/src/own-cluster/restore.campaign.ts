@@ -24,7 +24,7 @@ async function write({ service, lab }: Place, name: string, environment = 'dev')
   await asService(service).members(opened.reach).write(valuesOf(name));
 }
 
-/** Every member has the first set of values and lacks the second, and the cluster accepts writes. */
+/** Expects that every member has the values named `kept` and lacks those named `lost`, and that the cluster accepts writes. */
 async function expectData(place: Place, [kept, lost]: [string, string], environment = 'dev'): Promise<void> {
   await using opened = await place.lab.openForObservation(environment);
   const members = asService(place.service).members(opened.reach);
@@ -54,7 +54,7 @@ async function startArchiving(place: Place): Promise<void> {
   expect(await archiveModes(place)).toEqual(['on', 'on', 'on']);
 }
 
-/** Unlike `destroy`, this leaves Terraform's state, the journals and the secrets. */
+/** Simulates the loss of all instances and data volumes. Unlike `destroy`, it leaves Terraform's state, the journals and the secrets. */
 async function deleteInstancesAndVolumes({ lab, service }: Place): Promise<void> {
   const volumes = await lab.volumes();
   const instances = await Promise.all([1, 2, 3].map((at) => lab.instanceOf(`${service.name}-${String(at)}`)));
@@ -82,7 +82,8 @@ async function fromCopyOfRun(place: Place): Promise<void> {
   await write(place, 'before-run');
   await team.moult(`replace dev ${service.name}-2 --yes`);
   await write(place, 'after-run');
-  // Snapshot-based services follow the procedure for a cluster beyond repair. The others are restored in place.
+  // If the backup is the service's own snapshot, destroy the cluster first, as for one that is beyond repair. Other services are restored
+  // in place.
   if (service.backup?.method === 'snapshot') await team.moult('destroy dev --yes');
   const listed = await team.moult(fromGuide('backup prod list'));
   const id = [...listed.matchAll(/\d{8}-\d{6}-\w+-2/g)].at(-1)?.[0] ?? 'none';
@@ -129,7 +130,7 @@ test.each(restorable.map((one) => [one.name, one] as const))(
     await afterTotalLoss(place);
     if (service.name === 'postgres') expect(await archiveModes(place)).toEqual(['off', 'off', 'off']);
     await fromCopyOfRun(place);
-    // Every member has restarted since the restore.
+    // WAL archiving must still be off now that every member has restarted since the restore.
     if (service.name === 'postgres') expect(await archiveModes(place)).toEqual(['off', 'off', 'off']);
     await intoOtherEnvironment(place);
 

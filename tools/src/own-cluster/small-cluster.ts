@@ -4,7 +4,7 @@ import { bakerySubnet, type Laboratory, takeBlock } from '@moult/laboratory';
 import { expect } from 'vitest';
 import type { TeamFolder } from './team-folder.js';
 
-/** The Terraform that bootstrap found. */
+/** The environment variables that point Moult to the Terraform binary and configuration that the bootstrap script found. */
 export function terraformVariables(): Record<string, string> {
   const found = Object.entries(process.env).filter(([name]) => /^MOULT_(TERRAFORM|TF_)/.test(name));
   return Object.fromEntries(found.map(([name, value = '']) => [name, value]));
@@ -18,7 +18,7 @@ export async function createSmallCluster(
   others: readonly string[] = [],
 ): Promise<void> {
   team.variables = { ...lab.env('dev'), ...terraformVariables(), MOULT_HOME: '' };
-  // No package repository has Consul's default version.
+  // Use Consul 1.8.7, because no package repository has the version that `init` would choose.
   await team.moult(`init ${name} --name ${name}${name === 'consul' ? ' --service-version 1.8.7' : ''}`);
   const text = await readFile(resolve(team.path, 'moult.config.ts'), 'utf8');
   const environments: Record<string, object> = {};
@@ -37,7 +37,10 @@ export async function createSmallCluster(
   await team.moult('apply dev --yes');
 }
 
-/** Reads a guide. The result checks that the guide has a command, and returns it for the environment `dev`. */
+/**
+ * Reads a guide from docs/guides. The returned function asserts that the guide contains a command, and adapts that command to the
+ * environment `dev`.
+ */
 export async function commandsOf(guide: string): Promise<(command: string) => string> {
   const text = await readFile(resolve(import.meta.dirname, '../../../docs/guides', guide), 'utf8');
   return (command) => {

@@ -16,7 +16,7 @@ export interface Ended {
 /** The repository of a team that has only installed Moult. Commands get none of the checkout's variables. */
 export class TeamFolder implements AsyncDisposable {
   readonly path: string;
-  /** Further variables of every command. */
+  /** Additional environment variables for every command that runs in this folder. */
   variables: Readonly<Record<string, string>> = {};
   readonly #moult: readonly [program: string, ...string[]];
 
@@ -25,7 +25,7 @@ export class TeamFolder implements AsyncDisposable {
     this.#moult = moult ?? [join(path, 'node_modules/.bin/moult')];
   }
 
-  /** An empty folder whose `moult` is the checkout's build of the cluster commands, which saves the installation. */
+  /** Creates an empty project folder that runs `moult` from this checkout's build, which saves installing the package. */
   static async withCheckout(): Promise<TeamFolder> {
     const main = join(root, 'packages/cli/dist/embedded-main.js');
     return new TeamFolder(await mkdtemp(join(tmpdir(), 'moult-team-')), [process.execPath, main]);
@@ -110,7 +110,10 @@ export class TeamFolder implements AsyncDisposable {
   }
 }
 
-/** A team's first steps: `init`, a type check, a file, a service setting and tags, and a rehearsal. */
+/**
+ * Runs a new user's first steps: `init`, a type check, edits to the definition (an extra file, a service setting and tags), and a
+ * rehearsal.
+ */
 export async function firstSteps(team: TeamFolder): Promise<void> {
   await team.moult('init etcd --name orders --service-version 3.5.16');
   expect(await team.typeCheck()).toEqual({ code: 0, said: '' });

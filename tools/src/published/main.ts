@@ -5,7 +5,10 @@ import { publishHere } from './publish-here.js';
 
 const [program = '', ...args] = process.argv.slice(2);
 
-/** Checks one package, because all are published together. Only a 404 counts as unpublished, not an unreachable registry. */
+/**
+ * Whether Moult's packages are missing from npm. It checks one package, because all are published together. Only a 404 counts as
+ * unpublished, not an unreachable registry.
+ */
 async function isUnpublished(): Promise<boolean> {
   const { failed, stderr } = await execa('npm', ['view', '@moult/cli', 'version'], { reject: false });
   return failed && stderr.includes('npm error code E404');
@@ -29,7 +32,7 @@ async function runWithPackages(): Promise<void> {
 }
 
 try {
-  // `--help` needs no packages.
+  // Run the command without a local registry if it only prints help, or if the packages are on npm.
   if (args.includes('--help') || !(await isUnpublished())) await run({});
   else await runWithPackages();
 } catch (error) {

@@ -77,7 +77,7 @@ async function lockOf(folder: string): Promise<Locked> {
   return lockSchema.parse(JSON.parse(text)).packages;
 }
 
-/** Workspaces that no released program loads. The root's packages are development tools. */
+/** The npm workspaces whose dependencies no released program loads. The empty path is the root, which has only development tools. */
 const developmentWorkspaces = ['', 'e2e', 'packages/site', 'tools'];
 
 /** Whether the current lock file has every run-time dependency of the released programs, at the same path and version. Pure. */
@@ -91,7 +91,7 @@ function runtimePackages(locked: Locked): readonly string[] {
   const reached = new Set(
     Object.keys(locked).filter((path) => isWorkspace(path) && !developmentWorkspaces.includes(path)),
   );
-  // Iteration over a Set also visits the entries that are added meanwhile.
+  // This loop finds indirect dependencies too, because iteration over a Set also visits the entries that are added meanwhile.
   for (const path of reached) {
     const { dependencies, optionalDependencies, peerDependencies } = locked[path] ?? {};
     for (const name of Object.keys({ ...dependencies, ...optionalDependencies, ...peerDependencies })) {
@@ -114,7 +114,7 @@ async function linkPackages(released: Locked, root: string, folder: string): Pro
   for (const [path, { link, resolved = '' }] of Object.entries(released)) {
     const isInAnother = path.indexOf('node_modules/') !== path.lastIndexOf('node_modules/');
     const target = link === true ? join(folder, resolved) : join(root, path);
-    // Packages for other platforms are in the lock file, but are not installed.
+    // Skip packages that are not installed, such as those for other platforms, which the lock file lists anyway.
     if (!path.includes('node_modules/') || isInAnother || !existsSync(target)) continue;
     const place = join(folder, path);
     // Another test may be running programs from this checkout, so a correct link stays in place.

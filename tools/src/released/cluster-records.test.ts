@@ -22,7 +22,7 @@ import { storedClients, storedObjects } from './stored.js';
 const bucket = 'state';
 const prefixes = { '': 'moult/dev/consul/', 'adopted-': 'moult/_adopted/kv/' } as const;
 
-/** b7c8857 could not adopt clusters. */
+/** The released commits that have the `adopt` command, which is all but b7c8857. */
 const adoptingCommits = releasedCommits.filter((commit) => commit !== 'b7c8857');
 
 /** Opens the stored records of a cluster whose upgrade was killed while its first node was down. */

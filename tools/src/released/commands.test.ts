@@ -10,7 +10,7 @@ describe('released commands accept the same flags and variables, with the same d
   let today: Commands;
   beforeAll(async () => {
     today = await readCommands(root);
-    // This test loads every program, possibly on a busy host.
+    // The timeout is long because this setup loads every command-line program, possibly on a busy host.
   }, 300_000);
 
   test.each(releasedCommits)('%s', (commit) => {

@@ -57,7 +57,7 @@ function brokenOption(released: CommandOption, today: CommandOption | undefined)
     ...(released.default === undefined || before === now
       ? []
       : [`is ${String(now)} by default, not ${String(before)}`]),
-    // Without a list of choices, every value is accepted.
+    // Report removed values only if the option still has a list of choices. Without one, it accepts every value.
     ...(today.choices === undefined ? [] : gone('takes', released.choices, today.choices)),
     ...gone('reads', released.variables, today.variables),
   ];

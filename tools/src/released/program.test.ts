@@ -8,7 +8,7 @@ const results = JSON.parse(
 ) as Readonly<Record<string, object>>;
 const folder = join(import.meta.dirname, 'b7c8857/program');
 
-/** `tsc` checks that the program still compiles. */
+/** Runs each part of a program that was written against the released packages. `tsc` separately checks that it still compiles. */
 test.each(readdirSync(folder))(
   'a program written for b7c8857 gives the same results: %s',
   async (file) => {

@@ -35,7 +35,7 @@ interface Program {
   readonly registeredArguments: readonly Described[];
 }
 
-/** Each package may have its own version of Commander. */
+/** The parts of the Commander library that this script patches. Each package may have its own copy of the library. */
 interface Commander {
   readonly Command: { readonly prototype: Record<'parse' | 'parseAsync', (this: Program) => never> };
   readonly CommanderError: new (exitCode: number, code: string, message: string) => Error;
@@ -59,12 +59,15 @@ const mains = manifests.flatMap((manifest) => {
   );
 });
 for (const main of [...mains.sort(), join(root, 'e2e/src/rehearse/main.ts')]) await start(main);
-// The `image` commands are loaded only when one of them is given.
+// Start `moult` again with the argument `image`, because it loads its `image` subcommands only when one of them is given.
 await start(join(root, 'packages/cli/src/main.ts'), 'image');
 process.exitCode = 0;
 process.stdout.write(JSON.stringify(read));
 
-/** Starts a program, and ignores the error that stops it. The default argument matches no command. */
+/**
+ * Imports a command-line program, and ignores the error that this script throws to stop it after it has declared its options. Without
+ * `typed`, it gets an argument that matches no subcommand.
+ */
 async function start(main: string, typed?: string): Promise<void> {
   process.argv.splice(2, Infinity, typed ?? root);
   const { href } = pathToFileURL(main);

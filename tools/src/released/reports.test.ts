@@ -24,7 +24,7 @@ describe.each(releasedCommits)('%s', (commit) => {
     const text = fixture(commit, 'history.jsonl');
     const parsed = parseHistory(text);
     if (parsed.kind !== 'history') throw new Error(JSON.stringify(parsed.problems));
-    // The first line is the header.
+    // Every line of the history file is one operation, except the header line.
     const operations = text.trimEnd().split('\n').length - 1;
     expect(judge(parsed.history)).toMatchObject({ kind: 'ok', operations });
     const outcomes = new Set(parsed.history.operations.map(({ outcome }) => outcome));

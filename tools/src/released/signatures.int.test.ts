@@ -10,30 +10,35 @@ import { incompatibleExports } from './signatures.js';
 /** Exports whose type changed in a way that the compiler rejects but that breaks no running program. An exhaustive `switch` may need a new case. Each entry needs its reason. */
 const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
   '8a8bce09': [
-    // `nodes` may now be any number from 3 to 48. A result has a value other than 3 or 5 only if the caller's input does.
+    // This type change is accepted: `nodes` may now be any number from 3 to 48, but a result has a value other than 3 or 5 only if the
+    // caller's input does.
     '@moult/cluster-stack: clusterSpecSchema',
     '@moult/consul-stack: clusterSpecSchema',
     '@moult/cli/program: releaseProgram',
-    // Sources have the new kinds `conda` and `maven`. A result contains them only if the caller's definition does.
+    // This type change is accepted: image sources have the new kinds `conda` and `maven`, but a result contains them only if the caller's
+    // definition does.
     '@moult/image-builder: build',
     '@moult/image-builder: buildDockerImage',
     '@moult/image-builder: defineImage',
     '@moult/image-builder: checkDefinition',
     '@moult/image-builder: loadDefinition',
     '@moult/image-builder: withServiceVersion',
-    // The effect `replace-root` has the new source `volume`. `World`, which only the simulator constructs, has new fields.
+    // This type change is accepted: the engine's `replace-root` action can now also take an existing `volume` as its source, and `World`,
+    // which only the simulator constructs, has new fields.
     '@moult/rolling-upgrade/simulator: aftermath',
     '@moult/rolling-upgrade/simulator: launchesOf',
     '@moult/rolling-upgrade/simulator: Hands',
     '@moult/rolling-upgrade/simulator: Scenario',
-    // Traits may now describe a leaderless service. The returned traits do so only if the caller's traits do.
+    // This type change is accepted: a service's traits may now say that it has no leader, but the returned traits do so only if the
+    // caller's do.
     '@moult/rolling-upgrade/simulator: simRules',
     '@moult/rolling-upgrade/simulator: World',
     '@moult/rolling-upgrade/testing: MemoryJournal',
   ],
 };
 
-// Some unions grew between b7c8857 and the next released commit. The program in `b7c8857/program` checks its signatures instead.
+// Skip the released commit b7c8857, because some union types have grown since then. The program in `b7c8857/program` checks its signatures
+// instead.
 const commits = releasedCommits.filter((commit) => commit !== 'b7c8857');
 
 test.each(commits)('every value that %s exported has a compatible type today', async (commit) => {

@@ -9,7 +9,7 @@ export function storedObjects(commit: string, prefix: FixturePrefix = ''): Reado
   return JSON.parse(fixture(commit, `${prefix}state-bucket.json`)) as Record<string, string>;
 }
 
-/** The SDK returns timestamps as Dates, but tag values stay strings. */
+/** A JSON reviver that turns recorded `…Time` fields into Dates, as the AWS SDK returns them. Timestamps in tag values stay strings. */
 const reviveTimes = (key: string, value: unknown): unknown =>
   typeof value === 'string' && /Time$/.test(key) ? new Date(value) : value;
 

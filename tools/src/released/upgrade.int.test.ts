@@ -19,7 +19,7 @@ describe.each(releasedCommits)('%s', (commit) => {
   let cidr: string;
   let released: Checkout;
   let lab: Laboratory;
-  /** Image v1, as the released commit builds it. */
+  /** The AMI id of image v1, built by the earlier Moult version under test. */
   let image = '';
 
   beforeAll(async () => {

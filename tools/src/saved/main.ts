@@ -10,15 +10,15 @@ import { cases } from './cases.js';
 const runs = 5;
 
 /**
- * Settings for measuring memory: a 1 MiB young generation and immediate release of freed memory, because reserves would hide allocations.
- * Single-threaded GC keeps the peak independent of the host's load.
+ * Node.js settings for measuring memory use: a 1 MiB young generation and immediate release of freed memory, because memory held in reserve
+ * would hide allocations. Single-threaded GC keeps the peak independent of the host's load.
  */
 const frugal = {
   flags: ['--expose-gc', '--max-semi-space-size=1', '--single-threaded-gc'],
   env: { MALLOC_MMAP_THRESHOLD_: '65536', MALLOC_TRIM_THRESHOLD_: '65536' },
 };
 
-/** Provided by `--expose-gc`. The Node.js types have an older signature. */
+/** The `gc` function that `--expose-gc` provides. It is cast because the Node.js types have an older signature. */
 const collect = globalThis.gc as unknown as (how: object) => void;
 
 const run = promisify(execFile);
@@ -33,7 +33,7 @@ else {
 
 async function measureAll(): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'moult-bench-'));
-  // Image definitions create their own temporary folders.
+  // Point TMPDIR at the benchmark's folder, so that the temporary folders that image definitions create are removed with it.
   process.env['TMPDIR'] = folder;
   console.log(
     `processor time: median of ${runs} runs; memory: the most that one takes; node ${process.version}\n`,
@@ -83,7 +83,7 @@ async function peakOf(act: () => unknown): Promise<number> {
   return filled.length === 0 ? Number.NaN : peak;
 }
 
-/** Fills the heap's free space after the imports, until the heap has to grow. */
+/** Allocates objects until the heap has to grow, so that the measured code cannot use free space left over from the imports. */
 function fillReserve(): readonly unknown[] {
   const before = fresh();
   const filled: unknown[] = [];

@@ -116,7 +116,7 @@ test.each(ways)('a report saved %s does not differ from itself', async (_how, sa
   expect(await saidOfReport(path)).toMatchObject({ code: 0 });
 });
 
-/** Node.js and its TypeScript loaders read only UTF-8. */
+/** Whether a file was saved as UTF-16, judging by its size. Node.js and its TypeScript loaders cannot read such files. */
 const inUtf16 = ({ length }: Uint8Array, clean: string): boolean => length > 1.5 * clean.length;
 
 test.each(ways)('a configuration saved %s is read, or refused for its encoding', async (_how, save) => {
@@ -202,7 +202,10 @@ function selfSigned(): { readonly key: string; readonly cert: string } {
   return { key, cert };
 }
 
-/** The client certificate that an etcd member receives with these files (the others are clean); undefined if the connection fails. */
+/**
+ * Connects to a fake etcd member with these TLS files in place of the standard ones, and returns the client certificate that it received;
+ * undefined if the connection fails.
+ */
 async function clientSeen(files: Partial<Record<'ca' | 'cert' | 'key', string>>): Promise<unknown> {
   const clean = { ca: pem.cert, cert: pem.cert, key: pem.key };
   const path = async (part: keyof typeof clean): Promise<string> =>

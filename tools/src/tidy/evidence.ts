@@ -1,8 +1,8 @@
 import { matches, type Rule } from './rule.js';
 
 /**
- * The local cloud's conformance suite also runs against AWS and plain moto. Its harness skips rows that cannot pass there, with a reason,
- * but never on the local cloud.
+ * The only file that may skip tests: the harness of the local cloud's conformance suite. That suite also runs against AWS and plain moto,
+ * and skips cases that cannot pass there, with a reason. It skips none on the local cloud.
  */
 const exempt = 'packages/local-cloud/src/conformance/row.ts';
 

@@ -65,8 +65,8 @@ function neighbours({ path, target }: Import): readonly string[] {
 }
 
 /**
- * Finds imports of a parent folder's file that imports the subfolder in turn. A package's top-level files are exempt, because they assemble
- * it.
+ * Finds import cycles between a folder and its subfolder: a file in the subfolder imports a file of the parent that imports the subfolder
+ * in turn. A package's top-level files are exempt, because they assemble it.
  */
 function circlesFromBelow(imports: readonly Import[]): Violation[] {
   const graph = graphOf(imports.map(({ path, target }) => [path, target]));
@@ -85,7 +85,7 @@ function graphOf(ways: readonly (readonly [from: string, to: string])[]): Graph 
   return graph;
 }
 
-/** The shortest path from `start` (included) to an end; empty if there is none. */
+/** The shortest path in the import graph from `start` (included) to a file that satisfies `isEnd`; empty if there is none. */
 function wayTo(graph: Graph, start: string, isEnd: (one: string) => boolean): readonly string[] {
   const ways = [[start]];
   const seen = new Set([start]);

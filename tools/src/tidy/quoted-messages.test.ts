@@ -74,7 +74,7 @@ test.each(Object.entries(phraseSources))(
     const text = await readFile(join(import.meta.dirname, '../../..', path), 'utf8');
     const messages = path.endsWith('.ts') ? literalsOf({ path, text }).map((one) => one.text) : [text];
     expect(messages).toContainEqual(expect.stringContaining(phrase));
-    // Tests build regular expressions from phrases without escaping them.
+    // A phrase must have no regular expression metacharacters, because tests build patterns from phrases without escaping them.
     expect(phrase).not.toMatch(/[\\^$.*+?()[\]{}|]/);
   },
 );

@@ -8,13 +8,19 @@ interface Literal {
   readonly text: string;
 }
 
-/** The number of consecutive words that count as a quotation. Shorter sequences, such as "there is no", also occur by chance. */
+/**
+ * A test counts as quoting one of Moult's messages if it repeats this many consecutive words. Shorter sequences, such as "there is no",
+ * also occur by chance.
+ */
 const phraseWords = 4;
 
-/** A test string with fewer than `phraseWords` words counts as a quotation from this length, if a product message contains all of it. */
+/** A shorter string in a test also counts as quoting a message if it has at least this many words and the message contains all of it. */
 const fewestWords = 3;
 
-/** A unit test counts as asserting a message if it quotes this many consecutive words. Different messages often share fewer. */
+/**
+ * A unit test counts as asserting one of Moult's messages if it quotes this many consecutive words. Different messages often share shorter
+ * sequences.
+ */
 const pinWords = 7;
 
 const unitTest = /(?<!\.int)\.test\.ts$/;
@@ -31,10 +37,13 @@ const stepNames = new Set(['delete security group', 'delete key pair', 'look for
 /** Matches commands, SQL statements and certificate subjects, which consist of plain words but are not messages. */
 const notProse = /^([a-z]+ctl|npx|moult|create extension) /;
 
-/** Tests of the developer tools do not run the product. */
+/** Matches the tests of the developer tools. They are not checked for quoted messages, because they do not run Moult's commands. */
 const toolTest = /^tools\/src\/(bootstrap|generators|workspace)\//;
 
-/** Exempts the next line, where another program's message has the same words. The comment says which program. */
+/**
+ * The comment prefix that exempts the next line from this rule, for text that only happens to match one of Moult's messages. The rest of
+ * the comment says whose text it is.
+ */
 const exemption = '// not-a-message: ';
 
 /**
@@ -67,7 +76,8 @@ function repeatedPins(messages: readonly Literal[], tests: readonly SourceFile[]
     .flatMap(pinsIn)
     .flatMap((pin) => {
       const printable = sentences.get(pin.text)?.filter(({ path }) => canPrint(pin.path, path)) ?? [];
-      // If two source files contain the same words, a test next to each of them may assert them.
+      // If several source files contain the message, attribute it to the one in the test's folder, so that each of them may have its own
+      // test.
       const source = printable.find(({ path }) => dirname(path) === dirname(pin.path)) ?? printable[0];
       return source === undefined ? [] : [{ ...pin, source: `${source.path}:${String(source.line)}` }];
     });
@@ -128,7 +138,7 @@ function phrasesOf(text: string): readonly string[] {
   return wordRuns(text).flatMap((run) => windows(run, run.length < phraseWords ? fewestWords : phraseWords));
 }
 
-/** Runs of plain words. Flags, paths, numbers and punctuation other than a comma end a run. */
+/** Splits text into sequences of plain words. Flags, paths, numbers and punctuation other than a comma end a sequence. */
 function wordRuns(text: string): readonly (readonly string[])[] {
   const runs = text.match(/(?<![\w\\-])[A-Za-z][a-z']*(?:,? [A-Za-z][a-z']*(?![\w-]))+/g) ?? [];
   return runs.filter((run) => !notProse.test(run)).map((run) => run.split(/,? /));
@@ -169,7 +179,7 @@ function ownWords(node: ts.Node, source: ts.SourceFile): ts.Node | undefined {
     return node.name.getText(source) === 'what' ? node.initializer : undefined;
   if (!ts.isCallExpression(node) && !ts.isNewExpression(node)) return undefined;
   const callee = node.expression.getText(source);
-  // Unit tests often list the expected sentences in the table of `test.each`.
+  // Do not exempt the table of a unit test's `test.each`, because it often lists the expected messages.
   if (unitTest.test(source.fileName) && /\.(each|for)$/.test(callee)) return undefined;
   const isOwn = /^(test|it|describe|eventually|Error)\b/.test(callee);
   return isOwn ? node.arguments?.[0] : undefined;

@@ -14,7 +14,7 @@ const tests: readonly RegExp[] = [
   /^tools\/src\/workspace\/lint-sins\.ts$/,
 ];
 
-/** Path prefixes of the files that name a service to keep released behaviour, each with its reason. */
+/** Path prefixes of generic code that may still name a specific service, for compatibility with earlier Moult versions. Each has its reason. */
 export const compatibilityFiles: Readonly<Record<string, string>> = {
   'packages/cli/src/index.ts': 'exports the services under their released names',
   'packages/cli/src/deprecated.ts': 'keeps released names',

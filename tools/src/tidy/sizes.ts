@@ -2,7 +2,7 @@ import type { Rule } from './rule.js';
 
 /** The line limit of a source file. A longer one should be split by responsibility. */
 const sourceLines = 300;
-/** The line limit of a transcript, which reviewers should read in full. */
+/** The line limit of a file of expected command output, which reviewers should be able to read in full. */
 const transcriptLines = 80;
 
 /** Matches transcripts by name, and text files in golden and test data folders. */

@@ -109,7 +109,7 @@ async function onEveryMachine(command: (node: string) => string): Promise<readon
   );
 }
 
-/** Packs the README's three packages, and `service` and `member-probe`, which they depend on. */
+/** Packs the three packages that the example in the engine's README imports, and `service` and `member-probe`, which they depend on. */
 async function pack(): Promise<readonly string[]> {
   const names = ['rolling-upgrade', 'service', 'aws', 'member-probe', 'consul-probe'];
   await execa('npx', ['nx', 'run-many', '-t', 'build', '-p', names.join(',')], { cwd: root });
@@ -122,7 +122,7 @@ async function pack(): Promise<readonly string[]> {
   return Promise.all(packed);
 }
 
-/** The program in the README, verbatim. */
+/** The example program in the README of `packages/rolling-upgrade`, verbatim. */
 async function program(): Promise<string> {
   const readme = await readFile(join(root, 'packages/rolling-upgrade/README.md'), 'utf8');
   const [, text] = /## A whole upgrade[\s\S]*?```ts\n([\s\S]*?)```/.exec(readme) ?? [];

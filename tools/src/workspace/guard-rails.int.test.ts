@@ -51,7 +51,7 @@ describe('lint refuses', () => {
 
   beforeAll(async () => {
     for (const { path, text } of lintViolations) await scratch.write(path, text);
-    // Nx reads the project graph for two of the rules; a stale one would miss the new imports.
+    // Reset Nx's cached project graph. Two of the lint rules read it, and a stale graph would miss the imports that this test added.
     await scratch.run('nx', ['reset', '--onlyWorkspaceData']);
     await scratch.run('nx', ['graph', '--file=graph.json']);
     const files = lintViolations.map(({ path }) => path);
@@ -59,7 +59,7 @@ describe('lint refuses', () => {
     await lint([...files, ...projects.map((project) => `${project}/package.json`)], '.', atOnce);
     for (const project of projects) {
       const mine = files.filter((path) => path.startsWith(`${project}/`));
-      // ESLint reads the patterns of some rules relative to the folder it runs in.
+      // Also lint from each project's own folder, because ESLint resolves some rules' file patterns relative to the working directory.
       await lint([...mine.map((path) => path.slice(project.length + 1)), 'package.json'], project, byTarget);
     }
   });
@@ -148,7 +148,7 @@ const otherViolations: readonly {
   },
   {
     sin: 'a test that runs alone',
-    // The focused test is assembled at run time, or this file would violate the rule itself.
+    // Assemble the call of a focused test at run time. Written out, it would make this file violate the rule under test.
     plant: (workspace) =>
       workspace.write('e2e/src/sin.test.ts', `${['test', 'only'].join('.')}('one', () => {});\n`),
     command: tidy,
@@ -241,7 +241,7 @@ describe('the build refuses', () => {
     expect(exitCode).not.toBe(0);
   };
 
-  // Tidy reports every violation, so one run serves for all of them.
+  // The repository checker `tidy` reports all violations at once, so these tests share one run of it.
   describe('through tidy', () => {
     const sins = otherViolations.filter(({ command }) => command === tidy);
     let answer: { all: string; exitCode: number };

@@ -25,7 +25,7 @@ let scratch: ScratchWorkspace;
 let registry: LocalRegistry;
 let consumer: string;
 let roots: ReadonlyMap<string, string>;
-/** The public projects by Nx name, before `nx release`. */
+/** The package.json of each published project before `nx release` ran, by Nx project name. */
 let before: Map<string, Manifest>;
 
 beforeAll(async () => {

@@ -47,9 +47,10 @@ export async function scratchWorkspace({ built = false } = {}): Promise<ScratchW
 async function fill(folder: string, built: boolean): Promise<ScratchWorkspace> {
   if (built) await copyFolders('{packages,infra,images}/*/dist/', ['-a'], folder);
   await copyRepository(folder);
-  // npm installs a package inside a project if the root has another version of it.
+  // Link the projects' own node_modules too, because npm installs a package there if the root has another version of it.
   await copyFolders('{,e2e/,tools/,{packages,infra,images}/*/}node_modules/', ['-al'], folder);
-  // npm rewrites this file in place, which would reach the original through a hard link.
+  // Replace the hard link to `.package-lock.json` with a copy. npm rewrites this file in place, which would also change the original
+  // checkout's.
   const installed = 'node_modules/.package-lock.json';
   await rm(join(folder, installed));
   await cp(join(root, installed), join(folder, installed), { preserveTimestamps: true });
@@ -66,7 +67,8 @@ async function copyRepository(folder: string): Promise<void> {
   for (const path of listed.stdout.split('\0').filter(Boolean)) {
     const target = join(folder, path);
     await mkdir(dirname(target), { recursive: true });
-    // A file may be deleted but not yet staged. Timestamps are preserved, because the compiler uses them to detect changes.
+    // Preserve timestamps, because the compiler uses them to detect changes. Ignore a missing file, because git still lists one whose
+    // deletion is not staged.
     await cp(join(root, path), target, { preserveTimestamps: true }).catch(ignoreAbsent);
   }
 }

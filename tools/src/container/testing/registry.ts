@@ -29,7 +29,7 @@ export async function startRegistry(folder: string): Promise<LocalRegistry> {
     http: { addr: address },
   };
   const file = join(folder, 'registry.yml');
-  // Valid JSON is also valid YAML.
+  // Write the registry's YAML configuration as JSON, which is also valid YAML.
   await writeFile(file, JSON.stringify(settings));
   const child = spawn(program, ['serve', file], { stdio: 'ignore' });
   const ended = once(child, 'exit');
@@ -51,9 +51,9 @@ export async function startRegistry(folder: string): Promise<LocalRegistry> {
 async function unpacked(folder: string): Promise<string> {
   const place = join(folder, 'program');
   await mkdir(place, { recursive: true });
-  // A container has no package lists, and stale ones name a version that the archive no longer has.
+  // Update apt's package lists first. A container has none, and stale ones name a version that Debian's archive no longer has.
   await readPackageLists(await readMachine(folder));
-  // apt's sandbox user could not write to this folder.
+  // Download as root, because apt's unprivileged sandbox user cannot write to this folder.
   await execa('apt-get', ['download', '-o', 'APT::Sandbox::User=root', 'docker-registry'], { cwd: place });
   const [archive = ''] = await readdir(place);
   await execa('dpkg-deb', ['--extract', archive, '.'], { cwd: place });

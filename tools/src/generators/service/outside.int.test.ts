@@ -13,12 +13,13 @@ let folder: string;
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'moult-outside-'));
   const dependencies = (await Promise.all(packed.map(unpack))).flat();
-  // Links replace an installation, which would need the network. Only declared dependencies are linked.
+  // Symlink the dependencies instead of installing them, which would need the network. Only declared ones are linked, so that a missing
+  // declaration fails the test.
   for (const name of new Set([...dependencies, '@types/node', 'vitest'])) {
     if (name.startsWith('@moult/')) continue;
     const link = join(folder, 'node_modules', name);
     await mkdir(dirname(link), { recursive: true });
-    // npm installs some dependencies below the package instead of the root.
+    // Look in the packages' own node_modules first, because npm installs some dependencies there instead of at the workspace root.
     const nested = packed.map((one) => join(root, 'packages', one, 'node_modules', name)).find(existsSync);
     await symlink(nested ?? join(root, 'node_modules', name), link);
   }

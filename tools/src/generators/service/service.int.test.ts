@@ -19,7 +19,7 @@ async function succeed(program: string, args: readonly string[], inside?: string
   return stdout;
 }
 
-/** Changed files and new folders. */
+/** The sorted paths that `git status` reports as changed or new. */
 async function changes(): Promise<readonly string[]> {
   const lines = (await succeed('git', ['status', '--porcelain'])).split('\n').filter(Boolean);
   return lines.map((line) => line.slice(3)).sort();

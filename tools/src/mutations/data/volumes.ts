@@ -1,7 +1,7 @@
 import type { DataInvariant } from '../mutation.js';
 import { aws, operator, stacks } from './files.js';
 
-/** Invariants that keep data volumes, and the tags that a later `create` needs. */
+/** The mutation tests for the invariants that protect data volumes, and the volume tags that a later `create` needs to reuse them. */
 export const volumeInvariants: readonly DataInvariant[] = [
   {
     id: 'protected-volumes',

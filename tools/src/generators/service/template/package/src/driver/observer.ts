@@ -29,7 +29,7 @@ export function observer({
     assess: async (seen) => {
       const all = answersOf(seen);
       const consensus = consensusAmong(all.map((one) => ({ ...one, index: one.appliedIndex })));
-      // An index that every member has, so that concurrent writes do not change the digests.
+      // Compare the members' data at a log index that all of them have applied, so that concurrent writes do not change the digests.
       const common = Math.min(...all.map(({ appliedIndex }) => appliedIndex));
       const digests = await Promise.all(
         seen.members.map(async ({ client }) =>

@@ -4,7 +4,7 @@ import { rules } from '../driver/rules.js';
 import { MemoryCluster } from '../test-support/memory-cluster.js';
 import { service } from './index.js';
 
-// A frozen member takes the whole deadline of a query, which is 2 s.
+// The timeout is long because each query to a frozen member takes its whole deadline of 2 s.
 test.for(driverConformance.map(({ name, check }) => [name, check] as const))(
   'conformance: %s',
   { timeout: 30_000 },

@@ -71,7 +71,7 @@ function versionProblems(version: string): readonly Problem[] {
 }
 
 function recipeOf(request: ServiceImageRequest): ImageDefinitionInput {
-  // 4.1 needs Java 11, which only Debian 11 has.
+  // Cassandra 4.1 needs Java 11, which only Debian 11 has. Cassandra 5 runs on Debian 12 with Java 17.
   const [debian, java] = request.version.startsWith('4.') ? [11, 11] : [12, 17];
   const base = baseName(request, debian);
   const programs = ['cassandra-configure', 'cassandra-run', 'cassandra-stopped'];
@@ -112,11 +112,11 @@ export const images: ServiceImages = {
   problems: ({ version, settings }) => [...versionProblems(version), ...settingProblems(settings, reserved)],
   image: (request) => {
     const recipe = recipeOf(request);
-    // The jars are the same for every architecture.
+    // Cassandra needs no separate arm64 source, because its jars are the same for every architecture.
     return {
       ...clusterImage(recipe, request, { folder, arm64: {} }),
       sources: [cassandraSource(request.version)],
-      // This test starts Cassandra, which also proves that it runs on the base image, so it is included even without settings.
+      // Run `test-settings.sh` even if the user gave no settings: it starts Cassandra, which also proves that it runs on the base image.
       tests: [...recipe.tests, { script: 'service/test-settings.sh' }],
     };
   },

@@ -15,7 +15,7 @@ import { expect, onTestFinished, test } from 'vitest';
 
 const recipe = join(import.meta.dirname, '../cluster');
 
-/** Replaces the metadata service, the secret store and the commands that need root. */
+/** Shell stubs that replace the instance metadata service, the secret store and the commands that need root. */
 const guest = `die() { echo "$*" >&2; exit 1; }
 await_imds() { :; }
 setting() { cat "tags/$1" 2>/dev/null || :; }

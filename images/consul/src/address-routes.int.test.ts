@@ -28,7 +28,10 @@ imds_look() { told=$(imds "$1"); }
 pause() { sleep 0.1; }
 `;
 
-/** In the local cloud the whole VPC is one link. On EC2 only the subnet is, and other subnets are behind its router. */
+/**
+ * A script that sets up networking as on EC2, where only the subnet is on-link and other subnets are behind its router. In the local cloud,
+ * the whole VPC is one link.
+ */
 const subnetOfItsOwn = `set -e
 ip link add eth0 address ${mac} type veth peer name router
 ip link set eth0 up
@@ -37,7 +40,7 @@ ip address add 10.9.1.5/24 dev eth0
 ip route add default via 10.9.1.1
 exec bash "$1"`;
 
-/** `exec` keeps the process id, which the test uses to find the network namespace. */
+/** Runs a script in a new network namespace. `exec` keeps the process id, which the test uses to find that namespace. */
 const inNewNetwork = 'exec unshare --net sh -c "$1" sh "$2"';
 
 beforeEach(() => {
@@ -50,7 +53,8 @@ beforeEach(() => {
   say(`${facts}/local-ipv4s`, '10.9.1.5\n10.9.1.77');
   say(`${facts}/subnet-ipv4-cidr-block`, '10.9.1.0/24');
   say(`${facts}/vpc-ipv4-cidr-block`, '10.9.0.0/16');
-  // The last CIDR block has the same prefix length as the subnet, but is behind the router like the others.
+  // Include a VPC CIDR block with the same prefix length as the subnet (/24). It must still be routed through the gateway, like the other
+  // blocks.
   say(`${facts}/vpc-ipv4-cidr-blocks`, '10.9.0.0/16\n100.64.0.0/16\n10.10.1.0/24');
   say('setting-service-address', '10.9.1.77');
   unit = spawn('sh', ['-c', inNewNetwork, 'sh', subnetOfItsOwn, join(folder, 'address')], {

@@ -134,7 +134,8 @@ test('an unassigned address is on no instance, and networking still works', asyn
 test('an address unassigned while moult-address is stopped is cleaned up when it starts', async () => {
   await assignAddress(testbed, address, one.instanceId);
   await until(one, 'the address', has);
-  // These instances are not in a cluster, so Consul restarts repeatedly, and each restart would start moult-address.service again.
+  // Stop Consul too. These instances are in no cluster, so it restarts repeatedly, and each restart would start moult-address.service
+  // again.
   await one.root('systemctl stop moult-await.service consul.service moult-address.service');
   const NetworkInterfaceId = await interfaceOf(testbed, one.instanceId);
   await testbed.ec2.send(

@@ -98,7 +98,7 @@ test('the next build removes resources kept after a failure, and in test mode le
   const failing = bake(testbed, withScript('exit 1'), {
     mode: 'force',
     keepOnFailure: true,
-    // The owner is a builder process that no longer runs.
+    // Tag the build's resources as belonging to a builder process that no longer runs.
     owner: { host: 'gone', machine: 'scrapped', boot: 'earlier', pid: 1, started: '1' },
     now: () => new Date(Date.now() - 24 * 60 * 60 * 1000),
   });
@@ -113,7 +113,7 @@ test('a build’s security group allows only port 22 from the builder’s addres
   const rules = testbed.cloud
     .calls({ action: 'AuthorizeSecurityGroupIngress' })
     .map(({ parameters }) => parameters)
-    // The testbed's own security group allows all traffic between members.
+    // Ignore the test setup's own security group, which allows all traffic between members.
     .filter(({ GroupId }) => GroupId !== testbed.groupId);
   expect(rules.length).toBeGreaterThan(1);
   // The host's address as the instances of the VPC see it.

@@ -24,7 +24,7 @@ import { inventory } from './testing/nothing-left.js';
 
 let testbed: Testbed;
 let light: LoadedDefinition;
-/** Images of v1, oldest first, and one of v2. */
+/** The ids of the test's v1 images, oldest first. */
 let old: string[];
 let newer: string;
 
@@ -46,7 +46,7 @@ afterAll(() => testbed[Symbol.asyncDispose]());
 
 const nth = (index: number): string => old[index] ?? '';
 
-/** Waits for the status, because tags are eventually consistent. */
+/** Waits until an image is listed with this status. The status is a tag, and EC2's tags are eventually consistent. */
 const shown = (imageId: string, status: ImageStatus) =>
   eventually(
     `${imageId} as ${status}`,
@@ -138,7 +138,7 @@ test('pruning keeps images that are in use, in any launch template version, prom
   await testbed.cloud.idle();
   await testbed.ec2.send(new StopInstancesCommand({ InstanceIds }));
   await testbed.cloud.idle();
-  // The launch template's first version has the previous image, which a rollback would need.
+  // Pruning must keep the oldest image, because the launch template's first version refers to it and a rollback would need it.
   await eventuallyPrune(nth(0), 'keep');
   await eventuallyPrune(newer, 'keep');
   // The newest image is kept because a launch template uses it, so `keep: 1` retains the second newest.

@@ -31,7 +31,7 @@ const result = ({ stdout }: CommandEnd): BuildResult => JSON.parse(stdout) as Bu
 /** The output line with a build's reason code. */
 const reasonLine = (kind: RefusalKind): string => `reason: ${kind}`;
 
-/** Describe calls are eventually consistent. */
+/** Polling options for assertions on EC2 resources, because Describe calls are eventually consistent. */
 const settled = { timeout: 2000, interval: 100 };
 
 test('--test builds and tests, prints JSON and timed progress lines, and leaves no resources', async () => {
@@ -96,7 +96,7 @@ async function slow(name: string): Promise<string> {
 test.each([
   ['upload', () => Promise.resolve(folder)],
   ['provision provision.sh', () => slow('provision.sh')],
-  // At this step, two instances and an image exist.
+  // Also interrupt during the image test, when the build instance, the test instance and the image all exist.
   ['test test', () => slow('test.sh')],
 ] as const)(
   'Ctrl-C at "%s" stops a build at once, removes its resources and reports that',
@@ -128,7 +128,7 @@ test('a second Ctrl-C skips the cleanup, and the next build does it', async () =
   });
   const end = await interrupted(folder, (line, signal) => {
     if (uploading(line)) signal('SIGINT');
-    // Waits past the interval in which a repeated signal counts as the same Ctrl-C.
+    // Send the second SIGINT after 600 ms, because a signal that repeats sooner counts as the same Ctrl-C.
     if (line.startsWith('interrupted: ')) setTimeout(() => signal('SIGINT'), 600);
   });
   expect(end).toMatchObject({ code: 130, stdout: '' });

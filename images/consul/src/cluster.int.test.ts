@@ -105,7 +105,8 @@ describe.each(['v1', 'v2'])('a cluster of image %s', (version) => {
       const asked = () => ask<AgentSelf>(node, 'agent/self');
       const { DebugConfig } = await eventually('an agent that answers', asked, () => true);
       expect(DebugConfig).toMatchObject({
-        // The timeout is one second times raft_multiplier, whose default is five.
+        // The election timeout is one second times raft_multiplier, so 1 s shows that the image overrides Consul's default multiplier of
+        // five.
         ConsulRaftElectionTimeout: '1s',
         ConsulRaftHeartbeatTimeout: '1s',
         ConsulRaftLeaderLeaseTimeout: '500ms',
@@ -170,7 +171,8 @@ describe.each(['v1', 'v2'])('a cluster of image %s', (version) => {
     const { Servers } = await ask<RaftConfiguration>(server(0), 'operator/raft/configuration');
     expect(Servers).toHaveLength(3);
     expect(await server(2).root('mountpoint /var/lib/moult/data || :')).toContain('is not a mountpoint');
-    // The firewall drops packets only until Consul's first start. Consul has already run here, so the connection is refused instead.
+    // Expect "connection refused" instead of a timeout: the instance's firewall drops packets only until Consul's first start, and Consul
+    // has already run here.
     const knock = await server(2).root('exec 2>&1; bash -c "exec 3<>/dev/tcp/127.0.0.1/8300" || :');
     expect(knock).toContain('Connection refused');
   });
@@ -182,7 +184,7 @@ describe.each(['v1', 'v2'])('a cluster of image %s', (version) => {
       () => ask<Member[]>(server(0), 'agent/members'),
       (all) => all.some(({ Name, Status }) => Name === 'consul-3' && Status === 1),
     );
-    // Its peers can see the server before it knows the leader, so the read is polled.
+    // Poll the read, because the restarted server may be visible to its peers before it knows the leader.
     const value = () => server(2).root('consul kv get moult/test');
     await eventually('the value on the server that is back', value, (found) => found === 'shed');
   });

@@ -28,7 +28,10 @@ required() { cat "${folder}/setting-$1"; }
 volume_device() { printf %s "$device"; }
 `;
 
-/** Mounts disappear with the mount namespace, and the script detaches the loop device when it exits. */
+/**
+ * A script that attaches the test's disk file as a loop device, and detaches it on exit. Mounts need no cleanup, because they disappear
+ * with the mount namespace.
+ */
 const onDisk = `set -u
 export device=$(losetup --find --show "$1/disk")
 trap 'umount "$1/data" 2>/dev/null; losetup --detach "$device"' EXIT

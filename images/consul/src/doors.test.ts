@@ -61,7 +61,7 @@ test('clients connect to the service address over TLS, and need a certificate if
   expect(open).not.toHaveProperty('verify_outgoing');
 });
 
-// Safety rule: servers apply the change one at a time, so none may refuse a client that the others accept.
+// Safety rule: servers switch ACL mode one at a time, so no mode may refuse a client that the servers in the previous mode accept.
 test.each([
   ['allow', true],
   ['deny', false],
@@ -76,10 +76,10 @@ test.each([
   });
 });
 
-/** The agent recovery token, which is used to join members. */
+/** Reads Consul's agent recovery token, which the instance uses to join the other members. */
 const recovery = (): string => readFileSync(join(folder, 'run/recovery-token'), 'utf8');
 
-// Safety rule: if the two tokens were equal, a leader would grant only recovery rights, which cannot register a node
+// Safety rule: if the agent token equalled the recovery token, the leader would grant it only recovery rights, which cannot register a node
 // (hashicorp/consul#20711).
 test.each(['1.8.7', '2.1.0'])('the agent token of Consul %s differs from the recovery token', (version) => {
   const told = { ...own, 'acl-mode': 'deny' };
@@ -113,7 +113,7 @@ const files = (): Record<string, string> => {
   return { ca_file: join(folder, 'run/secrets/https-ca'), cert_file: pair, key_file: pair };
 };
 
-// Safety rule: servers change one at a time, so each stage must be compatible with the previous one.
+// Safety rule: servers enable TLS for RPC one at a time, so each stage must be compatible with the previous one.
 test.each([
   ['accept', {}, false],
   ['use', { verify_outgoing: true }, false],
@@ -126,7 +126,7 @@ test.each([
   expect(newer.tls.internal_rpc).toEqual({ ...files(), ...calls, verify_incoming: refuses });
   if (stage !== 'accept') return;
   expect(older).not.toHaveProperty('verify_outgoing');
-  // Without the rpc-tls secret, the first stage applies.
+  // Without the `rpc-tls` secret, a server behaves as in the stage `accept`: it accepts TLS but does not use it for its own calls.
   rmSync(join(folder, 'run/secrets/rpc-tls'));
   const untold = doors({ ...own, 'acl-mode': 'deny' });
   expect(untold).toMatchObject({ ...files(), verify_incoming_rpc: false });
@@ -165,7 +165,7 @@ test('servers issue agent certificates only in a cluster that was created with A
   expect(doors(told)).not.toHaveProperty('auto_encrypt');
   rmSync(data, { recursive: true });
   expect(doors(told)).toMatchObject(certifies);
-  // Replacement instances see the same data volume.
+  // Simulate a replacement instance, which has a fresh configuration but the same data volume.
   configure({});
   mkdirSync(data, { recursive: true });
   expect(doors(told, '2.1.0')).toMatchObject(certifies);

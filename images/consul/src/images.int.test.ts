@@ -31,7 +31,7 @@ test('an unchanged definition is found and not built again', async () => {
   expect(await bake(testbed, loaded)).toMatchObject({ outcome: 'found', imageId, status: 'tested' });
 });
 
-/** Injected faults are found at two points: before the image is created, or by its tests afterwards. */
+/** The injected faults that the build detects before it creates the image. The others are detected afterwards, by the image's tests. */
 const early = faults.filter(({ found }) => found === 'residue');
 const late = faults.filter(({ found }) => found !== 'residue');
 
@@ -69,7 +69,7 @@ test('twenty secrets planted in a build are nowhere in the bytes of the finished
   expect(tag).not.toBe('');
   const control = Buffer.from('moult-await.service');
   const found = await search(tag, [...secrets.map((secret) => Buffer.from(secret)), control]);
-  // The control string is known to be in the image. It proves that the search works.
+  // The search must find no secret, and must find the control string that is known to be in the image, which proves that it works.
   expect(found).toEqual([control.toString()]);
 });
 

@@ -38,7 +38,7 @@ const nothingNew = async (before: Record<string, string[]>): Promise<void> => {
 
 test.each([
   ...stepsBeforePublishing.map((step) => [step, '--force'] as const),
-  // --force and --test skip this step, so the build runs with a neutral flag.
+  // `--force` and `--test` skip the search for an unchanged image, so this case passes `--verbose`, which does not affect the steps.
   ['look for an unchanged image', '--verbose'] as const,
 ])('Ctrl-C at "%s" removes the build’s resources and reports that', async (at, flag) => {
   const before = await inventory(testbed.ec2);
@@ -49,7 +49,10 @@ test.each([
   await nothingNew(before);
 });
 
-/** From these steps on, the image has passed its tests. An interrupted build removes its temporary resources and reports the image. */
+/**
+ * The build steps that follow the image's tests. A build that is interrupted in one of them removes its temporary resources, but keeps and
+ * reports the image.
+ */
 const afterwards = [
   'publish',
   'terminate test instance',
@@ -71,7 +74,8 @@ test.each(afterwards)('Ctrl-C at "%s" leaves only the finished image', async (at
     .toEqual({
       ...before,
       images: [...(before['images'] ?? []), imageId],
-      // The image adds one snapshot. The check after removing the image below proves that no other snapshot was left.
+      // Allow additional snapshots here, because the new image has one. The test later removes the image and checks that no snapshot is
+      // left over.
       snapshots: expect.arrayContaining(before['snapshots'] ?? []) as unknown,
     });
   await changeStatus(testbed.ec2, imageId, 'revoked');

@@ -22,7 +22,8 @@ test('a setting is the tag, else the last line of the user data that names it, e
   expect((await setting({})).stdout).toBe('value=\n');
 });
 
-// Safety rule: a failed request does not mean "not set". A server that assumed so would start without encryption.
+// Safety rule: a failed metadata request must not be read as "this setting is absent". A server that assumed so would start without
+// encryption.
 test.each<[string, Answer]>([
   ['an error', [500]],
   ['throttling', [503]],
@@ -65,7 +66,8 @@ test('a node whose type cannot be read starts as neither server nor client', asy
     code: 7,
     stdout: '',
   });
-  // If the node were treated as a client, it would start without waiting for its volume.
+  // The script must fail if the metadata service does not respond. If it took the node for a client agent, Consul would start without its
+  // data volume.
   expect(await silent.shell('bash ./await-ground')).toMatchObject({ code: 1, stdout: '' });
   await using client = await metadataService({ ...testbed, [tag('consul-type')]: [[200, 'client']] });
   expect((await client.shell('bash ./await-ground')).stdout).toBe(
@@ -76,7 +78,7 @@ test('a node whose type cannot be read starts as neither server nor client', asy
 test('the documented user data configures a client agent without any tag', async () => {
   const guide = new URL('../../../docs/services/consul.md', import.meta.url);
   const [, written = ''] = /user_data += <<-END\n(.*?)\n +END\n/s.exec(await readFile(guide, 'utf8')) ?? [];
-  // Fills in the template as Terraform would.
+  // Substitute the Terraform expressions in the documented user data, as Terraform would.
   const filledIn = written
     .replaceAll(/^ +/gm, '')
     .replace('${var.environment}', 'prod')

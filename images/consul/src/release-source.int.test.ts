@@ -72,7 +72,7 @@ test('an image downloads the requested Consul from its publisher, reports it and
     status: 'tested',
     sources: [{ name: 'consul', kind: 'url', version: '1.8.7', sha256: pin, from: url }],
   });
-  // The image's binary test has confirmed the version of the unzipped program.
+  // The image test `binary` must have run, because it confirms the version of the Consul that was unzipped.
   expect(result.tests).toContain('binary');
   expect(await readdir(cacheDir)).toEqual([pin]);
   const lock: unknown = JSON.parse(await readFile(join(folder, 'sources.lock.json'), 'utf8'));

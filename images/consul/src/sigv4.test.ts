@@ -23,8 +23,8 @@ test('the shell HMAC is correct for any key bytes', () => {
 });
 
 test('the signing key is the one of the example in the AWS documentation', () => {
-  // https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_sigv-examples.html: secret, date, region and service of the
-  // published example.
+  // The secret, date, region and service come from AWS's published example:
+  // https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_sigv-examples.html
   const secret = 'wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY';
   const parts = ['20150830', 'us-east-1', 'iam', 'aws4_request'];
   const script = `key=$(printf 'AWS4%s' "$1" | to_hex); shift; for part in "$@"; do key=$(hmac "$key" "$part"); done; printf %s "$key"`;

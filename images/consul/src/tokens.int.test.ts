@@ -64,7 +64,7 @@ END
 consul acl token create -policy-name agents -secret ${agentToken} >/dev/null`);
   const { servers } = cluster;
   const last = 'journalctl -u consul -o cat --since=-15s | grep -E "ACL not found|blocked by ACLs" || :';
-  // The log is checked for the last 15 s, because agents send coordinate updates at intervals of 15 s or more.
+  // Check the last 15 s of each server's log for ACL errors, because agents send coordinate updates at intervals of 15 s or more.
   for (const node of servers)
     await eventually(
       'no complaint',

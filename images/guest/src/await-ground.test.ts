@@ -25,7 +25,10 @@ function put(name: string, text: string): void {
   writeFileSync(join(folder, name), `${text}\n`, { mode: 0o755 });
 }
 
-/** Runs await-ground with a volume that appears after three polls. `blkid` is that command's exit code, `initialise` the setting. */
+/**
+ * Runs the boot script `await-ground`, which waits for the data volume; here it appears after three polls. `blkid` is that command's exit
+ * code, and `initialise` the instance's setting of that name.
+ */
 function awaited({ blkid, initialise }: { readonly blkid: number; readonly initialise: string }): string {
   put('blkid', `#!/bin/sh\nexit ${String(blkid)}`);
   const setting = `case $1 in volume) echo vol-1 ;; initialise) echo "${initialise}" ;; esac`;

@@ -14,7 +14,7 @@ test('every systemd-networkd network keeps addresses that were added externally'
     writeFileSync(join(own, 'lan.network'), '');
     writeFileSync(join(written, '10-netplan-ens5.network'), '');
     const text = readFileSync(script, 'utf8').replaceAll(/(?=\/(?:etc|run|usr\/lib)\/systemd)/g, root);
-    // The script runs at every start of networkd, so it must be idempotent.
+    // Run the script twice: it runs at every start of systemd-networkd, so it must be idempotent.
     for (let start = 0; start < 2; start += 1) execFileSync('sh', ['-c', text]);
     for (const network of ['lan', '10-netplan-ens5'])
       expect(readFileSync(join(written, `${network}.network.d/moult.conf`), 'utf8')).toBe(

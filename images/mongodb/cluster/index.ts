@@ -66,7 +66,7 @@ function versionProblems(version: string): readonly Problem[] {
   return [{ key: 'service.version', message }];
 }
 
-/** A nested object could set a reserved option under a key that is not reserved. */
+/** Refuses settings that are not flat, dotted keys, because a nested object could set a reserved option under a key that is not reserved. */
 function nestingProblems(settings: ServiceImageRequest['settings']): readonly Problem[] {
   return Object.entries(settings)
     .filter(([name, value]) => !name.includes('.') || typeof value === 'object')
@@ -77,7 +77,7 @@ function nestingProblems(settings: ServiceImageRequest['settings']): readonly Pr
     }));
 }
 
-/** The publisher's builds for arm64 are for Ubuntu, Red Hat and Amazon Linux. */
+/** The refusal of arm64 images. MongoDB publishes arm64 builds for Ubuntu, Red Hat and Amazon Linux, but not for Debian. */
 const noArm64: Problem = {
   key: 'image.architecture',
   message:
@@ -95,7 +95,8 @@ export const images: ServiceImages = {
   ],
   image: (request) => {
     const recipe = mongodbImage(request.version, baseName(request, 12));
-    // This test starts mongod, which also proves that it runs on the base image's kernel, so it is included even without settings.
+    // The image test `test-settings.sh` is included even if the user gave no settings: it starts mongod, which also proves that it runs on
+    // the base image's kernel.
     const image = clusterImage(recipe, request, { folder, arm64: {} });
     return { ...image, tests: [...recipe.tests, { script: 'service/test-settings.sh' }] };
   },

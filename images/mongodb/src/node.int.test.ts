@@ -66,7 +66,7 @@ describe('the first node of a new cluster', () => {
   });
 
   test('answers a command only over TLS', async () => {
-    // An OP_MSG with { hello: 1, $db: 'admin' }.
+    // MongoDB's `hello` command as a wire protocol message in base64: an OP_MSG with { hello: 1, $db: 'admin' }.
     const hello = 'NAAAAAEAAAAAAAAA3QcAAAAAAAAAHwAAABBoZWxsbwABAAAAAiRkYgAGAAAAYWRtaW4AAA==';
     const send = (client: string): Promise<string> =>
       node.root(`echo ${hello} | base64 -d | timeout 5 ${client} | tr -cd '[:alpha:]'`);
@@ -87,11 +87,12 @@ describe('the first node of a new cluster', () => {
     expect(await node.root(environment)).not.toContain('GLIBC_TUNABLES');
   });
 
-  // The instance still has the tag that allows bootstrapping a new cluster, so only the marker from its first start rejects empty data.
+  // The instance still has the tag that allows bootstrapping a new cluster. So only the marker that the first start left can make it refuse
+  // an empty data directory.
   test('refuses an empty data directory, and starts again with its data', async () => {
     await node.root(`systemctl stop mongodb && mv ${data} ${data}.aside && install -d -o mongodb ${data}`);
     await expect(node.root('systemctl start mongodb')).rejects.toThrow();
-    // rmdir fails if mongod has written anything.
+    // Put the data back. `rmdir` also checks that mongod wrote nothing into the empty directory.
     await node.root(`systemctl stop mongodb && rmdir ${data} && mv ${data}.aside ${data}`);
     await node.root('systemctl start mongodb');
     await accepting();

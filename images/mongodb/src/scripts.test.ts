@@ -16,7 +16,7 @@ import { issueCertificate } from './testing/certificate.js';
 
 const recipe = join(import.meta.dirname, '../cluster');
 
-/** Replaces the metadata service, the secret store and the commands that need root. */
+/** Shell stubs that replace the instance metadata service, the secret store and the commands that need root. */
 const guest = `die() { echo "$*" >&2; exit 1; }
 await_imds() { :; }
 setting() { cat "/usr/lib/moult/tags/$1" 2>/dev/null || :; }

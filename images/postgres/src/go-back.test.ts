@@ -10,7 +10,10 @@ const waiting = {
   '/service/orders/members/pg-1': '{"pause":true}',
 };
 const standby = { major: '15', '15/global/pg_control': 'shut down in recovery' };
-/** Standbys with a complete PostgreSQL 15 copy that has run again since the conversion, without a restart of the service. */
+/**
+ * Test cases: standbys that have a complete copy of the PostgreSQL 15 data, and have run on it since an attempted upgrade to 17 without a
+ * restart of the systemd service.
+ */
 const copiedAnew = Object.entries<Record<string, string>>({
   'a conversion that was cut off': {},
   'a conversion that failed': { before: '15' },
@@ -57,7 +60,7 @@ test.each<[string, Record<string, string>]>([
   expect(member.read('major')).toBe('15');
 });
 
-// Safety rule: a rollback must never abandon the only major version that has the data.
+// Safety rule: a rollback of a major upgrade must not switch away from the only PostgreSQL version that has the data.
 test.each<[string, Record<string, string>]>([
   ...copiedAnew,
   [
@@ -85,7 +88,8 @@ test.each([
   expect([member.etcd, member.asked]).toEqual([etcd, '']);
 });
 
-// Safety rule: Patroni first starts a former leader as a standby, so the control file does not show that it was a leader.
+// Safety rule: a former leader's data must not be discarded by mistake. Its control file does not show that it led, because Patroni first
+// starts it as a standby.
 test.each([
   [
     'has led before is not discarded by mistake',
@@ -137,7 +141,7 @@ test('a cluster that waits for no conversion has nothing to undo', () => {
   expect(refused).toMatchObject({ status: 1, said: expect.stringContaining('nothing to undo') as string });
 });
 
-// Safety rule: abandoned data must not accept writes when its volume returns.
+// Safety rule: if a node returns with data of a major version that the cluster has since rolled back from, it must not accept writes.
 test.each([
   [
     'that had converted copies another member’s data',
@@ -175,7 +179,8 @@ test('converted data that was not abandoned is kept', () => {
   expect(member.read('major')).toBe('17');
 });
 
-// Safety rule: after a power failure, a control file may exist although the data never reached the disk.
+// Safety rule: a control file does not prove that a standby's copy is complete. After a power failure it may exist although the data never
+// reached the disk.
 test.each([
   ['has no backup manifest is restarted', {}, null],
   ['has a backup manifest is complete', { '15/backup_manifest': '{}' }, 'in archive recovery'],

@@ -48,8 +48,8 @@ export class AddressHolders extends Construct {
 }
 
 /**
- * Sets the primary address of a new holder interface. The AWS provider uses the first entry of `private_ips` for that, and Terraform
- * ignores later changes to the list.
+ * Sets the primary address of a new network interface that holds unused service addresses. The AWS provider uses the first entry of
+ * `private_ips` for that, and Terraform ignores later changes to the list.
  */
 function primaryAddress(address: string | undefined): { readonly privateIps?: string[] } {
   return address === undefined ? {} : { privateIps: [address] };

@@ -117,7 +117,7 @@ export class ClusterStack extends TerraformStack {
     return members;
   }
 
-  /** Adds the optional resources: address holders, client rules and DNS records. */
+  /** Adds the optional resources: network interfaces that hold unused service addresses, security group rules for clients, and DNS records. */
   #optional(
     { network, clients, names }: ClusterSpec,
     { nodes, securityGroupId, ...where }: Surroundings,

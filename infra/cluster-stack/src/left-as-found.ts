@@ -21,7 +21,10 @@ export const ignoredChanges: Readonly<
     'enable_resource_name_dns_a_record_on_launch',
     'enable_resource_name_dns_aaaa_record_on_launch',
   ],
-  /** Terraform ignores the private addresses of a holder interface, because Moult moves service addresses to and from it. */
+  /**
+   * Terraform ignores the private addresses of the network interface that holds unused service addresses, because Moult moves addresses to
+   * and from it.
+   */
   addressHolder: ['tags', 'private_ips', 'private_ips_count', 'private_ip_list'],
   role: ['tags', 'description', 'max_session_duration', 'permissions_boundary'],
   launchTemplate: [

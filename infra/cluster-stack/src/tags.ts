@@ -16,7 +16,7 @@ export const tagKeys = {
   initialised: 'moult:initialised',
   /** Records the CIDR block of the node's VPC on its data volume, so that a cluster re-created from kept volumes gets the same addresses. */
   block: 'moult:block',
-  /** Records the node's subnet on its data volume, in an existing VPC. The next tag records its service address. */
+  /** Records the node's subnet on its data volume, if the cluster is in an existing VPC. */
   subnet: 'moult:subnet',
   serviceAddress: 'moult:service-address',
   /** Lists the services of an isolated cluster's VPC endpoints. Set on their security group. */

@@ -11,7 +11,10 @@ const { v1, v2 } = scripts.etcd;
  */
 const steps = ['save-snapshot', 'take-down', 'start-service', 'hand-over'] as const;
 
-/** The step `start-service` counts as a wait, because the service starts by itself and the runner only waits for it. */
+/**
+ * The points at which the test kills the upgrade, two per step. `start-service` is marked `wait`, because the service starts by itself and
+ * the step only waits for it.
+ */
 const moments = steps.flatMap((step) => killsAround(step, step === 'start-service' ? 'wait' : 'effect'));
 
 const values: ReadonlyMap<string, string> = new Map(

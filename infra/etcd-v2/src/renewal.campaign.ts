@@ -98,7 +98,8 @@ test('every member refuses certificates of the old CAs and accepts the new ones'
   const [authority = '', operator = ''] = [now.get('client-ca'), now.get('operator')];
   expect(await answers(authority, operator)).toEqual(all('answers'));
   expect(await answers(authority, old.get('operator') ?? '')).toEqual(all('refuses'));
-  // The old file has two CAs. Members' certificates now come from the applications' one, so that applications keep working.
+  // The CA bundle from before the rotation has the operator's CA and the applications' CA. The latter signs the members' new certificates,
+  // so that applications keep working.
   const [operatorCa = '', applicationCa = ''] = (old.get('client-ca') ?? '').split(/(?=-----BEGIN)/);
   expect(await answers(operatorCa, operator)).toEqual(all('refuses'));
   expect(await answers(applicationCa, operator)).toEqual(all('answers'));

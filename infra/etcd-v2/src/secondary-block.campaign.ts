@@ -54,7 +54,7 @@ beforeAll(async () => {
 afterAll(() => lab[Symbol.asyncDispose]());
 
 test('etcd forms in small subnets of a secondary CIDR block, wherever EC2 picks addresses', async () => {
-  // The local cloud's host has the first address of the instances' CIDR block.
+  // Allow SSH from the test host, which on the local cloud has the first address of the instances' CIDR block.
   const env = { MOULT_OPERATOR_CIDR: `${secondary}.0.1/32` };
   const end = await lab.type([v2, 'create', '--subnets', subnets.join(',')], { env });
   expect(end.code, end.said).toBe(0);
@@ -67,8 +67,8 @@ test('etcd forms in small subnets of a secondary CIDR block, wherever EC2 picks 
   expect(NetworkInterfaces.map(({ PrivateIpAddress }) => PrivateIpAddress).sort()).toEqual(
     ['1', '2', '3'].map((subnet) => `${secondary}.${subnet}.13`),
   );
-  // Once the cluster exists, its Terraform configuration no longer sets the primary addresses of the holder interfaces. That must not cause
-  // a planned change.
+  // Once the cluster exists, Terraform no longer sets the primary addresses of the network interfaces that hold unused service addresses.
+  // That must not cause a planned change.
   await lab.expectConverged(env);
 }, 600_000);
 

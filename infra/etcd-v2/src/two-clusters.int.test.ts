@@ -7,7 +7,7 @@ const { v1, v2 } = scripts.etcd;
 
 const valuesOf = (cluster: string): ReadonlyMap<string, string> => new Map([[`owner/${cluster}`, cluster]]);
 
-/** The members of `cluster` that lack the value written to `owner`. */
+/** The members of `cluster` that lack the test value that was written to the cluster named `owner`. */
 async function missing(lab: Laboratory, cluster: string, owner: string): Promise<readonly string[]> {
   await using opened = await lab.openForObservation('dev', cluster);
   return await etcdService.members(opened.reach).missing(valuesOf(owner));

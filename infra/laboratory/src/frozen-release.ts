@@ -21,7 +21,7 @@ export function frozenRelease(release: InfraRelease, folder: string, machines: F
     `what ${release.name} makes of Terraform is frozen: %s`,
     async (name, spec) => {
       const made = await synthesised(release, spec);
-      // Not a file snapshot, because Vitest would create a missing golden file instead of failing.
+      // Read the golden file directly instead of using a file snapshot, because Vitest would create a missing file instead of failing.
       expect(made).toEqual(JSON.parse(readFileSync(join(folder, `__golden__/${name}.tf.json`), 'utf8')));
     },
   );

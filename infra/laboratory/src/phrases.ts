@@ -1,6 +1,6 @@
 /**
- * Output phrases without a reason code that integration tests wait for or check, each with the source file that prints it. A unit test
- * verifies that each file still contains its phrase, so a reworded message needs to be updated only here.
+ * The phrases of Moult's output that integration tests wait for or check where there is no error code to match, each with the source file
+ * that prints it. A unit test verifies that each file still contains its phrase, so a reworded message needs to be updated only here.
  */
 export const phraseSources = {
   backupLoaded: ['running with the data of the backup', 'packages/operator/src/backup/restore-stages.ts'],

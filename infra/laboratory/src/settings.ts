@@ -7,7 +7,7 @@ interface More {
   readonly canaryBakeMs?: number;
 }
 
-/** The `MOULT_SETTINGS` of the laboratory's commands, with optional deadlines and bake times (ms). */
+/** The engine settings for commands in tests, as a value for `MOULT_SETTINGS`. `more` overrides deadlines and bake times (ms). */
 export function settingsWith(more: More = {}): string {
   return JSON.stringify({ ...quick, ...more });
 }

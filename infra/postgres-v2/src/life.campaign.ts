@@ -70,7 +70,7 @@ test('an application keeps writing while the operating system and minor version 
 
 test('an image whose collation differs from an index’s halts at the first standby, and can be rolled back', async () => {
   const leader = await leaderOfPostgres(lab);
-  // Simulates an index that was built when Debian 12's locale sorted like C.
+  // Simulate an index that was built under an older locale with another sort order, by building it with the C collation.
   await askPostgres(
     lab,
     leader,

@@ -17,7 +17,7 @@ const env = { MOULT_SETTINGS: postgresSettings };
 
 let lab: Laboratory;
 let application: Application;
-/** The keys that were acknowledged before the conversion started. */
+/** The keys that were acknowledged before the data conversion from PostgreSQL 15 to 17 started. */
 let unconverted: readonly string[] = [];
 
 beforeAll(async () => {
@@ -68,7 +68,7 @@ test('a rollback needs confirmation, keeps all writes from before the conversion
     [version, lost],
   ]);
   expect(version).toBe('15.20');
-  // Only writes from after the conversion may be lost.
+  // The rollback to PostgreSQL 15 may lose only the writes that were made after the data was converted to 17.
   expect(unconverted.length).toBeGreaterThan(50);
   expect(lost.length).toBeLessThanOrEqual(before.length - unconverted.length);
   expect(lost).toEqual(before.slice(before.length - lost.length));

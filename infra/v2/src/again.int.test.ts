@@ -32,7 +32,8 @@ test('a local cloud is found without its endpoint or credentials', async () => {
   else expectReasons(end, ['several-local-clouds']);
 });
 
-// Safety rule: taking `refuseForbidden` out of apply-stack.ts or of plan.ts makes this test fail.
+// Safety rule: a Terraform change that would break a running cluster is refused. This test fails if apply-stack.ts or plan.ts stops calling
+// `refuseForbidden`.
 test('plan and create refuse a change that would break a running cluster, and change nothing', async () => {
   const key = 'terraform/dev/consul';
   const state = await lab.object(key);
@@ -91,7 +92,8 @@ test('an upgrade plan gives the order and reasons, changes nothing, and signals 
   expect(refused.said).toContain('infra-v1');
 });
 
-// Safety rule: taking the comparison of resources out of planned-changes.ts makes this test fail.
+// Safety rule: `plan` must notice a manual change although it usually skips Terraform. This test fails if planned-changes.ts stops
+// comparing the actual resources.
 test('a plan starts Terraform only if something has changed, and then names the manual change', async () => {
   const terraform = await noteTerraform(lab.folder);
   const starts = async (command: 'plan' | 'status') => {

@@ -13,7 +13,7 @@ import { z } from 'zod';
 
 const { v1, v2 } = scripts.consul;
 
-/** The laboratory's settings with a short launch deadline, so that without capacity the run halts before any node is down. */
+/** Engine settings with a short launch deadline, so that if EC2 has no capacity the run halts before any node is down. */
 const hasty = settingsWith({ deadlinesMs: { launch: 3_000 } });
 
 const entrySchema = z.looseObject({ seq: z.number(), fact: z.looseObject({ kind: z.string() }) });
@@ -39,7 +39,10 @@ function next({ said }: TypedEnd): string | undefined {
   return /^next: .*npx @moult\/(infra-v2 .*)$/m.exec(said)?.[1];
 }
 
-/** The least time between two Ctrl-Cs (ms), because signals within 500 ms count as one. A node is out for longer: its bake time is 2 s. */
+/**
+ * The minimum time between two Ctrl-Cs (ms), because signals within 500 ms count as one. Both still arrive during one node's replacement,
+ * because its bake time is 2 s.
+ */
 const signalGapMs = 1_000;
 
 /** Runs `upgrade`, and sends Ctrl-C at a line that matches each pattern of `when`, in order. */

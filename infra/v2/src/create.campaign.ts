@@ -37,15 +37,17 @@ const values: ReadonlyMap<string, string> = new Map(
 
 /** One kill point in each phase of a creation, in order, given as an output line or a journal write. */
 const phases: readonly (RegExp | Moment)[] = [
-  // Only Moult's process is killed here. A separate test also kills Terraform.
+  // Kill Moult while Terraform runs, but leave Terraform alive. A separate test kills both.
   new RegExp(`^terraform: \\d+ ${phrases.terraformAdds}`),
   new RegExp(phrases.terraformProgress),
   ...killsAround('launch'),
   ...['move-address', 'attach-volume'].flatMap((step) => killsAround(step)),
-  // These two steps count as waits, because an instance may mount its volume and start the service before the runner tells it to.
+  // Mark these two steps as `wait` (they may change nothing), because an instance may mount its volume and start the service before Moult
+  // tells it to.
   ...['mount-volume', 'start-service'].flatMap((step) => killsAround(step, 'wait')),
   { when: 'not-yet-written', fact: 'step-passed', step: 'prove', signal: 'SIGKILL' },
-  // The cluster is healthy, but the permission to bootstrap is not yet withdrawn and the final check has not run.
+  // Kill `create` when the cluster is healthy, but its instances are still allowed to bootstrap a new cluster and the final check has not
+  // run.
   { when: 'written', fact: 'step-passed', step: 'restore-guard', signal: 'SIGKILL' },
   new RegExp(phrases.valueVerified),
 ];
@@ -140,7 +142,7 @@ test('an instance accepts connections only from members and the operator, and it
   const said = async (instance: string): Promise<readonly string[]> =>
     (await runOn(sshPool, instance, dialling(targets))).split('\n');
   expect(await said(outsider.instance)).toEqual(targets.map((target) => `${target} closed`));
-  // Control: a member reaches its peers, but only on the service's ports.
+  // Positive control: a member's instance does reach its peers, but only on Consul's RPC and gossip ports.
   expect(await said(member)).toEqual([
     ...[`${other}:22 closed`, `${other}:8300 open`, `${other}:8301 open`, `${other}:8500 closed`],
   ]);

@@ -75,8 +75,8 @@ test('nodes are replaced there, each under its address, with one SSH session eac
   const command = [v2, 'upgrade', '--strategy', 'replace', '--instance-type', 't3.medium'] as const;
   const end = await lab.type(command, { env });
   expect(end.code, end.said).toBe(0);
-  // The expected S3 reads: the pointer to the current run and its journal are read before and after the run, and the engine reads the
-  // journal once more. The Terraform state is read for planning, before and after the apply, and for the final check.
+  // Count the S3 reads. The object that names the current run, and that run's journal, are read before and after the upgrade, and the
+  // engine reads the journal once more. The Terraform state is read for planning, before and after the apply, and for the final check.
   expect(await read()).toEqual({ sessions: 1, pointer: 2, journal: 3, state: 4 });
   expect((await lab.instances()).filter((id) => instances.includes(id))).toEqual([]);
   expect(await addresses()).toEqual(kept);

@@ -15,7 +15,7 @@ import { runOn } from './testing/shells.js';
 
 const { v1, v2 } = scripts.consul;
 
-/** The laboratory's settings, with short deadlines for the steps that these tests make fail. */
+/** Engine settings with short deadlines for the steps that these tests make fail. */
 const env = {
   MOULT_SETTINGS: settingsWith({ deadlinesMs: { 'test-replacement': 20_000, 'snapshot-volume': 8_000 } }),
 };

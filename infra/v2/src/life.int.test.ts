@@ -108,7 +108,7 @@ test('a killed upgrade is resumed by the same command, with new instances, the s
   await lab.clients.ec2Reads.send(new CreateTagsCommand({ Resources: [...before], Tags }));
   const killed = await lab.type([v2, 'upgrade'], { killedAt: pick(rollMoments) });
   expect(killed.code).toBeNull();
-  // No instance has a manual setting that its replacement would lose.
+  // The upgrade must not warn about manually changed instance settings that a replacement would lose, because there are none.
   expect(killed.said).not.toContain(phrases.settingLost);
   const status = await lab.type([v2, 'status', '--json']);
   expect(JSON.parse(status.data)).toMatchObject({ run: { intent: 'upgrade' }, phase: { kind: 'running' } });
@@ -141,7 +141,7 @@ test('the gossip key and AWS key are in no state, journal, log, user data or out
   const key = Parameter?.Value ?? '';
   expect(Buffer.from(key, 'base64')).toHaveLength(32);
   const userData = await userDataOfTemplates();
-  // One user data script per release, decoded as an instance reads it.
+  // Expect one user data script for each of the two releases. Each starts with `#`, which shows that it was decoded correctly.
   expect(userData.map(({ text }) => text.startsWith('#'))).toEqual([true, true]);
   const said = lab.ends.map(({ said, data }, at) => ({ from: `command ${String(at)}`, text: said + data }));
   const log = await logOfMember();
@@ -151,7 +151,8 @@ test('the gossip key and AWS key are in no state, journal, log, user data or out
     expect(secret.length).toBeGreaterThan(15);
     expect(texts.filter(({ text }) => text.includes(secret)).map(({ from }) => from)).toEqual([]);
   }
-  // Control: the search finds a string that is known to be in each source.
+  // Positive control: the search for secrets does find a node name, which is known to be in the S3 objects, the command output and the
+  // system log.
   for (const some of [await objects(), said, [log]]) {
     expect(some.some(({ text }) => text.includes('consul-1'))).toBe(true);
   }

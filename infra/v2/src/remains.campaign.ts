@@ -73,7 +73,7 @@ test.each([
 );
 
 test('a test-create that fails keeps everything when it is told to, and the command that it prints removes it', async () => {
-  // A deadline of 1 ms makes the step `prove` (the new instance's self-test) fail.
+  // A deadline of 1 ms makes the step `prove` fail, which waits for the member to be healthy.
   const env = { MOULT_SETTINGS: settingsWith({ deadlinesMs: { prove: 1 } }) };
   const end = await lab.type([v1, 'test-create', '--keep-on-failure'], { env });
   expectReason(end, 'halted');

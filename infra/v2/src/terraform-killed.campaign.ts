@@ -65,7 +65,7 @@ test('another run yields the same cluster, with no duplicate, leftover or lock',
 
 test('omitting flags the second time changes nothing, and impossible changes are refused before Terraform', async () => {
   const before = await lab.object('terraform/dev/consul');
-  // The laboratory passes the volume size to every command, so unset it for this one.
+  // Unset the volume size for this command, because the test setup otherwise passes it to every command.
   const forgotten = await lab.type([v1, 'create'], { env: { MOULT_DATA_VOLUME_GIB: '' } });
   expect(forgotten.said).toContain(phrases.noTerraformChanges);
   expect(forgotten.said).not.toContain('changes: ');

@@ -50,7 +50,7 @@ test('create ends with ACLs enforced, and with tokens for the agents and for Mou
   // `status` warns about `verify_server_hostname`, because the servers still use RPC without TLS.
   const warnings = [expect.stringContaining('verify_server_hostname') as string];
   expect(JSON.parse(status.data)).toMatchObject({ cluster: { warnings } });
-  // Agents have their own token. While it is missing or lacks permissions, they log an error every few seconds.
+  // Check that the servers' agent token works. While it is missing or lacks permissions, Consul logs an ACL error every few seconds.
   const complaints =
     'journalctl -u consul -o cat --since=-15s | grep -E "ACL not found|blocked by ACLs" || :';
   expect(await lab.root('consul-1', `sleep 16; ${complaints}`)).toBe('');
@@ -79,7 +79,8 @@ test('its agent joins and writes with the issued files, and an instance in anoth
   await startAgent(machine, issued.files);
   await agentSays(machine, 'shop/agent', 'Success!');
   const addresses = (await lab.describe()).nodes.map(({ serviceAddress }) => serviceAddress);
-  // The agent answers DNS queries with its token. Before Consul 1.17, a server has no token for DNS.
+  // The application's agent resolves Consul's DNS names with its own token. A server resolves none, because before Consul 1.17 it has no
+  // token for DNS.
   const resolving = 'getent ahostsv4 consul.service.consul || :';
   for (const address of addresses) await machine.says(resolving, address);
   expect(await lab.root('consul-1', resolving)).toBe('');

@@ -63,7 +63,7 @@ test('an agent needs only a token: servers issue it 72-hour certificates until i
   await using machine = await ClientMachine.launch(lab, 'shop', 'clients');
   await startAgent(machine, showing(files));
   await agentSays(machine, 'shop/agent', 'Success!');
-  // The certificate comes from the agents' CA, which cannot issue server names.
+  // The agent's certificate must come from the CA for agents, whose name constraints prevent it from issuing a server's name.
   expect(await machine.root(`${shown} -issuer`)).toContain('moult consul agents');
   expect(await machine.root(`${shown} -checkend ${String(71 * 3_600)}`)).toContain('will not expire');
   expect(await machine.root(`${shown} -checkend ${String(72 * 3_600)} || :`)).toContain('will expire');

@@ -47,7 +47,7 @@ test('a killed restore brings a destroyed Consul cluster back, with its keys and
   expect(await consulForClients.members(opened.reach).missing(values)).toEqual([]);
   expect(JSON.parse(await run(v3, 'status', '--json'))).toMatchObject({ cluster: { warnings: [] } });
 
-  // An application keeps its token, and needs only the new CA.
+  // After the restore, an application's old token is still valid. It needs only the new cluster's CA certificate.
   const till = await issue('till');
   const withToken = (token: string) => applicationWith(lab, { ...till, files: { ...till.files, token } });
   expect(await applicationWith(lab, till).put('till/a')).toBe('written');

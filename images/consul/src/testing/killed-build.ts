@@ -49,8 +49,8 @@ export const stepsBeforePublishing: readonly string[] = [
 ];
 
 /**
- * Points at which a call has taken effect but the build has not seen the response, so only the resource's tag identifies its owner.
- * Removing an image takes two calls, the second for its snapshot; only a `--test` build makes them.
+ * Points for killing an image build at which an EC2 call has taken effect but its response has not arrived, so only a tag links the
+ * resource to the build. Removing an image takes two calls, the second for its snapshot; only a `--test` build makes them.
  */
 const unheard: readonly KillPoint[] = (
   [
@@ -68,8 +68,8 @@ const unheard: readonly KillPoint[] = (
 });
 
 /**
- * Steps that finish too quickly for a signal are killed at their API calls. Publishing is two calls: one sets the status, after which the
- * image must be kept, and one removes the build's tag. The later calls remove temporary resources.
+ * The EC2 calls at which a build is killed in steps that finish too quickly for a signal. Publishing is two calls: one sets the image's
+ * status tag, after which the image must be kept, and one removes the build's tag. The later calls remove temporary resources.
  */
 const calls = [
   ['publish', 'CreateTags', 'before'],
@@ -88,11 +88,11 @@ const calls = [
 export const killPoints: readonly KillPoint[] = [
   ...stepsBeforePublishing.map((step): KillPoint => ({ name: step, step, published: false })),
   ...calls.map(([step, action, when], index): KillPoint => {
-    // The image is already published at every kill point except the first, which precedes the status change.
+    // The image counts as published at every one of these calls except the first, which is killed before the status tag is set.
     return { name: `${step}, ${when} ${action}`, step, call: { action, when }, published: index > 0 };
   }),
   ...unheard,
-  // At this step the test instance is terminated, and the build instance is not.
+  // Also kill the build when its test instance is already terminated, but its build instance is not.
   { name: 'terminate build instance', step: 'terminate build instance', published: true },
 ];
 

@@ -125,7 +125,7 @@ export class EtcdCluster implements AsyncDisposable {
     for (const { machine } of this.places) await this.#end(machine);
   }
 
-  /** Terminates the instance at once, because the host has room for only about twenty across all tests. */
+  /** Terminates an instance at once, because one host can run only about twenty local cloud instances across all tests. */
   async #end(machine: TestNode): Promise<void> {
     await machine[Symbol.asyncDispose]();
     await this.#testbed.ec2.send(new TerminateInstancesCommand({ InstanceIds: [machine.instanceId] }));

@@ -18,7 +18,8 @@ export function spoiled(loaded: LoadedDefinition, name: string, script: string):
     name: 'spoiled',
     version: name,
     base: { name: `${good.name}-${good.version}-*`, owners: ['self'] },
-    // The definition keeps its files, because the builder tests them. They are installed again before the script runs.
+    // Replace only the provisioning scripts. The definition's `files` stay, because the builder tests them; it installs them again before
+    // `spoil.sh` runs.
     provision: [{ script: 'spoil.sh', deadlineSeconds: 60 }],
   };
   return { definition, contents: new Map([...loaded.contents, ['spoil.sh', Buffer.from(script)]]) };

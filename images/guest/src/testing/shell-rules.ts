@@ -43,7 +43,10 @@ function leaksSecret(line: string): boolean {
   return new RegExp(`(curl|openssl|jq|printenv|env)\\b[^|\\n]*"\\$${secret}"`).test(line);
 }
 
-/** A setting must be read in its own assignment. Inside a test or a word, a failure would look like an empty value. */
+/**
+ * Whether a shell line reads a metadata setting other than in an assignment of its own. Inside a condition or a longer string, a failed
+ * read would look like an empty value.
+ */
 function ignoresMetadataFailure(line: string, functions: readonly string[]): boolean {
   const one = `(${functions.join('|')})`;
   if (!new RegExp(`\\$\\(${one}\\b`).test(line)) return false;

@@ -1,7 +1,7 @@
 import { etcdService } from '@moult/cli';
 import { bakerySubnet, imageBuilder, imageStore, Laboratory } from '@moult/laboratory';
 
-/** Opens a test laboratory that has only the images of these versions. */
+/** Starts a local cloud for tests that has only the etcd images of these versions. */
 export async function openLaboratory(versions: readonly ('v2' | 'v3')[]): Promise<Laboratory> {
   const lab = await Laboratory.open(etcdService, Math.floor(Math.random() * 1_000), [], { imageStore });
   const subnet = await bakerySubnet(lab.clients.ec2);

@@ -58,7 +58,8 @@ const types: Readonly<Record<string, string>> = {
 
 function forExistingResources(call: CallRecord, tags: TagsById): readonly Asked[] {
   return Object.entries(call.parameters).flatMap(([name, id]) => {
-    // Ids in tag values, template data and rule sources are not resources that the call acts on.
+    // Ignore resource ids in tag values, launch template data and security group rule sources, because the call does not act on those
+    // resources.
     const isTold = /^(Tag|LaunchTemplateData|IpPermissions)/.test(name);
     const type = isTold ? undefined : types[id.split('-')[0] ?? ''];
     const own = tags.get(id);

@@ -35,7 +35,8 @@ async function kill(lab: Laboratory, { pid, kill: send }: Child, death: Terrafor
     if (!terraformRuns(pid, at) || !(await isTime(lab))) continue;
     if (who === 'both') send('SIGSTOP');
     const isKilled = killTerraform(pid);
-    // If Terraform has already exited by itself, let the command continue; its result shows that.
+    // Kill the frozen Moult command only if Terraform was killed. If Terraform had already exited by itself, resume the command, whose
+    // result then shows that the kill came too late.
     if (who === 'both') send(isKilled ? 'SIGKILL' : 'SIGCONT');
     return;
   }

@@ -20,7 +20,7 @@ export function applicationWith(lab: Laboratory, { files }: Issued): Application
     try {
       return await client.writeKey({ key, value: 'value' });
     } catch (error) {
-      // Without a leader every server returns 500, which is not a refusal of this application.
+      // Only a 403 means that this application was refused. Other errors, such as the 500 of a cluster without a leader, are thrown.
       if (error instanceof ConsulRefused && error.status === 403) return error.message;
       throw error;
     }

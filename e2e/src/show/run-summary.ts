@@ -1,5 +1,5 @@
 import { leadershipOf, printedPlan } from '@moult/cli';
-import type { Fact, ServiceSeen, StepName } from '@moult/rolling-upgrade';
+import { type Fact, nodeOfSubject, type ServiceSeen, type StepName } from '@moult/rolling-upgrade';
 
 /** The steps that appear in the short output, each with a function that formats its line from the step's result text. */
 const milestones: Partial<Record<StepName, (says: string) => string>> = {
@@ -52,5 +52,5 @@ export class RunSummary {
 }
 
 function subjectName(subject: string): string {
-  return subject.startsWith('cluster.') ? 'cluster' : subject;
+  return nodeOfSubject(subject) ?? 'cluster';
 }

@@ -29,7 +29,13 @@ export type {
   VolumeSnapshotSeen,
 } from './model/observation.js';
 export type { AttachedRoot, KnownRoot, RootsAsked, RootsSeen, RootTaskSeen } from './model/roots.js';
-export type { DataStep, RootStep, StepName, Subject } from './model/step-name.js';
+export {
+  type DataStep,
+  nodeOfSubject,
+  type RootStep,
+  type StepName,
+  type Subject,
+} from './model/step-name.js';
 export { errorMessage } from './model/error-message.js';
 export { quorumOf, toleranceOf } from './model/quorum.js';
 export { savedText, savedValue } from './model/saved-text.js';

@@ -6,6 +6,7 @@ import {
   type StepName,
   type Subject,
   type Verdict,
+  nodeOfSubject,
 } from '@moult/rolling-upgrade';
 import { type Leadership, leadershipLine, leadershipOf } from './leadership.js';
 
@@ -176,7 +177,7 @@ function without(shown: Shown, of: { readonly subject: Subject; readonly step: S
 }
 
 function line(stamp: string, subject: Subject, what: string, text: string): string {
-  const who = subject.startsWith('cluster.') ? 'cluster' : subject;
+  const who = nodeOfSubject(subject) ?? 'cluster';
   return `${stamp}  ${who.padEnd(10)}  ${what.padEnd(16)}  ${text}`;
 }
 

@@ -1,6 +1,5 @@
-import type { Entry } from '@moult/rolling-upgrade';
+import { type Entry, nodeOfSubject } from '@moult/rolling-upgrade';
 import type { Mark } from '../model/timeline.js';
-import { nodeOf } from './steps-taken.js';
 
 /** An injected fault, to be shown on the timeline. */
 export interface Fault {
@@ -28,7 +27,7 @@ const requestMarks = { paused: 'pause', resumed: 'resume', aborted: 'abort' } as
 function markOf({ at, by, fact }: Entry): Mark | null {
   if (fact.kind === 'halted') {
     const { subject, step, because } = fact.halt;
-    return { at, kind: 'halt', node: nodeOf(subject), says: `halted at ${step}: ${because}` };
+    return { at, kind: 'halt', node: nodeOfSubject(subject), says: `halted at ${step}: ${because}` };
   }
   if (fact.kind === 'runner-attached') return { at, kind: 'runner', node: null, says: `${by} took over` };
   if (fact.kind === 'paused' || fact.kind === 'resumed' || fact.kind === 'aborted') {

@@ -1,4 +1,4 @@
-import { type Entry, type Plan, deadlinesOf } from '@moult/rolling-upgrade';
+import { type Entry, type Plan, deadlinesOf, nodeOfSubject } from '@moult/rolling-upgrade';
 import type { Changed, ImageFacts, TerraformChange } from '../model/change.js';
 import type { Environment } from '../model/environment.js';
 import type { Stretch } from '../model/instants.js';
@@ -13,7 +13,7 @@ import { lanesOf } from './lanes.js';
 import { type Fault, marksOf } from './marks.js';
 import { type NodeFacts, nodeRowsOf } from './node-rows.js';
 import { runChecksOf } from './run-checks.js';
-import { type StepTaken, stepsTaken, nodeOf } from './steps-taken.js';
+import { type StepTaken, stepsTaken } from './steps-taken.js';
 import { type ExpectedEnd, verdictOf } from './verdict-of.js';
 import type { Gate } from '../model/gate.js';
 import type { PlanShape } from '../model/plan-shape.js';
@@ -174,7 +174,7 @@ function stopOf(entries: readonly Entry[]): Stop | null {
   if (last?.kind !== 'halted') return null;
   const { subject, step, because, evidence, safe, next } = last.halt;
   return {
-    node: nodeOf(subject),
+    node: nodeOfSubject(subject),
     step,
     because,
     safe,

@@ -1,4 +1,4 @@
-import type { Entry, Fact } from '@moult/rolling-upgrade';
+import { type Entry, type Fact, nodeOfSubject } from '@moult/rolling-upgrade';
 import type { Span } from '../model/timeline.js';
 
 /** One attempt of a step on a node or on the cluster, according to the journal. */
@@ -20,11 +20,6 @@ export function stepsTaken(entries: readonly Entry[]): readonly StepTaken[] {
   const fold = new Fold();
   for (const entry of entries) fold.take(entry);
   return fold.end(entries.at(-1)?.at ?? 0);
-}
-
-/** The node that a journal entry is about; null for the cluster-wide phases, whose names (such as `cluster.opening`) contain a dot. */
-export function nodeOf(subject: string): string | null {
-  return subject.includes('.') ? null : subject;
 }
 
 class Fold {
@@ -88,7 +83,7 @@ class Fold {
     const { subject, step, from } = this.#open.get(keyOf(what)) ?? what;
     this.#open.delete(keyOf(what));
     const attempt = this.#attempts.get(keyOf(what)) ?? 1;
-    this.#taken.push({ node: nodeOf(subject), step, attempt, from, ...how });
+    this.#taken.push({ node: nodeOfSubject(subject), step, attempt, from, ...how });
   }
 }
 

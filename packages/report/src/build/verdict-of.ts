@@ -1,9 +1,9 @@
-import type { Entry } from '@moult/rolling-upgrade';
+import { type Entry, nodeOfSubject } from '@moult/rolling-upgrade';
 import type { Environment } from '../model/environment.js';
 import type { TrafficSeen } from '../model/traffic.js';
 import type { Cause, Check, ReportVerdict } from '../model/verdict.js';
 import { lastPhase } from './last-phase.js';
-import { nodeOf, type StepTaken } from './steps-taken.js';
+import type { StepTaken } from './steps-taken.js';
 
 /** The expected end of a run. */
 export type ExpectedEnd = 'done' | 'halted';
@@ -57,7 +57,7 @@ function endCauses({ entries, steps, expected }: VerdictParts): readonly Cause[]
     case 'halted': {
       if (expected === 'halted') return [];
       const { subject, step, because } = last.halt;
-      return [fails(`The run halted at ${nodeOf(subject) ?? 'the cluster'}, ${step}: ${because}.`)];
+      return [fails(`The run halted at ${nodeOfSubject(subject) ?? 'the cluster'}, ${step}: ${because}.`)];
     }
     case 'paused':
       return [open(`The run is paused: ${last.because}.`)];

@@ -53,3 +53,8 @@ export const opening: Subject = 'cluster.opening';
 
 /** The subject of the steps after the last node. */
 export const closing: Subject = 'cluster.closing';
+
+/** The node that a step belongs to; null for the cluster-wide steps before the first node and after the last. */
+export function nodeOfSubject(subject: Subject): string | null {
+  return subject === opening || subject === closing ? null : subject;
+}

@@ -52,7 +52,7 @@ function seriesOf({ major, minor }: Version): string {
 export function cautionsOf({ name, path, description, digest }: LoadedDescription): readonly string[] {
   const { unproved = [], cautions = [] } = description;
   return [
-    `${name} is checked as ${basename(path)} describes it (digest ${digest.slice(0, 12)}). The members' data is not compared.`,
+    `The health checks of ${name} come from ${basename(path)} (digest ${digest.slice(0, 12)}). Moult does not verify that the members hold the same data.`,
     ...unproved.map((proof) => `Not checked: ${notChecked[proof]}.`),
     ...cautions,
   ];

@@ -31,7 +31,7 @@ export async function viaAddress(via: Via, asked: ViaRequest): Promise<string> {
 async function bastionAddress(jump: string, { ec2, environment }: ViaRequest): Promise<string> {
   const host = await hostNameOf(environment, jump.split(',').at(-1) ?? '');
   const { address } = await lookup(host, { family: 4 }).catch(() => {
-    throw new Error(`the address of the bastion ${host} is not known here`);
+    throw new Error(`the address of the bastion ${host} is unknown`);
   });
   // A bastion that is reached at a private address connects from that same address.
   if (privateBlocks.test(address)) return address;

@@ -7,7 +7,7 @@ const rules = etcdRules({ electionTimeoutMs: 1_000 });
 test('another minor version is refused while a member is not healthy, a patch level is not', () => {
   expect(rules.versionPath('3.4.23', '3.5.16', ['etcd-2'])).toEqual({
     kind: 'refused',
-    because: 'etcd-2 is not healthy, and etcd goes to another minor version only while every member is',
+    because: 'etcd-2 is not healthy, and a minor version upgrade of etcd needs all members healthy',
   });
   expect(rules.versionPath('3.4.23', '3.5.16', [])).toMatchObject({ kind: 'allowed' });
   expect(rules.versionPath('3.4.23', '3.4.34', ['etcd-2'])).toMatchObject({ kind: 'allowed' });

@@ -32,6 +32,6 @@ function requireAllHealthy(step: {
 }): Ruling {
   if (step.unhealthy.length === 0 || !isMinorStep(step.from, step.to)) return { kind: 'allowed' };
   const out = step.unhealthy.join(', ');
-  const because = `${out} is not healthy, and etcd goes to another minor version only while every member is`;
+  const because = `${out} is not healthy, and a minor version upgrade of etcd needs all members healthy`;
   return { kind: 'refused', because };
 }

@@ -54,7 +54,10 @@ async function handle(faults: AllFaults, { incoming, url }: Exchange): Promise<A
       if (await faults.remove(name)) return { status: 200, body: { removed: name } };
       return { status: 404, body: { error: `There is no fault named ${name}.` } };
     default:
-      return { status: 405, body: { error: `${incoming.method ?? ''} ${url.pathname} is not known here.` } };
+      return {
+        status: 405,
+        body: { error: `The fault API does not support ${incoming.method ?? ''} ${url.pathname}.` },
+      };
   }
 }
 

@@ -29,7 +29,7 @@ export interface RestoreRequest {
   /** The environment that has the backup. Default: the session's. */
   readonly from: string | undefined;
   readonly confirm: (question: string) => Promise<boolean>;
-  /** Creates a defined cluster that has no instances. Omit for a ready-made release, which uses its `create` command. */
+  /** Creates the cluster from its definition if no instances exist to restore into. Omit for a ready-made release, which has `create`. */
   readonly creator?: () => Promise<Creator>;
 }
 

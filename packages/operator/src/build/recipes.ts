@@ -13,7 +13,7 @@ export interface PinOptions {
   readonly locked?: boolean;
 }
 
-/** Groups a cluster's environments by lock file and recipe digest. Pure. */
+/** Groups a cluster's environments that can share one image: those with the same image settings and `moult.lock.json`. Pure. */
 export function recipesOf(environments: readonly DefinedCluster[]): readonly Recipe[] {
   const recipes = new Map<string, Recipe>();
   for (const one of environments) {

@@ -93,7 +93,7 @@ function digestOf(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex');
 }
 
-/** Ids of the data volumes in a state, by their addresses there. Pure. */
+/** Maps the Terraform resource address of each data volume to its EBS volume id. Pure. */
 export function volumesIn(state: Pick<StackState, 'addresses'> | null): ReadonlyMap<string, string> {
   const all = [...(state?.addresses ?? [])];
   return new Map(

@@ -107,7 +107,7 @@ describe('before and after a rolling upgrade of a real cluster', () => {
     const verdict = await saveSnapshot(client, snapshotFolder(folder), { name: 'early', atLeast: 1_000_000 });
     expect(verdict).toMatchObject({
       kind: 'bad',
-      because: expect.stringContaining('before 1000000') as unknown,
+      because: expect.stringContaining('but 1000000 was written') as unknown,
     });
     expect(await snapshotFolder(folder).open('early')).toBeNull();
   });

@@ -54,13 +54,22 @@ async function crash(node: string): Promise<void> {
   await expect.poll(() => lab.root(node, 'echo back').catch(String), { timeout: 120_000 }).toBe('back');
 }
 
-/** Waits until the test's wrapper script around a PostgreSQL program creates a file to signal that it is running. */
-async function atWork(node: string): Promise<void> {
+/**
+ * Waits until the test's wrapper script around a PostgreSQL program creates a file to signal that it is running. Fails with the upgrade's
+ * output if that ends first.
+ */
+async function atWork(node: string, upgrade: Promise<{ readonly said: string }>): Promise<void> {
+  let output: string | undefined;
+  void upgrade.then(({ said }) => (output = said));
   await expect
-    .poll(() => lab.root(node, 'test -e /run/postgres/at-work && echo yes').catch(() => 'no'), {
-      timeout: 300_000,
-    })
-    .toBe('yes');
+    .poll(
+      () => output ?? lab.root(node, 'test -e /run/postgres/at-work && echo yes').catch(() => undefined),
+      {
+        timeout: 300_000,
+      },
+    )
+    .toBeDefined();
+  expect(output).toBeUndefined();
 }
 
 test('an upgrade whose pg_upgrade fails reports why, and resumes once that is fixed', async () => {
@@ -105,11 +114,11 @@ case "$*" in *--link*) touch /run/postgres/at-work; sleep 600 ;; esac`,
     ),
   );
   const upgrade = lab.type([v3, 'upgrade'], { env });
-  await atWork(leader);
+  await atWork(leader, upgrade);
   await crash(leader);
   await mend();
   const [first = ''] = standbys;
-  await atWork(first);
+  await atWork(first, upgrade);
   await crash(first);
   for (const one of copying) await one();
   const end = await upgrade;
@@ -136,7 +145,7 @@ test('if the converting instance is terminated, the run moves its volume to a ne
 case "$*" in *--link*) touch /run/postgres/at-work; sleep 600 ;; esac`,
   });
   const upgrade = lab.type([v3, 'upgrade'], { env });
-  await atWork(leader);
+  await atWork(leader, upgrade);
   await terminate(leader);
   const end = await upgrade;
   expect(end.code, end.said).toBe(0);
@@ -157,7 +166,7 @@ test('if it is terminated before the others have a copy, no member continues wit
     script: `touch /run/postgres/at-work; exec "$real" "$@" --max-rate=500k`,
   });
   const upgrade = lab.type([v3, 'upgrade'], { env });
-  await atWork(first);
+  await atWork(first, upgrade);
   const { length } = application.acknowledged;
   await expect.poll(() => application.acknowledged.length, { timeout: 60_000 }).toBeGreaterThan(length + 5);
   await terminate(leader);

@@ -50,14 +50,21 @@ export async function foundAnew(lab: Laboratory, major: number): Promise<void> {
   );
   await all(`cd /var/lib/moult/data/postgres && rm -rf ./* && echo ${String(major)} >major
     chown postgres:postgres major && systemctl start postgres.service`);
+  await using opened = await lab.openForObservation();
   await poll(
     async () => {
-      const seen = await seenOfPostgres(lab).catch((error: unknown) => String(error));
-      const isThere =
-        typeof seen !== 'string' && seen.every(([version]) => version.startsWith(`${String(major)}.`));
-      return isThere
+      const answers = (await opened.eyes.driver.look(nodes)).members.map(({ answer }) => answer);
+      // A standby accepts reads several seconds before Patroni makes it synchronous, and only then may it become the leader.
+      const isReady = answers.every(
+        (one) =>
+          one.kind === 'answered' &&
+          one.healthy &&
+          one.mayLead === true &&
+          one.version.startsWith(`${String(major)}.`),
+      );
+      return isReady
         ? { kind: 'done', value: undefined }
-        : { kind: 'not-yet', because: JSON.stringify(seen) };
+        : { kind: 'not-yet', because: JSON.stringify(answers) };
     },
     { what: `PostgreSQL ${String(major)}`, everyMs: 500, deadlineMs: foundedMs },
   );

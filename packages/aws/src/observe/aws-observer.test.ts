@@ -211,8 +211,7 @@ test('an observation that finishes after a later one returns its own result', as
   expect((await early).instances).toEqual([]);
 });
 
-// Safety rule: the engine identifies a volume only by cluster and node name, so the observer must report different names for a volume from
-// another environment.
+// Safety rule: the engine identifies a volume by cluster and node name only, so another environment's volume must get other names.
 test('a volume of the same node in another environment does not look like ours', async () => {
   const volume = { ...status.volume, environment: 'prod' };
   const { observer } = eyesOn({}, { 'i-1': { ...status, volume } });

@@ -60,10 +60,7 @@ async function noEgressGroup(name: string): Promise<string> {
   return GroupId;
 }
 
-/**
- * The instance from which the tests try to connect to others. It has the fixture's security group, while each target has the group under
- * test.
- */
+/** The instance from which the tests connect. It has the fixture's security group; each target has the group under test. */
 let prober: RunningInstance | undefined;
 const inGroup = (...SecurityGroupIds: string[]) => place.runUp({ SecurityGroupIds });
 async function proberUp(): Promise<RunningInstance> {
@@ -204,8 +201,7 @@ row(
     const group = await noEgressGroup('mute');
     const machine = await inGroup(group);
     const { PrivateIpAddress: other } = await proberUp();
-    // The instance cannot connect out. The test can still log in to it, because security groups are stateful and replies need no egress
-    // rule.
+    // The instance cannot connect out, but SSH to it works: security groups are stateful, so replies need no egress rule.
     expect(await sshBannerFrom({ target, place }, machine, other)).toBe('');
     await letOut(group, from(`${other}/32`));
     expect(await sshBannerFrom({ target, place }, machine, other)).toBe('SSH-');

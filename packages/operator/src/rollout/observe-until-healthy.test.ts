@@ -52,6 +52,30 @@ test('a member counts as unreachable after four observations', async () => {
   expect(found.service.members.every(({ answer }) => answer.kind === 'silent')).toBe(true);
 });
 
+/** Fake ports for a cluster in which `isSilent` decides, by member index and observation number, who does not answer. */
+function portsWith(isSilent: (member: number, look: number) => boolean): LookPorts {
+  const look = () => {
+    looks += 1;
+    const answer = { kind: 'silent', because: 'no answer within 2000 ms' } as const;
+    const members = seen.service.members.map((one, at) => (isSilent(at, looks) ? { ...one, answer } : one));
+    return Promise.resolve({ ...seen.service, members });
+  };
+  return { ...portsOpenAfter(0), driver: { look } };
+}
+
+test('while one member is down, a single slow answer from the others does not count them as down', async () => {
+  const ports = portsWith((member, look) => member === 0 || look === 4);
+  const found = await observeUntilHealthy(ports, scenario.release('2'));
+  expect(found.service.members.map(({ answer }) => answer.kind)).toEqual(['silent', 'answered', 'answered']);
+  expect(looks).toBe(5);
+});
+
+test('members that keep flapping are observed at most eight times', async () => {
+  const ports = portsWith((member, look) => member === look % 2);
+  await observeUntilHealthy(ports, scenario.release('2'));
+  expect(looks).toBe(8);
+});
+
 test('a briefly unhealthy member is queried again', async () => {
   const ports = portsOpenAfter(0);
   const look = async (): ReturnType<typeof ports.driver.look> => {

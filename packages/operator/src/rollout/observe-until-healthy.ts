@@ -12,24 +12,35 @@ export const neededMs = 3_600_000;
 /** The pause between two observations (ms). */
 const againMs = 1_000;
 
-/** Observes a cluster for a plan. Retries a few times while a member is unreachable or unhealthy although its instance is running. */
+/**
+ * Observes a cluster for a plan. Retries while a member is unreachable or unhealthy although its instance is running, until it has failed
+ * `maxObservations` times in a row. Failures are counted per member, so that a member that is down does not use up the retries of the
+ * others. If members keep flapping, it gives up after twice as many observations.
+ */
 export async function observeUntilHealthy(
   ports: LookPorts,
   release: Pick<Release, 'cluster' | 'nodes'> & Partial<Pick<Release, 'strategy'>>,
   maxObservations: number = defaultObservations,
 ): Promise<Observation> {
+  let failures: ReadonlyMap<string, number> = new Map();
   for (let looks = 1; ; looks += 1) {
     const seen = await gather(ports, release);
-    if (looks === maxObservations || !isWaitedFor(seen)) return seen;
+    const before = failures;
+    failures = new Map(failingNodes(seen).map((node) => [node, (before.get(node) ?? 0) + 1]));
+    const isConfirmed = [...failures.values()].every((count) => count >= maxObservations);
+    if (isConfirmed || looks === 2 * maxObservations) return seen;
     await ports.clock.sleep(againMs);
   }
 }
 
 /** Whether a member is unreachable or unhealthy although its node has a running instance. Pure. */
-export function isWaitedFor({ cloud, service }: Observation): boolean {
-  return service.members.some(
-    ({ node, answer }) =>
-      (answer.kind === 'silent' || !answer.healthy) &&
-      cloud.instances.some((instance) => instance.node === node && instance.state === 'running'),
-  );
+export function isWaitedFor(seen: Observation): boolean {
+  return failingNodes(seen).length > 0;
+}
+
+function failingNodes({ cloud, service }: Observation): readonly string[] {
+  return service.members
+    .filter(({ answer }) => answer.kind === 'silent' || !answer.healthy)
+    .map(({ node }) => node)
+    .filter((node) => cloud.instances.some((one) => one.node === node && one.state === 'running'));
 }

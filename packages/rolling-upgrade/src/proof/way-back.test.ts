@@ -110,6 +110,28 @@ describe('a restart loop', () => {
     expect(end).toMatchObject({ kind: 'halted', halt: { step: 'start-service', because } });
   });
 
+  /** Halts an upgrade at a crashing canary, and resumes it. The service keeps crashing for another `seconds`. */
+  async function resumeCrashing(seconds: number): Promise<Ended> {
+    const scenario = new Scenario({ seed: 2, nodes: 3, strategy: 'swap' });
+    const { cloud, time } = scenario.world;
+    cloud.crashingImages.add('ami-2');
+    await scenario.runOnce(await scenario.mustPlan('upgrade', '2'));
+    await scenario.ask('resume', 'the configuration is fixed');
+    const until = time.now + seconds * 1000;
+    const crashes = cloud.crashes.bind(cloud);
+    cloud.crashes = (machine) => time.now < until && crashes(machine);
+    return scenario.runOnce(null);
+  }
+
+  test('does not halt a resumed run for a start attempt that began before the fix', async () => {
+    expect(await resumeCrashing(20)).toMatchObject({ kind: 'finished', outcome: 'done' });
+  });
+
+  test('halts a resumed run again if the service still crashes after a minute', async () => {
+    const because = 'the service keeps failing: no configuration file';
+    expect(await resumeCrashing(Infinity)).toMatchObject({ kind: 'halted', halt: { because } });
+  });
+
   test('halts prove, unlike a single crash', async () => {
     const here = await atStep('prove');
     const crashed = (kind: 'failed' | 'restarting'): string =>

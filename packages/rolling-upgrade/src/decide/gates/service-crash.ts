@@ -3,17 +3,24 @@ import { no, notYet, type Verdict } from '../../journal/verdict.js';
 import { guestOf, type NodeSite } from '../site.js';
 
 /**
+ * For this long after `resume` (ms), a crash does not halt the run. A start attempt that began before the operator's fix may still fail, and
+ * systemd's restart count includes the earlier failures.
+ */
+const afterResumeMs = 60_000;
+
+/**
  * The verdict on a service that is down after a crash, with its last log lines; null if it has not crashed. A failure is final only
  * after the run has started the service or seen it run: before that, it may have lacked its data or configuration. The members of a
  * new cluster may restart until their peers exist.
  */
 export function serviceCrash(here: NodeSite): Verdict | null {
-  const { plan, progress, subject, replacement, move } = here;
+  const { plan, progress, subject, replacement, move, observation } = here;
   const crash = guestOf(here, replacement ?? move.from)?.crash;
   if (crash === undefined) return null;
   const start = subjectOf(progress, subject).steps['start-service']?.kind;
   const wasStarted = start === 'acted' || start === 'passed';
-  return crash.kind === 'failed' && wasStarted && plan.forms === 'no'
+  const isJustResumed = observation.at - (progress.resumedAt ?? -Infinity) < afterResumeMs;
+  return crash.kind === 'failed' && wasStarted && !isJustResumed && plan.forms === 'no'
     ? no('service-runs', `the service keeps failing: ${crash.log}`)
     : notYet('service-runs', `the service has exited: ${crash.log}`);
 }

@@ -120,6 +120,17 @@ describe('a root volume is replaced', () => {
     expect([...scenario.world.roots.free.keys()]).toEqual([]);
   });
 
+  test.each([
+    ['is still pending', { snapshotMs: 600_000 }],
+    ['has failed', { badSnapshots: 1 }],
+  ])('an old root volume that no longer boots is restored although its snapshot %s', async (_, fault) => {
+    const scenario = threeNodes();
+    const plan = await scenario.mustPlan('upgrade', '2');
+    Object.assign(scenario.world.roots, fault).ends.push('failed-detached', 'mute');
+    expect(await scenario.runOnce(plan)).toMatchObject(wentBack(/without a root volume$/));
+    expect(rootOf(scenario)).toMatchObject({ image: 'ami-1', files: ['made-by-hand'] });
+  });
+
   test('a rollback that also fails halts with the node down, and names the snapshot', async () => {
     const scenario = threeNodes();
     const plan = await scenario.mustPlan('upgrade', '2');

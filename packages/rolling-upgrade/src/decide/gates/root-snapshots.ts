@@ -25,7 +25,7 @@ export function rootSnapshotTaken(here: NodeSite): Verdict {
 
 /**
  * Gate: the snapshot of the old root volume is complete, which is required before restoring it or deleting the volume. `failed` is the step
- * to repeat if the snapshot fails. A node that still runs on that volume passes.
+ * to repeat if the snapshot fails. A node that still runs on that volume passes, unless it has failed to boot from it.
  */
 export function rootSnapshotComplete(
   failed: 'snapshot-root' | 'complete-snapshot',
@@ -33,7 +33,7 @@ export function rootSnapshotComplete(
   return (here) => {
     const on = 'root-snapshot-complete';
     const root = rootProgress(here);
-    if (root === undefined || root.old === null || root.old === rootVolume(here))
+    if (root === undefined || root.old === null || (root.old === rootVolume(here) && root.old !== root.mute))
       return holds(on, 'no root volume is deleted');
     const { old, snapshot } = root;
     const state = rootSnapshots(here).find(({ id }) => id === snapshot)?.state ?? 'not visible';

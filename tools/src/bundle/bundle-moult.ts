@@ -5,7 +5,7 @@ import { programs } from '@moult/moult';
 import { glob } from 'tinyglobby';
 import ts from 'typescript';
 import { readCatalogue } from '../catalogue/catalogue.js';
-import { writeBundle } from './bundle.js';
+import { shippedDescriptions, writeBundle } from './bundle.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 
@@ -32,7 +32,7 @@ export async function bundleMoult(folder: string): Promise<void> {
     files: [
       'images/*/{shared-*,edition-*,cluster}/**/*',
       'images/*/v*/sources.lock.json',
-      'packages/described-service/descriptions/*',
+      shippedDescriptions,
       '!**/*.ts',
     ],
     manifests: [...releases.map((release) => release.folder), 'packages/moult'],

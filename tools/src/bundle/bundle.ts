@@ -18,6 +18,9 @@ export interface BundleRequest {
   readonly manifests: readonly string[];
 }
 
+/** The pattern of the built-in service descriptions. Every bundle with the `moult` command needs them, because it reads them at start-up. */
+export const shippedDescriptions = 'packages/described-service/descriptions/*';
+
 /** Optional native add-ons, which are not bundled because they are compiled per machine. `ssh2` and `pg` are only slower without them. */
 const native = ['cpu-features', 'pg-native', '*.node'];
 

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { copyFile, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
-import { writeBundle } from '../bundle/bundle.js';
+import { shippedDescriptions, writeBundle } from '../bundle/bundle.js';
 import { baseImage } from './base.js';
 import { buildOn, scratchFolder } from './build-on.js';
 import { inspected } from './docker.js';
@@ -33,7 +33,7 @@ export async function buildImage(
   const main = `${project}/src/main`;
   await writeBundle(folder, {
     programs: programsOf(main, images),
-    files: ['LICENSE', ...images.flatMap(filesOf)],
+    files: ['LICENSE', shippedDescriptions, ...images.flatMap(filesOf)],
     manifests: images.length === 0 ? manifests : [...manifests, 'packages/moult'],
   });
   await copyFile(join(import.meta.dirname, 'start.sh'), join(files.path, 'opt/moult/start'));
@@ -61,10 +61,14 @@ export async function buildImage(
   return (await inspected(tag, '{{.Id}}')) ?? '';
 }
 
-/** The patterns of the files that a machine image's definition uses: its service's, and those shared by all nodes. Pure. */
+/** The patterns of the files that a machine image's definition uses: its checksums, its service's files, and those shared by all nodes. Pure. */
 function filesOf(image: string): readonly string[] {
   const [service = ''] = image.split('/');
-  return [`images/{guest,${service}}/{shared,edition}-*/**/*`, '!**/*.ts'];
+  return [
+    `images/{guest,${service}}/{shared,edition}-*/**/*`,
+    `images/${image}/sources.lock.json`,
+    '!**/*.ts',
+  ];
 }
 
 /** The bundle's entry points by path: the release, and the builder and definitions of its machine images. Pure. */

@@ -38,13 +38,12 @@ function ownConfig(
   fixed: Readonly<Record<string, unknown>>,
 ): Partial<Config> {
   const { instanceType, strategy, volume, permissionsBoundary } = from;
-  const deadlinesMs = { ...(settings['deadlinesMs'] as object), ...(fixed['deadlinesMs'] as object) };
   return {
     instanceType,
     strategy,
     dataVolumeGiB: volume.sizeGiB,
     clients: ['group'],
-    settings: { ...settings, ...fixed, deadlinesMs },
+    settings: { ...settings, ...fixed },
     ...(permissionsBoundary === undefined ? {} : { permissionsBoundary }),
   };
 }

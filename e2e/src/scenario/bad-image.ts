@@ -1,12 +1,12 @@
-import { rollback, upgrade } from '@moult/cli';
+import { type ClusterSession, rollback, upgrade } from '@moult/cli';
 import type { Check } from '@moult/report';
 import type { Entry } from '@moult/rolling-upgrade';
 import { endOf, describeCommandEnd } from './command-end.js';
 import type { RunRead } from '../watch/journal.js';
 import { type ScenarioResult, runOf, type Scenario, type ScenarioContext } from './scenario.js';
 
-/** Deadline for the broken image to become healthy (ms), instead of the default of 15 minutes. */
-const unhealthyDeadlineMs = 40_000;
+/** The shortest deadline for the broken image to become healthy (ms). The default of 15 minutes would only prolong the rehearsal. */
+const leastDeadlineMs = 40_000;
 
 /** The scenario in which the new image passes its own tests but never becomes healthy. */
 export const badImage: Scenario = {
@@ -18,13 +18,12 @@ export const badImage: Scenario = {
   says: 'the new image never becomes healthy; the upgrade halts at the first node, which is rolled back with its data',
   to: (service) => service.neverHealthy,
   rollsBack: true,
-  settings: { deadlinesMs: { 'start-service': unhealthyDeadlineMs, prove: unhealthyDeadlineMs } },
   play,
 };
 
 async function play(stage: ScenarioContext): Promise<ScenarioResult> {
   const { session, created } = stage;
-  const end = await endOf(session, upgrade);
+  const end = await endOf(withDeadline(session, unhealthyDeadlineMs(created)), upgrade);
   const halted = await runOf(stage);
   session.interrupts.first.throwIfAborted();
   stage.say('rollback');
@@ -53,6 +52,28 @@ async function play(stage: ScenarioContext): Promise<ScenarioResult> {
       ...settingsBack(of, after),
     ],
   };
+}
+
+/**
+ * How long the upgrade waits for the broken image (ms). A good image must be able to meet this deadline, or the halt would prove nothing.
+ * So it covers the slowest node's health check during creation, plus the canary's bake time. Pure.
+ */
+export function unhealthyDeadlineMs({ plan, entries }: RunRead): number {
+  const started = new Map<string, number>();
+  let slowestMs = 0;
+  for (const { at, fact } of entries) {
+    if (fact.kind === 'step-started' && fact.step === 'prove') started.set(fact.subject, at);
+    if (fact.kind === 'step-passed' && fact.step === 'prove')
+      slowestMs = Math.max(slowestMs, at - (started.get(fact.subject) ?? at));
+  }
+  return Math.max(leastDeadlineMs, Math.ceil(slowestMs + plan.settings.canaryBakeMs));
+}
+
+/** Shortens the deadlines of one command. The creation and the rollback run good images, and keep the usual ones. */
+function withDeadline(session: ClusterSession, ms: number): ClusterSession {
+  const { settings = {} } = session.config;
+  const deadlinesMs = { ...(settings['deadlinesMs'] as object), 'start-service': ms, prove: ms };
+  return { ...session, config: { ...session.config, settings: { ...settings, deadlinesMs } } };
 }
 
 /** Checks that the run halted at the canary, after it got the new image. Pure. */

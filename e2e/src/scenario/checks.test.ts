@@ -3,7 +3,7 @@ import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { beforeAll, expect, test } from 'vitest';
 import { judged, rehearsalReport } from '../report/rehearsal-report.js';
 import { material } from '../test-support/material.js';
-import { canaryAlone, haltedAtCanary, settingsBack } from './bad-image.js';
+import { canaryAlone, haltedAtCanary, settingsBack, unhealthyDeadlineMs } from './bad-image.js';
 import { reportCheck, takenOverCheck } from './crash-runner.js';
 import { untouchedCheck } from './lose-a-member.js';
 
@@ -27,6 +27,18 @@ test('a run fails if it touched more than the canary, or nothing', () => {
   expect(canaryAlone([], 'alone').held).toBe('no');
   const first = entries.findIndex(({ fact }) => fact.kind === 'step-passed' && fact.step === 'prove');
   expect(canaryAlone(entries.slice(0, first), 'alone').held).toBe('yes');
+});
+
+test('the deadline for a bad image is one that a good image of a slow service would meet', async () => {
+  const plan = await new Scenario({ seed: 3, nodes: 3 }).mustPlan('upgrade', '2');
+  const run = { run: 'r', intent: 'create', plan, entries } as const;
+  expect(unhealthyDeadlineMs(run)).toBe(40_000);
+  const slow = entries.map((entry) =>
+    entry.fact.kind === 'step-passed' && entry.fact.step === 'prove'
+      ? { ...entry, at: entry.at + 90_000 }
+      : entry,
+  );
+  expect(unhealthyDeadlineMs({ ...run, entries: slow })).toBeGreaterThan(90_000 + plan.settings.canaryBakeMs);
 });
 
 test('a bad image must halt the run at the canary, after it got the new image', async () => {

@@ -19,7 +19,7 @@ export interface BuildParts {
   /** `debian` downloads the service only from Debian's archive. */
   readonly sourceKind?: 'debian';
   /** The subnet to build in. If omitted, the build uses the default VPC, whose CIDR block only one local cloud per host can use at a time. */
-  readonly subnetId?: string;
+  readonly subnetId?: string | undefined;
 }
 
 /** Finds the image of a definition, or builds and tests it if the definition has changed. */

@@ -9,6 +9,7 @@ import {
   stepsAsWaits,
 } from '@moult/image-builder';
 import { secondsText } from '@moult/rolling-upgrade';
+import { createBuildSubnet } from '../cloud/build-subnet.js';
 import { type BuildParts, provideImage } from '../cloud/images.js';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import type { OlderImage, RehearsedService } from '../rehearsed-service.js';
@@ -49,13 +50,14 @@ const concurrentBuildBytes = 4 * 2 ** 30;
 /** Finds or builds both images. They are built concurrently if there is enough memory and the newer one does not depend on the older. */
 export async function bothImages(
   parts: ImageParts,
-  { clients }: Pick<RehearsalCloud, 'clients'>,
+  { clients, local = null }: Pick<RehearsalCloud, 'clients'> & Partial<Pick<RehearsalCloud, 'local'>>,
   actions: ImageActions = { provideImage, freeBytes: freemem },
 ): Promise<BothImages> {
   const { service, scenario, interrupts } = parts;
   const failed = new AbortController();
   const signal = AbortSignal.any([interrupts.first, failed.signal]);
-  const provide = provider(parts, { clients, signal }, actions);
+  const subnetId = local === null ? undefined : await createBuildSubnet(clients.ec2);
+  const provide = provider(parts, { clients, signal, subnetId }, actions);
   const release = releaseTo(scenario, service);
   const plain = await service.definition(service.from.image.version);
   const newer = await service.definition(release.image.version);
@@ -130,7 +132,7 @@ function olderImage(
  */
 function provider(
   { service, show }: ImageParts,
-  place: Pick<BuildParts, 'clients' | 'signal'>,
+  place: Pick<BuildParts, 'clients' | 'signal' | 'subnetId'>,
   actions: ImageActions,
 ): Provide {
   const fallbacks = new Set<string>();

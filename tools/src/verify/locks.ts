@@ -23,7 +23,7 @@ export const sharedResources: Readonly<Record<string, readonly string[]>> = {
   [exclusive]: [
     // This test revokes the images that all other test files use.
     'infra/v2/src/refusals.',
-    // These tests build images in the default VPC, whose CIDR block only one local cloud on a host can use.
+    // These tests rehearse in random CIDR blocks, and some run Cassandra or MongoDB, which miss their deadlines on a saturated host.
     'tools/src/own-cluster/',
     // These tests measure durations.
     'infra/v2/src/commands.',

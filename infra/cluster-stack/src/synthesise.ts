@@ -10,7 +10,7 @@ import { ClusterStack } from './cluster-stack.js';
  */
 export function synthesiseCluster(spec: ClusterSpec, outdir: string): string {
   const checked = clusterSpecSchema.parse(spec);
-  const app = new App({ outdir, skipValidation: false });
+  const app = newApp(outdir);
   const id = `${checked.environment}-${checked.cluster}`;
   new ClusterStack(app, id, checked);
   app.synth();
@@ -19,8 +19,16 @@ export function synthesiseCluster(spec: ClusterSpec, outdir: string): string {
 
 /** Writes the Terraform configuration of an account's one-time setup, and returns the folder to run Terraform in. */
 export function synthesiseAccount(spec: AccountSpec, outdir: string): string {
-  const app = new App({ outdir, skipValidation: false });
+  const app = newApp(outdir);
   new AccountStack(app, 'setup', spec);
   app.synth();
   return join(outdir, 'stacks', 'setup');
+}
+
+/**
+ * cdktf's validation is skipped, because for a stack that imports a resource it runs the `terraform` on the PATH, which may not be the one
+ * that Moult uses. Moult checks the version itself, and Terraform reports a missing provider.
+ */
+function newApp(outdir: string): App {
+  return new App({ outdir, skipValidation: true });
 }

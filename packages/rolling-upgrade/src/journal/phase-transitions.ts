@@ -19,7 +19,8 @@ export function nextPhase(progress: Progress, fact: PhaseFact, entry: Entry): Pr
   if (!legal[fact.kind].includes(from.kind)) throw new IllegalFact(entry, `the run is ${from.kind}`);
   const restarted =
     fact.kind === 'resumed' ? { subjects: forgiven(progress.subjects), resumedAt: entry.at } : {};
-  return { ...progress, ...restarted, phase: phaseAfter(from, fact, entry), attachedAt: entry.at };
+  const fixed = fact.kind === 'resumed' && from.kind === 'halted' ? { fixedAt: entry.at } : {};
+  return { ...progress, ...restarted, ...fixed, phase: phaseAfter(from, fact, entry), attachedAt: entry.at };
 }
 
 /** Resets the attempt limits, because an operator who resumes has fixed the cause. */

@@ -68,6 +68,8 @@ export interface Progress {
   readonly attachedAt: number;
   /** When an operator or a check last let the run continue, which restarts the deadlines. Omitted if that never happened. */
   readonly resumedAt?: number;
+  /** When an operator last resumed the run from a halt, having fixed its cause. Omitted if that never happened. */
+  readonly fixedAt?: number;
   /** The state of each check, by `checkKey`. Omitted until a check has a result. */
   readonly checks?: Readonly<Record<string, CheckState>>;
   readonly subjects: Readonly<Record<Subject, SubjectProgress>>;

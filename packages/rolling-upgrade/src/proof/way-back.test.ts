@@ -132,6 +132,16 @@ describe('a restart loop', () => {
     expect(await resumeCrashing(Infinity)).toMatchObject({ kind: 'halted', halt: { because } });
   });
 
+  test('halts at once after a pause, which is not a fix', async () => {
+    const scenario = new Scenario({ seed: 2, nodes: 3, strategy: 'swap' });
+    scenario.world.cloud.crashingImages.add('ami-2');
+    await stopAt(scenario, 'save-snapshot');
+    await timed(scenario, 'pause');
+    const { end, seconds } = await timed(scenario, 'resume');
+    expect(end).toMatchObject({ kind: 'halted', halt: { step: 'start-service' } });
+    expect(seconds).toBeLessThan(60);
+  });
+
   test('halts prove, unlike a single crash', async () => {
     const here = await atStep('prove');
     const crashed = (kind: 'failed' | 'restarting'): string =>

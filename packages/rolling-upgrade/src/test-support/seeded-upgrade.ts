@@ -42,7 +42,7 @@ export async function seededUpgrade(seed: number): Promise<SeededResult> {
   if (chance(0.2)) scenario.world.cloud.shortOfCapacity = Math.floor(random() * 20);
   if (chance(0.1)) scenario.world.cloud.stillborn = 1;
   const end = await scenario.runToEnd(plan, [kill(), kill(), noise, noise]);
-  // The run may end before the member is lost. That outage is over 100 s after the start at the latest.
+  // The run may end before the member is lost. That outage ends at most 100 s after the start.
   scenario.world.time.pass(120_000);
   return {
     seed,

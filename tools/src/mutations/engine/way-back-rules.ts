@@ -30,6 +30,20 @@ export const wayBackRules: readonly Mutation[] = [
     test: [tests, 'halts prove, unlike a single crash'],
   },
   {
+    rule: 'a restart loop is tolerated only for a minute after a halt is resumed',
+    file: 'decide/gates/service-crash.ts',
+    find: 'const afterResumeMs = 60_000;',
+    put: 'const afterResumeMs = Infinity;',
+    test: [tests, 'halts a resumed run again if the service still crashes after a minute'],
+  },
+  {
+    rule: 'resuming from a pause tolerates no restart loop',
+    file: 'decide/gates/service-crash.ts',
+    find: 'progress.fixedAt',
+    put: 'progress.resumedAt',
+    test: [tests, 'halts at once after a pause, which is not a fix'],
+  },
+  {
     rule: 'an abort rolls a down node back immediately',
     file: 'decide/decide.ts',
     find: 'if (back !== null) return back;',
@@ -77,6 +91,13 @@ export const wayBackRules: readonly Mutation[] = [
     find: 'triedVolume !== true &&',
     put: 'false &&',
     test: [tests, 'is reattached while its snapshot is pending'],
+  },
+  {
+    rule: 'an old root volume that does not boot is restored only from a complete snapshot',
+    file: 'decide/gates/root-snapshots.ts',
+    find: 'root.old !== root.mute',
+    put: 'true',
+    test: ['proof/root-stories.test.ts', 'an old root volume that no longer boots is restored'],
   },
   {
     rule: 'a rejected root volume is restored from its snapshot',

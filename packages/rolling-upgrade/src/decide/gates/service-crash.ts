@@ -3,8 +3,8 @@ import { no, notYet, type Verdict } from '../../journal/verdict.js';
 import { guestOf, type NodeSite } from '../site.js';
 
 /**
- * For this long after `resume` (ms), a crash does not halt the run. A start attempt that began before the operator's fix may still fail, and
- * systemd's restart count includes the earlier failures.
+ * For this long after a halted run is resumed (ms), a crash does not halt it again. A start attempt that began before the operator's fix
+ * may still fail, and systemd's restart count includes the earlier failures. An attempt that fails even later needs another `resume`.
  */
 const afterResumeMs = 60_000;
 
@@ -19,7 +19,7 @@ export function serviceCrash(here: NodeSite): Verdict | null {
   if (crash === undefined) return null;
   const start = subjectOf(progress, subject).steps['start-service']?.kind;
   const wasStarted = start === 'acted' || start === 'passed';
-  const isJustResumed = observation.at - (progress.resumedAt ?? -Infinity) < afterResumeMs;
+  const isJustResumed = observation.at - (progress.fixedAt ?? -Infinity) < afterResumeMs;
   return crash.kind === 'failed' && wasStarted && !isJustResumed && plan.forms === 'no'
     ? no('service-runs', `the service keeps failing: ${crash.log}`)
     : notYet('service-runs', `the service has exited: ${crash.log}`);

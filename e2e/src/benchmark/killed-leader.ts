@@ -11,6 +11,7 @@ import {
 import type { LocalCloud } from '@moult/local-cloud';
 import { secondsText } from '@moult/rolling-upgrade';
 import { startClients } from '../clients/start-clients.js';
+import { createBuildSubnet } from '../cloud/build-subnet.js';
 import { provideImage } from '../cloud/images.js';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import { watchWithClients, type WatchedCluster } from '../cluster/watched-cluster.js';
@@ -108,7 +109,13 @@ export function costOfKill(record: TrafficRecord, killedAt: number): number {
 }
 
 async function provideImages({ place, service }: KilledLeaderOptions): Promise<void> {
-  const baking = { clients: place.clients, watch: () => undefined, signal: new AbortController().signal };
+  const subnetId = place.local === null ? undefined : await createBuildSubnet(place.clients.ec2);
+  const baking = {
+    clients: place.clients,
+    subnetId,
+    watch: () => undefined,
+    signal: new AbortController().signal,
+  };
   const from = await provideImage(await service.definition(service.from.image.version), baking);
   const newer = await service.definition(service.to.image.version);
   await provideImage(withinOneStep(newer, from, service.to), baking);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { Command, Option } from 'commander';
 import { openCloud, type RehearsalCloud } from '../cloud/rehearsal-cloud.js';
+import { createBuildSubnet } from '../cloud/build-subnet.js';
 import { provideImage } from '../cloud/images.js';
 import { defaultRehearsal, loadRehearsal, rehearsalNames } from '../service/rehearsals.js';
 import { compareWithKilledLeader, pauseTable } from './killed-leader.js';
@@ -66,7 +67,13 @@ try {
 
 async function compareProcedures(place: RehearsalCloud): Promise<void> {
   const service = await loadRehearsal(defaultRehearsal);
-  const baking = { clients: place.clients, watch: () => undefined, signal: new AbortController().signal };
+  const subnetId = place.local === null ? undefined : await createBuildSubnet(place.clients.ec2);
+  const baking = {
+    clients: place.clients,
+    subnetId,
+    watch: () => undefined,
+    signal: new AbortController().signal,
+  };
   await provideImage(await service.definition(service.from.image.version), baking);
   const to = await provideImage(await service.definition(service.to.image.version), baking);
   const parts = { place, service, latency, say };

@@ -56,13 +56,13 @@ async function play(stage: ScenarioContext): Promise<ScenarioResult> {
 
 /**
  * How long the upgrade waits for the broken image (ms). A good image must be able to meet this deadline, or the halt would prove nothing.
- * So it covers the slowest node's health check during creation, plus the canary's bake time. Pure.
+ * So it covers the slowest node's start and health check during creation, plus the canary's bake time. Pure.
  */
 export function unhealthyDeadlineMs({ plan, entries }: RunRead): number {
   const started = new Map<string, number>();
   let slowestMs = 0;
   for (const { at, fact } of entries) {
-    if (fact.kind === 'step-started' && fact.step === 'prove') started.set(fact.subject, at);
+    if (fact.kind === 'step-started' && fact.step === 'start-service') started.set(fact.subject, at);
     if (fact.kind === 'step-passed' && fact.step === 'prove')
       slowestMs = Math.max(slowestMs, at - (started.get(fact.subject) ?? at));
   }

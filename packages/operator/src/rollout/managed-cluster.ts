@@ -85,7 +85,7 @@ export interface Finalizer {
 export interface Members {
   readonly connection: ClusterConnection;
   readonly clock: Clock;
-  /** Observes every member. While one is unhealthy, it tries at most `maxObservations` times. Default: a few times. */
+  /** Observes every member. It tries again until each unhealthy one has failed `maxObservations` times. Default: a few times. */
   observe(maxObservations?: number): Promise<ServiceSeen>;
   /** Reads the service version that a replacement node would run. Null for an adopted cluster, where Moult launches no instances. */
   deployedVersion(): Promise<string | null>;
@@ -115,7 +115,7 @@ export interface RolloutRequest {
   readonly last: RunSeen;
   /** Additional warnings to include in the plan, which the journal records. */
   readonly cautions?: readonly string[];
-  /** The maximum number of observations while a member is unhealthy. Default: a few. */
+  /** How often in a row a member must fail before it counts as unhealthy. Default: a few. */
   readonly maxObservations?: number;
   /** The only nodes to replace. */
   readonly only?: Selection;

@@ -11,8 +11,6 @@ import {
 import type { LocalCloud } from '@moult/local-cloud';
 import { secondsText } from '@moult/rolling-upgrade';
 import { startClients } from '../clients/start-clients.js';
-import { createBuildSubnet } from '../cloud/build-subnet.js';
-import { provideImage } from '../cloud/images.js';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import { watchWithClients, type WatchedCluster } from '../cluster/watched-cluster.js';
 import type { RehearsedService } from '../rehearsed-service.js';
@@ -22,6 +20,7 @@ import { processClock } from '../traffic/clock.js';
 import { observableGaps, longestObservable } from '../traffic/observable-gaps.js';
 import type { TrafficRecord } from '../traffic/traffic.js';
 import { RunWatch } from '../watch/run-watch.js';
+import { imageProvider } from './image-provider.js';
 
 /** The service to measure, and the local cloud to measure it on. */
 export interface KilledLeaderOptions {
@@ -109,16 +108,10 @@ export function costOfKill(record: TrafficRecord, killedAt: number): number {
 }
 
 async function provideImages({ place, service }: KilledLeaderOptions): Promise<void> {
-  const subnetId = place.local === null ? undefined : await createBuildSubnet(place.clients.ec2);
-  const baking = {
-    clients: place.clients,
-    subnetId,
-    watch: () => undefined,
-    signal: new AbortController().signal,
-  };
-  const from = await provideImage(await service.definition(service.from.image.version), baking);
+  const provide = await imageProvider(place);
+  const from = await provide(await service.definition(service.from.image.version));
   const newer = await service.definition(service.to.image.version);
-  await provideImage(withinOneStep(newer, from, service.to), baking);
+  await provide(withinOneStep(newer, from, service.to));
 }
 
 async function measureUpgrade(

@@ -4,9 +4,8 @@ import { join } from 'node:path';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { Command, Option } from 'commander';
 import { openCloud, type RehearsalCloud } from '../cloud/rehearsal-cloud.js';
-import { createBuildSubnet } from '../cloud/build-subnet.js';
-import { provideImage } from '../cloud/images.js';
 import { defaultRehearsal, loadRehearsal, rehearsalNames } from '../service/rehearsals.js';
+import { imageProvider } from './image-provider.js';
 import { compareWithKilledLeader, pauseTable } from './killed-leader.js';
 import { measure } from './measure.js';
 import { replaceRootVolumes } from './replace-root-volumes.js';
@@ -67,15 +66,9 @@ try {
 
 async function compareProcedures(place: RehearsalCloud): Promise<void> {
   const service = await loadRehearsal(defaultRehearsal);
-  const subnetId = place.local === null ? undefined : await createBuildSubnet(place.clients.ec2);
-  const baking = {
-    clients: place.clients,
-    subnetId,
-    watch: () => undefined,
-    signal: new AbortController().signal,
-  };
-  await provideImage(await service.definition(service.from.image.version), baking);
-  const to = await provideImage(await service.definition(service.to.image.version), baking);
+  const provide = await imageProvider(place);
+  await provide(await service.definition(service.from.image.version));
+  const to = await provide(await service.definition(service.to.image.version));
   const parts = { place, service, latency, say };
   const measureOne = (procedure: ProcedureName, roll: string): Promise<Measurement> =>
     procedure === 'replace-root-volume'

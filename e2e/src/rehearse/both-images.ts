@@ -56,7 +56,7 @@ export async function bothImages(
   const { service, scenario, interrupts } = parts;
   const failed = new AbortController();
   const signal = AbortSignal.any([interrupts.first, failed.signal]);
-  const subnetId = local === null ? undefined : await createBuildSubnet(clients.ec2);
+  const subnetId = await createBuildSubnet({ clients, local });
   const provide = provider(parts, { clients, signal, subnetId }, actions);
   const release = releaseTo(scenario, service);
   const plain = await service.definition(service.from.image.version);

@@ -1,0 +1,17 @@
+import type { BuildResult, LoadedDefinition } from '@moult/image-builder';
+import { createBuildSubnet } from '../cloud/build-subnet.js';
+import { provideImage } from '../cloud/images.js';
+import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
+
+/** Returns a function that finds or builds an image in this cloud without printing progress. All its builds share one subnet. */
+export async function imageProvider(
+  cloud: RehearsalCloud,
+): Promise<(definition: LoadedDefinition) => Promise<BuildResult>> {
+  const parts = {
+    clients: cloud.clients,
+    subnetId: await createBuildSubnet(cloud),
+    watch: () => undefined,
+    signal: new AbortController().signal,
+  };
+  return (definition) => provideImage(definition, parts);
+}

@@ -33,7 +33,7 @@ export async function buildImage(
   const main = `${project}/src/main`;
   await writeBundle(folder, {
     programs: programsOf(main, images),
-    files: ['LICENSE', shippedDescriptions, ...images.flatMap(filesOf)],
+    files: releaseFiles(images),
     manifests: images.length === 0 ? manifests : [...manifests, 'packages/moult'],
   });
   await copyFile(join(import.meta.dirname, 'start.sh'), join(files.path, 'opt/moult/start'));
@@ -59,6 +59,11 @@ export async function buildImage(
     ],
   });
   return (await inspected(tag, '{{.Id}}')) ?? '';
+}
+
+/** The patterns of the files that a release's container needs besides its programs, given the machine images that it can build. Pure. */
+export function releaseFiles(images: readonly string[]): readonly string[] {
+  return ['LICENSE', shippedDescriptions, ...images.flatMap(filesOf)];
 }
 
 /** The patterns of the files that a machine image's definition uses: its checksums, its service's files, and those shared by all nodes. Pure. */

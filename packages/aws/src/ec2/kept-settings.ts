@@ -82,10 +82,10 @@ type Template = ResponseLaunchTemplateData;
 /** Returns the instance's value of a setting if it was changed manually, unless the new launch template version changes that setting too. */
 function kept<Value>(
   now: Value | undefined,
-  was: Value | undefined,
+  previous: Value | undefined,
   next: Value | undefined,
 ): Value | undefined {
-  return now === undefined || now === was || next !== was ? undefined : now;
+  return now === undefined || now === previous || next !== previous ? undefined : now;
 }
 
 /** A setting that has the same name in a RunInstances request and in a launch template. */
@@ -202,9 +202,9 @@ function processors(
 }
 
 /** Keeps manually added security groups, in addition to the template's. */
-function groups({ instance }: InstanceSettings, was: Template, next: Template): Request {
+function groups({ instance }: InstanceSettings, previous: Template, next: Template): Request {
   const own = next.SecurityGroupIds ?? [];
-  const known = new Set([...own, ...(was.SecurityGroupIds ?? [])]);
+  const known = new Set([...own, ...(previous.SecurityGroupIds ?? [])]);
   const added = (instance.SecurityGroups ?? []).flatMap(({ GroupId = '' }) =>
     GroupId === '' || known.has(GroupId) ? [] : [GroupId],
   );

@@ -115,10 +115,10 @@ function permissionDependent({ instance, template }: InstanceSettings): readonly
 function profile({ instance, template }: InstanceSettings): readonly Loss[] {
   const own = template?.IamInstanceProfile;
   const now = instance.IamInstanceProfile?.Arn?.split('/').at(-1);
-  const was = own?.Name ?? own?.Arn?.split('/').at(-1);
-  if (now === undefined || was === undefined || now === was) return [];
-  const next = `Add the permissions that the instance needs to ${was}, with which a node reads its secrets.`;
-  return [lost('the instance profile', now, was, next)];
+  const previous = own?.Name ?? own?.Arn?.split('/').at(-1);
+  if (now === undefined || previous === undefined || now === previous) return [];
+  const next = `Add the permissions that the instance needs to ${previous}, with which a node reads its secrets.`;
+  return [lost('the instance profile', now, previous, next)];
 }
 
 function reservation({ CapacityReservationSpecification }: Instance): readonly Loss[] {

@@ -35,7 +35,7 @@ function answering<Client extends { send: unknown }>(
 }
 
 /** A fake IAM simulator for a principal with one policy. It records the principals that were simulated. */
-function simulating(has: PolicyDocument, asked: unknown[] = []): IAMClient {
+function simulating(current: PolicyDocument, asked: unknown[] = []): IAMClient {
   return answering(new IAMClient({ region: 'us-east-1' }), {
     GetRoleCommand: () => ({ Role: { Arn: 'arn:aws:iam::123456789012:role/teams/ops' } }),
     SimulatePrincipalPolicyCommand: (input: SimulatePrincipalPolicyCommandInput) => {
@@ -52,7 +52,7 @@ function simulating(has: PolicyDocument, asked: unknown[] = []): IAMClient {
       return {
         EvaluationResults: input.ActionNames.map((action) => {
           const isAllowed = (input.ResourceArns ?? ['*']).every((resource) =>
-            allows(has, { action, resource, context }),
+            allows(current, { action, resource, context }),
           );
           return { EvalActionName: action, EvalDecision: isAllowed ? 'allowed' : 'implicitDeny' };
         }),

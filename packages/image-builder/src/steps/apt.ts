@@ -19,7 +19,7 @@ if command -v cloud-init >/dev/null; then
   timeout 300 cloud-init status --wait >/dev/null 2>&1 || echo "cloud-init status --wait ended with $?"
 fi
 if command -v systemctl >/dev/null; then systemctl stop apt-daily.timer apt-daily-upgrade.timer 2>/dev/null; fi
-# Who has one of apt's locks, as the kernel lists it; apt itself waits for dpkg's only.
+# Prints the pid that holds one of apt's locks, from /proc/locks. apt itself waits only for dpkg's lock.
 holder() {
   for lock in lib/dpkg/lock-frontend lib/dpkg/lock lib/apt/lists/lock cache/apt/archives/lock; do
     inode=$(stat -c %i "${root}/var/$lock" 2>/dev/null) || continue

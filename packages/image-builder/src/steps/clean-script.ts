@@ -14,22 +14,22 @@ rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin /var/cache/debconf/*-old /var/l
 command -v cloud-init >/dev/null && cloud-init clean --logs >/dev/null 2>&1
 rm -rf /var/lib/cloud/data /var/lib/cloud/instance /var/lib/cloud/instances /var/lib/cloud/sem
 rm -f /etc/sudoers.d/90-cloud-init-users
-# From here on nobody writes a log onto the disk: the journal is in memory only, and syslog's own daemon, which Debian 11 has, does not
-# run. The socket first, or the next message would start it again.
+# Stop logging to disk: stop the syslog daemon, which Debian 11 has, and keep the journal in memory.
+# The socket is stopped first, or the next message would restart the daemon.
 systemctl stop syslog.socket rsyslog.service syslog-ng.service unattended-upgrades.service >/dev/null 2>&1
 journalctl --relinquish-var >/dev/null 2>&1
 rm -f /etc/ssh/ssh_host_*
 find /root /home -xdev \\( -name authorized_keys -o -name known_hosts -o -name .bash_history -o -name .sh_history \\
   -o -name .ash_history -o -name .lesshst -o -name .viminfo -o -name .wget-hsts -o -name .sudo_as_admin_successful \\) \\
   -type f -delete
-# Stopping the service writes the seed; afterwards nothing does.
+# The service writes a new seed when it stops, so stop it before the seed is deleted.
 systemctl stop systemd-random-seed.service >/dev/null 2>&1
 rm -f /var/lib/systemd/random-seed /var/lib/systemd/credential.secret /boot/efi/loader/random-seed
 rm -f /var/lib/dbus/machine-id
 : >/etc/machine-id
 rm -rf /var/tmp/* /var/lib/dhcp/*.leases /var/lib/systemd/coredump/* /var/backups/*
 find /tmp -xdev -mindepth 1 -delete 2>/dev/null
-# Last, because what was done until here may have been logged.
+# Delete the logs last, because the steps above may have added to them.
 rm -rf /var/log/journal/* /var/log/apt /var/log/installer
 find /var/log -xdev -type f -exec sh -c ': >"$1"; case $1 in *.gz|*.[0-9]) rm -f "$1";; esac' _ {} \\;
 sync
@@ -60,7 +60,7 @@ collect 'instance state of cloud-init' "$root/var/lib/cloud/instances" -mindepth
 find "$root/etc" "$root/root" "$root/home" "$root/usr/local" "$root/usr/lib/moult" "$root/opt" "$root/srv" "$root/var" -xdev -type f -size -64k \\
   -exec grep -lE -e '-----BEGIN ([A-Z0-9]+ )?PRIVATE KEY-----' {} + 2>/dev/null >"$list"
 report 'private key' <"$list"
-# What the kernel swaps to may be another machine's: in a container it is the host's, and not to be seen here.
+# Report only swap files that exist here. In a container, /proc/swaps lists the host's.
 sed -n '2,$s/ .*//p' "$root/proc/swaps" 2>/dev/null >"$list"
 while IFS= read -r file; do [ -e "$root$file" ] && finding "swap space $file"; done <"$list"
 grep -qsE '^[^#]+[[:space:]]swap[[:space:]]' "$root/etc/fstab" && finding 'swap space in /etc/fstab'
@@ -80,8 +80,8 @@ case $source in
 esac
 device=$(readlink -f "/sys/dev/block/$(findmnt -no MAJ:MIN / | tr -d ' ')")
 disk="/dev/\${device##*/}"
-# Takes what is free without writing it, as far as there is room, so that nobody else writes there; then reads it from the disk itself,
-# past what the kernel remembers of it.
+# Allocate the free space without writing it, so that no other process uses it. Then read it from the device, bypassing
+# the page cache.
 fallocate -l 1T /zeros.free 2>/dev/null
 sync
 blockdev --flushbufs "$disk"
@@ -96,15 +96,15 @@ filefrag -b1024 -v /zeros.free 2>/dev/null |
     done
   done
 sync
-# ext4 keeps up to 2 % of the disk from every file, and what is in there is deleted files', too.
+# ext4 reserves up to 2 % of the disk, which may also contain deleted data. Release it, so that it is overwritten too.
 kept="/sys/fs/ext4/\${device##*/}/reserved_clusters"
 [ ! -e "$kept" ] || echo 0 >"$kept"
-# A write that does not fit any more ends its file, so smaller ones follow. Each is on the disk before the next: of one that
-# waits in memory ext4 may find out later that there is no room, and drop it.
+# Fill the remaining space with ever smaller writes. They are synchronous, because ext4 may drop a buffered write that
+# later turns out not to fit.
 for size in 4M 64k 4k 512; do
   dd if=/dev/zero of="/zeros.$size" bs="$size" oflag=dsync status=none 2>/dev/null
 done
-# The blocks in which ext4 notes where a file lies are written by way of the journal; freezing empties it onto the disk.
+# ext4 writes a file's extent blocks through its journal. Freezing the file system flushes them to their place on disk.
 fsfreeze --freeze / && fsfreeze --unfreeze /
 rm -f /zeros.*
 fstrim / 2>/dev/null

@@ -25,10 +25,10 @@ export function bootScript(): string {
   return `[ ! -e ${bootDirectory}/${noInitFile} ] || { echo 'Kernel panic - not syncing: No working init found.'; exit 1; }
 rm -f ${rebootMark}
 ${environmentScript(bootDirectory)}if [ -e /sys/fs/cgroup/cgroup.controllers ]; then mount -o remount,bind,rw /sys/fs/cgroup || exit 1; fi
-# As systemd has it where it finds no container: a volume that is unmounted is so in the mount namespaces of services too.
+# Propagate unmounts to the mount namespaces of services, as systemd does outside a container.
 mount --make-rshared /
 sh ${bootDirectory}/${deviceScriptFile} boot
-${fstabScript(bootDirectory)}# The engine's own resolver would answer the reverse of an address with the name of a container.
+${fstabScript(bootDirectory)}# Replace Docker's resolver, whose reverse lookups return container names.
 [ ! -s ${bootDirectory}/${resolverFile} ] || cat ${bootDirectory}/${resolverFile} >/etc/resolv.conf
 [ ! -d ${bootDirectory}/${firstBootFolder} ] || cp -R ${bootDirectory}/${firstBootFolder}/. / || exit 1
 ${neighbourRestoreScript(bootDirectory)}# Where a syslog is kept, what the init system does stands in it, as on EC2.

@@ -31,7 +31,7 @@ started_empty() {
   [ -z "$writer" ] || writer=$(id -u "$writer" 2>/dev/null)
   written="-type f -newermt @$since \${writer:+-uid $writer} -print -quit"
   real=$(readlink -m "$data")
-  # A bind mount of the parent directory shows what a mount hides. The private namespace leaves nothing behind.
+  # Bind-mount the parent directory to see the files under the mount point. The private namespace removes that mount on exit.
   case $real/ in
     "$1"/*)
       found=$(unshare -m sh -c 'mount -n --make-rprivate / && mount -n --bind "$1" /tmp && { find "/tmp/$2" $3 || :; }' \\
@@ -51,7 +51,7 @@ depends_on_mount() {
 }
 depend_on_mount() { # mount point, UUID, type, options
   ! depends_on_mount "$1" || return 0
-  # The leading newline ends a last line that has none.
+  # The leading newline is needed if /etc/fstab does not end with one.
   mounts_at_boot "$1" || printf '\\nUUID=%s %s %s %s 0 2\\n' "$2" "$1" "$3" "$4" >>/etc/fstab
   mkdir -p "$(dirname "${dropIn}")"
   printf '[Unit]\\nRequiresMountsFor=%s\\nConditionPathIsMountPoint=%s\\n' "$1" "$1" >"${dropIn}"

@@ -52,7 +52,7 @@ chmod --reference="$data" "$copy"
 umount "$copy"
 e2label "$device" moult-data
 uuid=$(blkid -p -s UUID -o value "$device")
-# The service never starts beside its data: what is left on the root volume is old from now on.
+# From here on the copy on the root volume is stale, so the service must not start without the new mount.
 mkdir -p "/etc/systemd/system/$unit.service.d"
 printf '[Unit]\\nRequiresMountsFor=%s\\n' "$data" >"/etc/systemd/system/$unit.service.d/data-volume.conf"
 owner_changed=$(stat -c %z /etc/fstab 2>/dev/null || echo @0)
@@ -66,7 +66,7 @@ mkdir -p "$(dirname ${fstabNote})"
 cksum </etc/fstab >${fstabNote}
 touch -d "$owner_changed" ${fstabNote}
 JOB
-# A simple service, for which systemd-run returns at once: systemd 219 has no --no-block.
+# systemd 219 has no --no-block, so use a simple service, for which systemd-run returns at once.
 words=$(systemd-run --unit=${job} /bin/sh /run/${job} "$unit" "$data" "$device" 2>&1) || answer refused "the copy could not be started: $words"
 answer again 'its data is being copied'
 `.trimStart();

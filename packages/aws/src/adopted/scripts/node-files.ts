@@ -36,7 +36,7 @@ $carried
 CARRIED
   return 1
 }
-# A link to a file that stays behind on the old root volume would dangle, so it is stored as that file.
+# A link to a file that is not carried over would dangle on the new root volume, so it is stored as a copy of that file.
 keeps_link() {
   [ -L "$1" ] || return 1
   [ -e "$1" ] && is_on_root "$1" || return 0
@@ -81,7 +81,7 @@ export const nodeFiles: string =
   `${readNodeFiles}unpack_files() ( # from standard input; a subshell, for the umask
   umask 077
   while IFS=: read -r type user group mode content path; do
-    # The number of an unknown name may belong to another user here.
+    # Fall back to root for an unknown user or group: its old numeric id may belong to another account here.
     id -u "$user" >/dev/null 2>&1 || user=0
     getent group "$group" >/dev/null || group=0
     case $type in
@@ -96,7 +96,7 @@ export const nodeFiles: string =
 awaits_files() { [ -n "$carried" ] && [ -e "$1/${savedFilesName}" ]; }
 saved_here() { [ -n "$root_volume" ] && [ "$(head -n 1 "$1/${savedFilesName}")" = "$root_volume" ]; }
 mark_root() { mkdir -p "$(dirname ${marker})" && : >${marker}; }
-# The service's user may own the directory, and must not choose what root unpacks.
+# The service's user may own the directory, so it could replace the archive that root unpacks. Accept only root's own.
 require_own_archive() {
   [ -O "$1/${savedFilesName}" ] && [ ! -L "$1/${savedFilesName}" ] ||
     answer refused "$1/${savedFilesName} does not belong to root: chown it if Moult wrote it, or else delete it"
@@ -107,7 +107,7 @@ require_files_fit() {
 }
 save_files() {
   [ -n "$carried" ] || return 0
-  # This root never got the node's files: the archive has them, and the files here are the image's.
+  # The node's files were never restored to this root volume. Keep the archive, because the files here are only the image's.
   if awaits_files "$1" && ! saved_here "$1"; then require_own_archive "$1"; return; fi
   rm -f "$1/${savedFilesName}".*
   failure=$({
@@ -117,9 +117,9 @@ save_files() {
 }
 restore_files() {
   awaits_files "$1" || return 0
-  # The root that wrote the archive has the same files, or ones that the operator has corrected since.
+  # Skip the restore on the root volume that wrote the archive: its files are the same, or the operator has corrected them.
   if ! saved_here "$1"; then
-    # On a new root, user data may have run chown -R on the volume. The stop before it has checked the archive.
+    # Check the archive's owner except on a new root volume, where user data may have run chown -R. The stop script checked it.
     [ ! -e ${marker} ] || require_own_archive "$1"
     is_stopped || refuse_leave
     stop_unit 5

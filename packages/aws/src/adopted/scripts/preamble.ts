@@ -8,7 +8,7 @@ export const preamble: string = `set -u
 unit=$1
 data=$2
 volume=$3
-# withNodeVariables sets these.
+# Defaults for the variables that withNodeVariables sets.
 : "\${companions:=}" "\${carried:=}" "\${root_volume:=}"
 text() { printf '%s' "$1" | tr -s '\\n\\t' '  ' | tr -d '\\000-\\037' | head -c 1500 | sed 's/[\\\\"]/\\\\&/g'; }
 lines() { # as a JSON array; each line as a string
@@ -44,16 +44,16 @@ COMPANIONS
   unit=$member data=$member_data
 }
 each_unit() { each_companion "$@"; "$@"; }
-# A server that leaves is no longer a peer, and may not rejoin. withLeaveCommand sets both variables.
+# Refuses a unit whose stop command leaves the cluster, because the member might not rejoin. withLeaveCommand sets both variables.
 refuse_leave() {
   [ -n "\${leave_command:-}" ] || return 0
   case $(property ExecStop) in
     $leave_glob) answer refused "$unit.service runs $leave_command to stop, which takes the server out of its cluster: remove ExecStop from the unit" ;;
   esac
 }
-# The frames of a Java stack trace would hide its message.
+# Prints the unit's last log lines, without Java stack frames, which would push the error message out.
 last_words() { journalctl -q -u "$unit.service" -n 100 -o cat --no-pager 2>/dev/null | grep -v '^[[:space:]]at ' | tail -n 8; }
-# The folder of the data, or as much of its path as there is: where nothing is mounted, the rest is missing.
+# Prints the data directory, or its nearest existing parent if the volume is not mounted.
 there() {
   at=$data
   while [ ! -e "$at" ]; do at=$(dirname "$at"); done
@@ -62,7 +62,7 @@ there() {
 mounted_at() { findmnt -nro TARGET -T "$(there)" | tail -n 1; }
 is_on_root() { [ "$(findmnt -nro TARGET -T "$1" 2>/dev/null | tail -n 1)" = / ]; }
 number_of() { stat -L -c '%t:%T' "$1" 2>/dev/null; }
-# Ids of the volumes that a device is on: Nitro names them in links, older instances have the device names of EC2.
+# volumes_below prints the EBS volume ids that back a device, taken from these links. Only Nitro instances have them.
 link=/dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_
 volumes_below() {
   below=$(lsblk -nrspo NAME "$1" 2>/dev/null)
@@ -81,8 +81,8 @@ data_on() {
   source=$(findmnt -nro SOURCE -T "$(there)" | tail -n 1)
   volumes_below "\${source%%\\[*}" | tr '\\n' ' ' | sed 's/ $//'
 }
-# A volume knows a number, and two images may give the user of a service two of them. Who has served for a while can use its data, whoever
-# owns what else lies there.
+# Files store numeric user ids, and the service's user may have another id in the new image, so give_data runs chown. It skips
+# a service that has been active for over 10 s, which evidently can use its data.
 is_steady() {
   [ "$(state_of)" = active ] || return 1
   since=$(property ActiveEnterTimestampMonotonic)

@@ -30,7 +30,7 @@ check_unit() { # mount point, epoch second
   log=$(last_words)
 }
 each_unit check_unit "$4" "\${5:-}"
-# A member that runs without its companion is not back yet.
+# Report the member as restarting until its companion service, such as Sentinel, runs too.
 check_companion() { if is_stopped; then crash=restarting log="$unit is not running"; fi; }
 [ -n "$crash" ] || [ $running = stopped ] || each_companion check_companion
 more=

@@ -9,7 +9,7 @@ import { preamble } from './preamble.js';
  */
 export const stopScript: string = `${preamble}
 ${dataGuard}${nodeFiles}began=$(date +%s)
-# The next call has its full time for the steps that only some nodes have.
+# On a node with companions or carried files, return after 7 s, so that the remaining steps get a new call and its full timeout.
 require_time() { [ -z "$companions$carried" ] || [ $(($(date +%s) - began)) -lt 7 ] || answer again "$unit has stopped, and its data is still mounted"; }
 is_stopped || { refuse_leave; require_files_fit; }
 on=$(data_on)

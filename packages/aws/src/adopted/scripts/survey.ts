@@ -12,7 +12,7 @@ wanted=$4
 prefixes=$5
 shift 5
 
-# Root sees into every process, except in some containers: there only its own user does.
+# Reads a process's /proc entries as root and as its own user, because in some containers root has no access to them.
 as_owner() { # process, command
   ids=$(awk '$1 == "Uid:" { uid = $3 } $1 == "Gid:" { print uid, $3 }' "/proc/$1/status" 2>/dev/null)
   shift
@@ -21,9 +21,9 @@ as_owner() { # process, command
 }
 open_files() { as_owner "$1" find "/proc/$1/fd" -lname "$2" -printf '%l\\n'; }
 
-# cgroup v2 has one line, v1 one that is named after systemd.
+# Prints the systemd unit of a process, from the only line of cgroup v2 or the name=systemd line of v1.
 unit_of() { sed -nE 's#^(0:|[0-9]+:name=systemd):.*/([^/]+)\\.service(/.*)?$#\\2#p' "/proc/$1/cgroup" 2>/dev/null | head -n 1; }
-# A container has its own root directory. So has a snap, but it sees the machine's paths.
+# A process with its own root directory is in a container. Snaps are exempt, because they use the host's paths.
 in_container() {
   case $unit in snap.*) return 1 ;; esac
   inner=$(as_owner "$pid" stat -L -c %d:%i "/proc/$pid/root/" | head -n 1)
@@ -34,7 +34,7 @@ yes_no() { if "$@"; then echo yes; else echo no; fi; }
 # One line for each unit and directory: "service pid unit kind directory". A companion's service has a plus sign in front.
 found=$(
   while [ $# -ge 3 ]; do # service, process, open file
-    # Clients have no database open. Every process has a working directory, so there the whole name must match.
+    # An open database file distinguishes a server from a client. Without one, the process name must match exactly.
     if [ "$3" = . ]; then name=$(printf '%.15s' "$2") match=-lxF kind=directory; else name=$2 match=-lF kind=database; fi
     for comm in $(grep $match -e "$name" /proc/[0-9]*/comm 2>/dev/null); do
       pid=\${comm#/proc/}
@@ -47,7 +47,7 @@ found=$(
     shift 3
   done | awk '{ key = $0; sub(/ [0-9]+ /, " ", key) } !seen[key]++'
 )
-# Unless it is asked for, the companion of another service is no server of its own.
+# Do not list another service's companion as a separate server, unless the user named a service.
 servers=$(printf '%s\\n' "$found" | awk -v wanted="$wanted" '
   /^[+]/ { owner[$2] = substr($1, 2); next }
   NF { line[++count] = $0; name[count] = $1; pid[count] = $2; runs[$1] = 1 }
@@ -82,7 +82,7 @@ uuid=$(blkid -p -s UUID -o value "$source" 2>/dev/null)
 [ -n "$uuid" ] || uuid=$(findmnt -nro UUID -T "$data" | tail -n 1)
 fstab=$(awk -v at="$at" '$1 !~ /^#/ && $2 == at { print $4; exit }' /etc/fstab 2>/dev/null)
 mount_unit=$(property FragmentPath "$(systemd-escape -p --suffix=mount "$at")")
-# A write-ahead log or a linked directory that would stay behind.
+# Succeeds if a write-ahead log or a linked directory is outside the data volume, and so would not move with it.
 has_logs_on_root() { # data directory
   logs=$(open_files "$pid" '*.wal' | head -n 1 | sed 's,/[^/]*$,,')
   case \${logs:-$1}/ in "$1"/*) ;; *) ! is_on_root "$logs" || return 0 ;; esac
@@ -100,7 +100,7 @@ storage=$(
   lsblk -nrso TYPE,MODEL "$source" 2>/dev/null |
     awk '/Instance.*Storage/ { local = 1 } /^raid/ { raid = 1 } END { print local ? "instance-store" : raid ? "raid" : "plain" }'
 )
-# The server's process and the oldest of its unit, which may have thousands: a supervisor has the API and the configuration.
+# Prints the server's pid and the unit's 20 oldest, of possibly thousands: a supervisor may own the API port and configuration.
 processes() {
   {
     echo "$pid"
@@ -119,7 +119,7 @@ with_prefix() { awk -v prefixes="$prefixes" 'BEGIN { split(prefixes, all, " ") }
 is_configuration() { case $1 in *.json | *.hcl | *.yml | *.yaml | *.conf) ;; *) return 1 ;; esac; }
 # Older versions of systemd print EnvironmentFiles as EnvironmentFile.
 environment_files() { printf '%s\\n' $(property EnvironmentFiles | sed 's/^EnvironmentFile=//; s/ (.*//'); }
-# The files that the unit's command lines and variables name. Some servers rewrite their command line, so ExecStart counts too.
+# Prints the files named in the unit's command lines and environment. It also reads ExecStart, as some servers rewrite their own.
 arguments_of() {
   program=$(program_of)
   {
@@ -139,7 +139,7 @@ named_in() { # file
     [ ! -f "\${1%/*}/$two" ] || realpath -ms "\${1%/*}/$two"
   done
 }
-# Of the paths on standard input: files that are no data and no output, and the targets of links.
+# Filters the paths on standard input to regular files other than data, logs and pid files, and adds the targets of links.
 inputs() {
   sort -u | while read -r one; do
     case $one in "$data"/* | */log/* | *.log | *.pid | *//* | */./* | */../*) continue ;; esac
@@ -148,7 +148,7 @@ inputs() {
     [ ! -L "$one" ] || readlink -f "$one"
   done
 }
-# Those files, then the ones that they name in turn: configuration, certificates, keys.
+# Prints the files from arguments_of, and the certificates, keys and configuration files that they refer to.
 needed_of() {
   {
     arguments_of | while read -r one; do printf '%s\\n' "$one"; ! is_configuration "$one" || named_in "$one"; done
@@ -157,7 +157,7 @@ needed_of() {
 }
 own_of() { printf '%s\\n' "$(property FragmentPath)" $(property DropInPaths) "$(program_of)"; environment_files | inputs; }
 
-# The marker of user data is written before it runs; that of the step after it tells when it had ended.
+# Find a file whose timestamp marks the end of user data. Its own marker is written before it runs, so prefer that of a later step.
 sem=/var/lib/cloud/instance/sem
 for first_boot in $sem/config_ssh_authkey_fingerprints $sem/config_keys_to_console $sem/config_scripts_user /var/lib/cloud/instance/boot-finished /etc/machine-id; do
   [ ! -e "$first_boot" ] || break
@@ -212,7 +212,7 @@ changed=$(
     -o -path /var/lib/cloud -o -path /var/lib/systemd -o -path /var/lib/rpm -o -path /var/lib/dnf -o -path /var/lib/snapd -o -name .cache -o -name '*.log' \\) -prune \\
     -o \\( -type f -o -type l \\) -cnewer "$first_boot" -print 2>/dev/null | from_owner
 )
-# Software of its own has a folder there, with any number of files.
+# Report changes under /opt, /srv and /var/lib by directory, because one package there may have any number of files.
 folders='{ depth = $2 == "var" ? 4 : ($2 == "opt" || $2 == "srv") ? 3 : 99; if (NF > depth) { one = ""; for (i = 2; i <= depth; i++) one = one "/" $i; print one "/" } else print }'
 
 printf ',"server":{"service":"%s","unit":"%s","state":"%s","data":"%s"' "$service" "$(text "$unit")" "$(systemctl is-enabled "$unit.service" | head -n 1)" "$(text "$data")"

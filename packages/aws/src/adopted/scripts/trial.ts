@@ -42,7 +42,7 @@ if [ ! -e $prepared ]; then
     stop_unit 5
     each_companion stop_unit 3
     failure=$(printf '%s\\n' "$packed_files" | unpack_files 2>&1) || answer refused "the node's files could not be restored: $failure"
-    # A snapshot from an upgrade has the archive of that time.
+    # A snapshot taken during an upgrade contains an outdated archive of these files.
     rm -f "$5/${savedFilesName}"
   fi
   each_unit give_data
@@ -102,9 +102,9 @@ is_guarded() {
   case $(prechecks) in *mountpoint*" $at"* | *findmnt*" $at"*) return 0 ;; esac
   waits_for_mount
 }
-# Conditions are checked before ExecStartPre, so a command that waits for the mount is too late for this one.
+# systemd checks conditions before ExecStartPre, so the archive condition needs a mount dependency, not a command that waits.
 waits_for_files() { [ -z "$carried" ] || { waits_for_mount && has_setting ConditionPathExists "!$at/${savedFilesName}"; }; }
-# User data often waits for the data volume, which never comes here.
+# User data often waits for the data volume, which this trial does not attach, so stop waiting for it after 30 s.
 is_settled() {
   is_user_data_pending || return 0
   has_happened ActiveEnterTimestampMonotonic multi-user.target && [ "$(seconds_since ActiveEnterTimestampMonotonic multi-user.target)" -ge 30 ]
@@ -118,7 +118,7 @@ check_unit() {
   [ "$(property LoadState)" != not-found ] || { doubt "it has no service $unit without its data volume and the network"; return; }
   waits_for_files || answer unsafe "$unit does not wait until the node's files are restored"
   if is_guarded || is_enabled; then
-    # As the next boot would.
+    # Start the unit, as the next boot would.
     systemctl start --no-block "$unit.service" 2>/dev/null || :
     sleep 3
     ! has_started || answer unsafe "$unit is enabled and starts without its data volume"

@@ -12,9 +12,9 @@ order=\${3:-$act $version}
 program=/usr/lib/moult/convert-data
 unit=moult-data-$act
 [ -x "$program" ] || answer refused 'the image of this machine has only one version, so it cannot convert data'
-# While a machine boots, its data seems to be that of a new node.
+# Before the volume is mounted, the empty directory would look like a new node with nothing to convert.
 mountpoint -q "$data" || answer again 'the data volume is not mounted yet'
-# What it did for an earlier order, which nobody came back for, is no answer to this one.
+# Discard the result of an earlier, abandoned request.
 if [ "$(systemctl show -p Description --value "$unit.service")" != "$order" ]; then
   case $(state_of "$unit") in
   active | failed)
@@ -27,7 +27,7 @@ if [ "$(state_of "$unit")" = inactive ]; then
   systemd-run -q --no-block --unit="$unit" --description="$order" --property=Type=oneshot --property=RemainAfterExit=yes \\
     "$program" "$act" "$version" >/dev/null 2>&1 || answer again "$unit could not be started"
 fi
-# What the program says itself, without systemd's lines about it.
+# Prints the program's last log lines, without systemd's own messages about the unit.
 says() { journalctl -q "_SYSTEMD_UNIT=$unit.service" -n "$1" -o cat --no-pager 2>/dev/null | tr '\\n' ' ' | head -c 500; }
 notes() {
   run=$(systemctl show -p InvocationID --value "$unit.service")
@@ -43,7 +43,7 @@ while [ $tries -lt 40 ]; do
     answer done "$noted"
     ;;
   failed)
-    # A shutdown ends the unit as failed, which says nothing about the data: the next boot or the next machine goes on.
+    # A shutdown also marks the unit as failed. That is not a conversion error: the next boot or instance continues it.
     [ "$(systemctl is-system-running)" != stopping ] || answer again 'the machine is shutting down'
     because=$(says 3)
     systemctl reset-failed "$unit.service"

@@ -19,12 +19,12 @@ mounted() {
   user=$(systemctl show -p User --value "$service.service")
   group=$(id -gn "$user" 2>/dev/null) || answer done
   [ -d "$data/$service" ] || answer done
-  # Most of the time there is nothing to do, and a service that started before this starts again by itself.
+  # Change the owner only if needed. A service that started too early and failed is restarted by systemd.
   others=$(find "$data/$service" \\( ! -user "$user" -o ! -group "$group" \\) -print -quit)
   [ -z "$others" ] || chown -R "$user:$group" "$data/$service" || answer again "the data of $service could not be given to $user"
   answer done
 }
-# Read first: a volume that is being mounted may be there before its identity is.
+# Read the unit's state before the identity, because a volume that is still being mounted may not have its identity file yet.
 mounting=$(state_of moult-data)
 if mountpoint -q "$data"; then
   if belongs; then mounted; fi
@@ -42,7 +42,7 @@ else
   [ -z "$initialise" ] || answer again 'the tag that allows formatting has not left the machine yet'
 fi
 [ -b "$device" ] || answer again "$volume has not appeared on the machine yet"
-# Whoever began before, as the image itself does once the volume is there, may have read the tags before they were as they are.
+# The image starts this unit itself when the volume appears, and may have read stale tags. Wait for that attempt to finish.
 tries=0
 while [ "$(state_of moult-data)" = activating ] && [ $tries -lt 100 ]; do
   tries=$((tries + 1))
@@ -57,7 +57,7 @@ until mountpoint -q "$data"; do
   [ $tries -lt 120 ] || answer again "$volume is still being checked"
   sleep 0.1
 done
-# Mounted, and not yet its identity read, for a moment while it is given one.
+# A new volume is mounted briefly before its identity file is written.
 until belongs; do
   tries=$((tries + 1))
   [ $tries -lt 140 ] || answer again "$volume does not say yet that it is $node's"

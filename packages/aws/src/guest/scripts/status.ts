@@ -30,7 +30,7 @@ while IFS='=' read -r key value; do
 done <<STATES
 $(systemctl show -p LoadState -p ActiveState -p SubState -p StateChangeTimestampMonotonic -p NRestarts -p Result -p User $unit.service "$service.service")
 STATES
-# In microseconds since the boot, which /proc/uptime has in seconds.
+# Reset a check that failed over 30 s ago, so that it runs again. systemd counts microseconds, and /proc/uptime seconds.
 read -r uptime _ </proc/uptime
 if [ "$active" = failed ] && [ $((\${uptime%.*} - changed / 1000000)) -gt 30 ]; then
   systemctl reset-failed $unit.service
@@ -52,9 +52,9 @@ esac
 crash=
 case $service_sub in
   auto-restart*)
-    # The units restart after two seconds, so five restarts outlast a brief fault of AWS.
+    # Units restart after 2 s, so five restarts take longer than a brief AWS outage.
     if [ "$restarts" -ge 5 ]; then kind=failed; else kind=restarting; fi
-    # The frames of a Java stack trace would hide its message.
+    # Omit Java stack frames, which would push the error message out of the last lines.
     log=$(journalctl -q -u "$service.service" -n 100 -o cat --no-pager 2>/dev/null | grep -v '^[[:space:]]at ' | tail -n 8 | tr '\\n' ' ' | tail -c 1000 | jq -Rs .)
     crash=$(printf ',"crash":{"kind":"%s","log":%s}' $kind "$log")
     ;;
@@ -86,7 +86,7 @@ ask_addresses() {
   done
   return 1
 }
-# The token is kept, for root alone: to fetch one each time would double the questions.
+# Cache the IMDS token in a file that only root can read. Fetching one every time would double the requests.
 kept=/run/moult-imds-token
 { read -r imds_token <$kept; } 2>/dev/null || :
 if ! ask_addresses; then
@@ -99,7 +99,7 @@ addresses=
 for one in $told; do
   case $on_interface in *" $one/"*) addresses="$addresses\${addresses:+,}\\"$one\\"" ;; esac
 done
-# Bytes of the root disk, and of the data volume while it is mounted. What df does not tell is left out.
+# Size and free bytes of the root volume, and of the data volume if it is mounted. Rows without numbers are skipped.
 disks=
 while read -r _ size _ free _ at; do
   case $size$free in '' | *[!0-9]*) continue ;; esac
@@ -112,7 +112,7 @@ while read -r _ size _ free _ at; do
 done <<DISKS
 $(df -P --block-size=1 / "$data" 2>/dev/null)
 DISKS
-# No name of ours has another character, and what has one is not ours.
+# Prints ? for a name with characters that Moult never uses, which could otherwise break the JSON.
 plain() { case $1 in *[!A-Za-z0-9._-]*) printf '?' ;; *) printf '%s' "$1" ;; esac; }
 volume='"kind":"unmounted"'
 [ $mounted = no ] || volume=$(

@@ -7,14 +7,14 @@ import { preamble } from './preamble.js';
  */
 export const stopServiceScript: string = `${preamble}
 service=$1
-# Waited for by systemd itself, so that not a moment passes between its end and the next step.
+# Use a blocking stop instead of polling, so that the next step starts without delay.
 timeout 10 systemctl stop \${2:-} moult-await.service "$service.service" 2>/dev/null || :
 is_stopped "$service" || answer again "$service is still $(state_of "$service")"
 mountpoint -q "$data" || answer done
 # The snapshot starts right after the answer. Unmounting does not flush a file system that another mount namespace still holds.
 timeout 2 sync -f "$data" || answer again "$data is not flushed yet"
 timeout 2 systemctl stop moult-data.service 2>/dev/null || :
-# A unit that failed to unmount counts as stopped to systemd, and is not asked again.
+# systemd treats a unit whose unmount failed as stopped and does not retry, so unmount directly.
 if mountpoint -q "$data" && is_stopped moult-data; then umount "$data" 2>/dev/null || :; fi
 mountpoint -q "$data" || answer done
 users=

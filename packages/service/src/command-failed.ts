@@ -1,7 +1,7 @@
 import type { Reason } from './reason.js';
 
 /**
- * A command's exit code: 0 success, 1 invalid input or a bug, 2 changes pending, 3 an operator must act, 4 refused as unsafe, 130
+ * A command's exit code: 0 success, 1 invalid input or a bug, 2 changes pending, 3 an operator must act, 4 refused, 130
  * interrupted.
  */
 export type ExitCode = 0 | 1 | 2 | 3 | 4 | 130;

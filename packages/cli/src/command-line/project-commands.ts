@@ -44,10 +44,10 @@ export function projectCommands(
     )
     .option('--cluster <name>', 'cluster to build for; default: all')
     .addOption(
-      new Option('--base <image>', 'base image for --script: an AMI id or an SSM parameter').conflicts([
-        'locked',
-        'cluster',
-      ]),
+      new Option(
+        '--base <image>',
+        'base image for --script: an AMI id, an SSM parameter or an image name',
+      ).conflicts(['locked', 'cluster']),
     )
     .option('--script <file>', 'install script to run as root on --base; prints the id of the new image')
     .option('--name <name>', 'with --script: name of the image; default: custom')

@@ -95,7 +95,7 @@ const access: ReleaseCommand = {
 const backups: readonly ReleaseCommand[] = [
   {
     name: 'backup',
-    says: 'store an encrypted backup in the state bucket, or manage backups (list, delete ID)',
+    says: 'create an encrypted backup in the state bucket or as an EBS snapshot, or manage backups (list, delete ID)',
     operands: { are: '[what...]', says: 'list or delete ID; omit to create a backup' },
     options: [
       new Option('--keep-days <number>', 'days until the backup expires; default: 30'),

@@ -20,7 +20,7 @@ export function adoptedSettings(
     throw CommandFailed.of(
       'not-supported',
       1,
-      `The service ${name} lacks "adoption.clientVariables", so Moult cannot connect its command line.`,
+      `connect is not supported for ${name}: its service definition has no "adoption.clientVariables". Add it, or open an SSH tunnel yourself.`,
     );
   const urls = addresses.map((address) => `${first.api.scheme}://${address}`);
   return { variables: adoption.clientVariables(urls, first.api), files: {} };

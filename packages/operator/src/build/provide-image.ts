@@ -57,7 +57,7 @@ async function usableOriginal(context: BuildContext, { cluster, pinned }: CopyRe
     return image;
   }
   if (isOwn) throw unusable(`The pinned image ${imageId} no longer exists in ${region}.`, cluster);
-  const because = `The pinned image ${imageId} of the account ${account} is not shared with ${context.account}, or was revoked or deleted. Set account in this environment, and run the next command with credentials of ${account}.`;
+  const because = `The pinned image ${imageId} of the account ${account} is not shared with ${context.account}, or was revoked or deleted. Set "account" for this environment in moult.config.ts, then run the next command with credentials for ${account}.`;
   throw CommandFailed.of('image-not-found', 4, because, cluster.hints.other('build'));
 }
 

@@ -36,8 +36,9 @@ export interface ClusterTarget extends ClusterSource {
 }
 
 /**
- * Applies an environment's overrides and the defaults, and reads the image's files and the lock file. `folder` has the configuration file.
- * @throws {CommandFailed} (1) with every mistake.
+ * Applies an environment's overrides and the defaults, and reads the image's files and the lock file. `folder` is the directory of
+ * `moult.config.ts`.
+ * @throws {CommandFailed} with exit code 1, listing all validation errors.
  */
 export async function resolveCluster(
   written: ClusterDefinition,

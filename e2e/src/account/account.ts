@@ -1,7 +1,7 @@
 import { callerIdentity, type Clients, ensureBucket, thisProcess } from '@moult/aws';
 import { type CloudAccess, CommandFailed, defaultStateBucket, throwawayName } from '@moult/cli';
 import { errorMessage } from '@moult/rolling-upgrade';
-import { tagBuildResources } from './mark-baked.js';
+import { tagBuildResources } from './tag-build-resources.js';
 import { type AccountParts, removeKilledRuns, removeRun } from './remove-run.js';
 import { writeRecord } from './run-record.js';
 

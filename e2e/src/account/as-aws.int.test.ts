@@ -29,7 +29,7 @@ import { sourcesEnvironment } from '../cloud/started-with.js';
 import { imageStore, workspace } from '../cloud/workspace.js';
 import { outcomeSchema } from '../report/outcome-schema.js';
 import { loadRehearsal } from '../service/rehearsals.js';
-import { tagBuildResources } from './mark-baked.js';
+import { tagBuildResources } from './tag-build-resources.js';
 import { readRecords, type RunRecord } from './run-record.js';
 
 const consul = await loadRehearsal('consul');
@@ -112,7 +112,7 @@ async function bakeFor(record: RunRecord): Promise<{ readonly image: string; rea
   const mark = { Key: 'moult:build', Value: 'consul-v1' };
   const capture = new CreateImageCommand({
     InstanceId: machine?.id,
-    Name: 'baked-and-killed',
+    Name: 'built-and-killed',
     TagSpecifications: [{ ResourceType: 'image', Tags: [{ Key: 'moult:image', Value: 'consul' }] }],
   });
   // Retries the image capture, because the instance may still be starting.
@@ -161,9 +161,9 @@ test('a rehearsal cleans up after a killed one, passes its safety checks, and ke
   const left = await listResources(clients.ec2Reads, killed.environment);
   expect(left.length).toBeGreaterThan(10);
   expect(left.filter(({ expires }) => expires === undefined)).toEqual([]);
-  const baked = await bakeFor(killed);
+  const built = await bakeFor(killed);
   // Polls until the new image is listed, because EC2 reads are eventually consistent.
-  await expect.poll(imagesThere, { timeout: 20_000 }).toContain(baked.image);
+  await expect.poll(imagesThere, { timeout: 20_000 }).toContain(built.image);
 
   const { out, err } = await ended(rehearse('--yes', '--json'));
   expect(err).toContain(killed.environment);

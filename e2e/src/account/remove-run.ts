@@ -1,6 +1,6 @@
 import { type Clients, poll, thisProcess } from '@moult/aws';
 import { resourceLines, listClusterResources, removeEnvironment } from '@moult/cli';
-import { removeBuiltImages } from './remove-baked.js';
+import { removeBuiltImages } from './remove-built-images.js';
 import { removeSnapshots } from './remove-snapshots.js';
 import { isOver, readRecords, removeRecord } from './run-record.js';
 

@@ -77,8 +77,8 @@ export class OwnersCluster implements AsyncDisposable {
     const folder = await mkdtemp(join(tmpdir(), 'moult-owner-'));
     try {
       const images = {
-        v1: await baked(place, `${service}/image/v1`, say),
-        v2: await baked(place, `${service}/image/v2`, say),
+        v1: await buildImage(place, `${service}/image/v1`, say),
+        v2: await buildImage(place, `${service}/image/v2`, say),
       };
       const { privateKey, publicKey } = newLoginKey('team');
       await writeFile(join(folder, 'team.key'), privateKey, { mode: 0o600 });
@@ -125,7 +125,7 @@ export class OwnersCluster implements AsyncDisposable {
     );
     await writeFile(join(folder, 'provision.sh'), `set -eu\n${script}\n`);
     await writeFile(join(folder, 'test.sh'), 'test -e /etc/fstab\n');
-    return baked(this.place, folder, () => undefined);
+    return buildImage(this.place, folder, () => undefined);
   }
 
   /** Path of the SSH private key that the instances accept. */
@@ -256,7 +256,7 @@ async function openOnceUp(sshPool: RootSshPool, instance: string): Promise<SshSe
   );
 }
 
-async function baked(
+async function buildImage(
   { clients }: RehearsalCloud,
   folder: string,
   say: (line: string) => void,

@@ -12,7 +12,7 @@ import { findBase } from './steps/find-base.js';
 import { sourcesTag } from './steps/sources-tag.js';
 import { sweepAgain } from './steps/sweep-again.js';
 import { sweep } from './steps/sweep.js';
-import { bake, type Baked } from './bake.js';
+import { buildAndTest, type BuiltImage } from './build-and-test.js';
 import { withOutageRetries, endpointGone, retryWhileStarting } from './build/endpoint.js';
 import { BuildLog } from './build/log.js';
 import type { BuildResult } from './build/result.js';
@@ -103,11 +103,11 @@ async function unchanged(
   return known;
 }
 
-async function buildOrCleanUp(run: Omit<BuildRun, 'undo'>): Promise<Baked> {
+async function buildOrCleanUp(run: Omit<BuildRun, 'undo'>): Promise<BuiltImage> {
   const { settings } = run;
   await using undo = new UndoStack(settings.watch, run.log);
   try {
-    return await bake({ ...run, undo });
+    return await buildAndTest({ ...run, undo });
   } catch (error) {
     // An interrupted build always cleans up, even with keepOnFailure.
     if (settings.keepOnFailure && settings.signal?.aborted !== true) {

@@ -5,7 +5,7 @@ import { LocalCloud } from '@moult/local-cloud';
 import { execa } from 'execa';
 import { phrases } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { bake } from '../workspace/bake.js';
+import { buildDefaultImages } from '../workspace/default-images.js';
 import { publishHere } from './publish-here.js';
 import type { LocalRegistry } from '../workspace/registry.js';
 
@@ -19,7 +19,7 @@ beforeAll(async () => {
   registry = await publishHere();
   consumer = await mkdtemp(join(tmpdir(), 'moult-consumer-'));
   cloud = await LocalCloud.start({ imageStore: join(root, '.moult/images') });
-  await bake(cloud, '10.99.255.0/24');
+  await buildDefaultImages(cloud, '10.99.255.0/24');
 }, 900_000);
 
 afterAll(async () => {

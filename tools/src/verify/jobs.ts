@@ -44,7 +44,7 @@ export const cleanUp: Job = check('clean-up', [...fromSources, 'tools/src/clean-
 
 /** Builds the two Consul images that most machine tests use, unless the image store has them. */
 export const sharedImages: Job = {
-  ...check('shared images', [...fromSources, 'tools/src/bake/main.ts'], [cleanUp.name]),
+  ...check('shared images', [...fromSources, 'tools/src/shared-images/main.ts'], [cleanUp.name]),
   locks: ['fixed blocks of local-cloud'],
 };
 

@@ -19,7 +19,7 @@ import { LocalCloud } from '@moult/local-cloud';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
-import { bake, fromSources } from './bake.js';
+import { buildDefaultImages, fromSources } from './default-images.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 const login = newLoginKey('operator');
@@ -36,7 +36,7 @@ beforeAll(async () => {
   const { endpoint, region, credentials } = cloud;
   clients = newClients({ endpoint, region, credentials });
   folder = await mkdtemp(join(tmpdir(), 'moult-consumer-'));
-  await bake(cloud, '10.99.254.0/24');
+  await buildDefaultImages(cloud, '10.99.254.0/24');
   await createCluster();
 }, 900_000);
 

@@ -63,7 +63,7 @@ interface Keeping {
 type Work = (invocation: Invocation) => Promise<number>;
 
 /** A command's implementation that receives a session or its options (`Where`) and the parsed command-line options (`Typed`). */
-type WorkIn<Where, Typed> = (where: Where, typed: Typed) => Promise<ExitCode>;
+type WorkIn<Where, Typed> = (where: Where, hints: Typed) => Promise<ExitCode>;
 
 /** Prints a command's result if `--json` is given, and otherwise records it for `--events`. */
 const resultPrinter = ({ json }: Json): ((data: unknown) => void) =>

@@ -49,7 +49,7 @@ export async function capture(
     new CreateImageCommand({
       InstanceId: instanceId,
       Name: `${name}-${version}-${stamp(settings.now())}-${run.digest.slice(0, 12)}`,
-      Description: `${name} ${version}, baked by Moult from ${run.base.name}`.slice(0, 255),
+      Description: `${name} ${version}, built by Moult from ${run.base.name}`.slice(0, 255),
       TagSpecifications: [
         { ResourceType: 'image', Tags: marked },
         { ResourceType: 'snapshot', Tags: marked },

@@ -23,14 +23,14 @@ function adoptedCommandHints({ name, flags, args, starter }: AdoptedCommand): Co
   const where = Object.entries(flags).map(([flag, value]) => `${flag} ${shellWord(value)}`);
   const other = (command: string, more = ''): string =>
     line('cluster', command, shellWord(name), ...where, more);
-  const typed: CommandHints = {
+  const hints: CommandHints = {
     again: line(...args.map(shellWord)),
     other,
     // Ignores the release argument, because an adopted cluster is upgraded to an image and has no releases.
     by: (_, command, more) => other(command, more),
-    within: () => typed,
+    within: () => hints,
   };
-  return typed;
+  return hints;
 }
 
 /** Hints that repeat the account options of the current command. */

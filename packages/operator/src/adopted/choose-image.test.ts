@@ -2,18 +2,18 @@ import { nothingYet, type Plan, type Progress } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
 import { refuseWithoutOldRoot, previousTarget } from './choose-image.js';
 
-const move = (was: Plan['moves'][number]['was']): Plan['moves'][number] => ({
+const move = (previous: Plan['moves'][number]['was']): Plan['moves'][number] => ({
   node: 'kv-1',
   place: 'follower',
   because: '',
   from: 'i-1',
   change: 'return',
   canary: true,
-  ...(was === undefined ? {} : { was }),
+  ...(previous === undefined ? {} : { was: previous }),
 });
-const after = (intent: Plan['intent'], was: Plan['moves'][number]['was']): Progress => ({
+const after = (intent: Plan['intent'], previous: Plan['moves'][number]['was']): Progress => ({
   ...nothingYet,
-  plan: { intent, moves: [move(undefined), move(was)] } as unknown as Plan,
+  plan: { intent, moves: [move(undefined), move(previous)] } as unknown as Plan,
 });
 
 test('a rollback targets the image and version that the nodes had when the upgrade was planned', () => {

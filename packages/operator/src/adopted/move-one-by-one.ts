@@ -32,15 +32,15 @@ export interface MoveSteps {
  */
 export async function moveOneByOne(order: readonly string[], turns: MoveSteps): Promise<void> {
   for (const node of order) {
-    const was = memberOf(await allHealthy(turns), node);
+    const previous = memberOf(await allHealthy(turns), node);
     await turns.still();
     await turns.move(node);
     const is = memberOf(await allHealthy(turns), node);
-    if (is === undefined || was !== is)
+    if (is === undefined || previous !== is)
       throw CommandFailed.of(
         'member-changed',
         3,
-        `${node} restarted with the member ID ${is ?? '?'} instead of ${was ?? '?'}.`,
+        `${node} restarted with the member ID ${is ?? '?'} instead of ${previous ?? '?'}.`,
       );
   }
 }

@@ -26,9 +26,9 @@ export function isDone(end: RunEnd): boolean {
   return end.kind === 'finished' && end.outcome === 'done';
 }
 
-/** Describes how a run ended. `typed` formats the next command; `recoveryHint` is the command that recovers nodes that an abort left out of service. Pure. */
-export function describeRunEnd(end: RunEnd, typed: CommandHints, recoveryHint: string): RunEnding {
-  const { lines, exitCode } = describeInWords(end, typed, recoveryHint);
+/** Describes how a run ended. `hints` formats the next command; `recoveryHint` is the command that recovers nodes that an abort left out of service. Pure. */
+export function describeRunEnd(end: RunEnd, hints: CommandHints, recoveryHint: string): RunEnding {
+  const { lines, exitCode } = describeInWords(end, hints, recoveryHint);
   const next = lines.findIndex((line) => line.startsWith('next: '));
   const at = next === -1 ? lines.length : next;
   return { lines: [...lines.slice(0, at), ...reasonLines(...reasonsOf(end)), ...lines.slice(at)], exitCode };
@@ -45,17 +45,17 @@ function reasonsOf(end: RunEnd): readonly Reason[] {
   return end.left.length === 0 ? ['aborted'] : ['aborted', 'aborted-incomplete'];
 }
 
-function describeInWords(end: RunEnd, typed: CommandHints, recoveryHint: string): RunEnding {
+function describeInWords(end: RunEnd, hints: CommandHints, recoveryHint: string): RunEnding {
   switch (end.kind) {
     case 'finished':
       return end.outcome === 'done'
         ? { lines: ['done: nothing is left to do.'], exitCode: 0 }
-        : aborted(end.left, typed, recoveryHint);
+        : aborted(end.left, hints, recoveryHint);
     case 'halted':
-      return { lines: haltLines(end.halt, typed), exitCode: 3 };
+      return { lines: haltLines(end.halt, hints), exitCode: 3 };
     case 'paused':
       return {
-        lines: [`paused: ${end.because}`, `next: ${typed.other('resume', reasonPlaceholder)}`],
+        lines: [`paused: ${end.because}`, `next: ${hints.other('resume', reasonPlaceholder)}`],
         exitCode: 3,
       };
     case 'interrupted':
@@ -65,7 +65,7 @@ function describeInWords(end: RunEnd, typed: CommandHints, recoveryHint: string)
             ? 'stopped at a safe point: no node is out.'
             : 'stopped immediately; the journal is complete.',
           'to resume, run the same command again',
-          `next: ${typed.again}`,
+          `next: ${hints.again}`,
         ],
         exitCode: 130,
       };
@@ -73,7 +73,7 @@ function describeInWords(end: RunEnd, typed: CommandHints, recoveryHint: string)
       return {
         lines: [
           `${end.by} holds the lease of this cluster, until ${clockText(end.until)} at least.`,
-          `next: ${typed.other('status')}`,
+          `next: ${hints.other('status')}`,
         ],
         exitCode: 3,
       };
@@ -81,13 +81,13 @@ function describeInWords(end: RunEnd, typed: CommandHints, recoveryHint: string)
       return {
         lines: [
           `${overtaker(end.by)}; this command has changed nothing since.`,
-          `next: ${typed.other('status')}`,
+          `next: ${hints.other('status')}`,
         ],
         exitCode: 3,
       };
     case 'other-plan':
       return {
-        lines: [`another plan (${end.hash.slice(0, 12)}) is under way.`, `next: ${typed.other('status')}`],
+        lines: [`another plan (${end.hash.slice(0, 12)}) is under way.`, `next: ${hints.other('status')}`],
         exitCode: 3,
       };
     case 'blind':
@@ -95,7 +95,7 @@ function describeInWords(end: RunEnd, typed: CommandHints, recoveryHint: string)
         lines: [
           `the cluster or its journal could not be reached for too long: ${end.because}`,
           'to resume, run the same command again',
-          `next: ${typed.again}`,
+          `next: ${hints.again}`,
         ],
         exitCode: 3,
       };
@@ -107,15 +107,15 @@ function overtaker(by: string): string {
   return by === 'nobody' ? 'the lease has expired, and another run may have taken over' : `${by} took over`;
 }
 
-function aborted(left: readonly string[], typed: CommandHints, recoveryHint: string): RunEnding {
+function aborted(left: readonly string[], hints: CommandHints, recoveryHint: string): RunEnding {
   const lines =
     left.length === 0
-      ? ['aborted: every node is in service.', `next: ${typed.other('plan')}`]
+      ? ['aborted: every node is in service.', `next: ${hints.other('plan')}`]
       : [`aborted; still out: ${left.join(', ')}.`, `next: ${recoveryHint}`];
   return { lines, exitCode: 3 };
 }
 
-function haltLines(halt: Halt, typed: CommandHints): readonly string[] {
+function haltLines(halt: Halt, hints: CommandHints): readonly string[] {
   return [
     `halted at ${halt.subject} ${halt.step}: ${halt.because}`,
     ...halt.evidence.flatMap(({ on, says, evidence }) => [
@@ -127,7 +127,7 @@ function haltLines(halt: Halt, typed: CommandHints): readonly string[] {
     ...halt.safe.map((sentence) => `  safe: ${sentence}`),
     ...halt.next.map(({ command, when }) => `  ${command}: ${when}`),
     ...halt.next.map(({ command }, at) => {
-      const line = typed.other(command, command === 'rollback' ? '' : reasonPlaceholder);
+      const line = hints.other(command, command === 'rollback' ? '' : reasonPlaceholder);
       return `${at === 0 ? 'next:' : 'also:'} ${line}`;
     }),
   ];

@@ -43,10 +43,10 @@ export function cautionLine(caution: string): string {
 function changeLines({ moves, image, serviceVersion, service }: Plan, seen: Observation): readonly string[] {
   const nodes = new Map<string, string[]>();
   for (const { node, from } of moves) {
-    const was = seen.cloud.instances.find(({ id }) => id === from)?.image ?? 'none';
+    const previous = seen.cloud.instances.find(({ id }) => id === from)?.image ?? 'none';
     const answer = seen.service.members.find((member) => member.node === node)?.answer;
     const ran = answer?.kind === 'answered' ? answer.version : 'unknown';
-    const change = `image ${was} → ${image.id} (${image.name} ${image.version}), ${service.name} ${ran} → ${serviceVersion}`;
+    const change = `image ${previous} → ${image.id} (${image.name} ${image.version}), ${service.name} ${ran} → ${serviceVersion}`;
     nodes.set(change, [...(nodes.get(change) ?? []), node]);
   }
   return [...nodes].map(([change, named]) => `${named.join(', ')}: ${change}`);

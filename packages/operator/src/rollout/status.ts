@@ -67,7 +67,7 @@ export function situationLines(
   situation: Situation,
   context: Pick<CommandContext, 'environment' | 'finishRollback' | 'release' | 'typed'>,
 ): readonly string[] {
-  const { environment, typed } = context;
+  const { environment, typed: hints } = context;
   switch (situation.kind) {
     case 'nothing-yet':
       return [`there is no cluster in ${environment}`];
@@ -86,7 +86,7 @@ export function situationLines(
       ];
     case 'under-way':
     case 'aborting':
-      return goneRunnerLines(situation, typed);
+      return goneRunnerLines(situation, hints);
     case 'paused':
     case 'halted':
       return [];
@@ -117,7 +117,7 @@ function goneRunnerLines(
 }
 
 /** The progress of the last run, and the next command if it is stopped. Pure. */
-export function runLines(seen: RunSeen, typed: CommandHints): readonly string[] {
+export function runLines(seen: RunSeen, hints: CommandHints): readonly string[] {
   const { progress, pointer } = seen;
   const { record } = pointer;
   // A run with an empty journal never began, so it counts as no run.
@@ -129,7 +129,7 @@ export function runLines(seen: RunSeen, typed: CommandHints): readonly string[] 
   }
   const { phase, runner } = progress;
   if (phase.kind === 'halted' || phase.kind === 'paused')
-    return [what, ...describeRunEnd(phase, typed, typed.other('status')).lines];
+    return [what, ...describeRunEnd(phase, hints, hints.other('status')).lines];
   const nodes = progress.plan.moves.map(({ node }) => {
     const subject = progress.subjects[node];
     const under = Object.entries(subject?.steps ?? {}).find(([, step]) => step.kind !== 'passed');

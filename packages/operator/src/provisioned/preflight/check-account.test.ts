@@ -32,8 +32,8 @@ function full(more: AwsAnswers = {}): AwsAnswers {
   };
 }
 
-function check(session: ClusterSession, has: typeof description | null): Promise<void> {
-  return checkAccount(accountCheckOf(session), has, session.say);
+function check(session: ClusterSession, current: typeof description | null): Promise<void> {
+  return checkAccount(accountCheckOf(session), current, session.say);
 }
 
 function onAws(answers: AwsAnswers): ClusterSession {

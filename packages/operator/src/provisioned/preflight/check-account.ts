@@ -7,12 +7,12 @@ import { accountFindings, type AccountCheck } from './account-findings.js';
 
 /**
  * Checks the account before a command creates anything, and prints warnings. The expiry of the credentials is checked when a session
- * opens. `has` is the existing cluster, or null if its stack is incomplete.
+ * opens. `current` is the existing cluster, or null if its stack is incomplete.
  * @throws {CommandFailed} (4) when AWS would refuse what the command is going to do.
  */
 export async function checkAccount(
   check: AccountCheck,
-  has: ClusterDescription | null,
+  current: ClusterDescription | null,
   say: (line: string) => void,
 ): Promise<void> {
   // A local cloud has neither quotas nor policies, and its clock is this machine's.
@@ -20,7 +20,7 @@ export async function checkAccount(
   const { id, clients, config } = check;
   const [identity, need] = await Promise.all([
     callerIdentity(clients.sts),
-    needHere(clients.ec2Reads, id, config, has),
+    needHere(clients.ec2Reads, id, config, current),
   ]);
   const findings = await accountFindings({ ...check, identity, now: Date.now }, need);
   const against = findings.filter(({ state, subject }) => state !== 'fine' && subject !== 'credentials');

@@ -16,7 +16,7 @@ export interface Need {
 }
 
 /** The existing resources of a complete or partial cluster. */
-interface Has {
+interface CurrentResources {
   readonly vpcs: number;
   /** Running instances, which count against the account's quota. */
   readonly instances: number;
@@ -44,7 +44,7 @@ export async function needHere(
 /** Computes how many more VPCs and instances the cluster needs, given those that exist. Pure. */
 export function needBeside(
   asked: Pick<Config, 'nodes' | 'instanceType' | 'subnets'>,
-  { vpcs, instances, description }: Has,
+  { vpcs, instances, description }: CurrentResources,
 ): Need {
   const nodes = description?.nodes.length ?? asked.nodes ?? defaults.nodes;
   return {

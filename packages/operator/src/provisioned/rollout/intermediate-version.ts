@@ -15,11 +15,11 @@ export interface IntermediateVersion {
 export function intermediateVersion(
   { release, typed }: { readonly release: ClusterRelease; readonly typed: CommandHints },
   refusals: readonly Refusal[],
-  has: string,
+  current: string,
 ): IntermediateVersion | null {
   const isDefined = release.stack !== undefined;
   // A defined cluster cannot change release and version separately, because its release name changes with every version.
-  const changesRelease = !isDefined && has !== release.name;
+  const changesRelease = !isDefined && current !== release.name;
   const versions = refusals.flatMap((refusal) =>
     refusal.kind === 'version-path' && refusal.next !== undefined
       ? [changesRelease ? refusal.from : refusal.next]
@@ -35,7 +35,7 @@ export function intermediateVersion(
     };
   const { image, service } = release;
   const why = changesRelease
-    ? `First upgrade from ${has} to ${release.name} at the current version, which can be rolled back, and change the version afterwards. `
+    ? `First upgrade from ${current} to ${release.name} at the current version, which can be rolled back, and change the version afterwards. `
     : '';
   return {
     sentence: `${why}Build the image ${image.name} ${image.version} with ${service.name} ${version}, then run this command again.`,

@@ -10,12 +10,12 @@ import type { ReleaseImage, RunOrigin } from './run-origin.js';
 /** Returns the session that performs a rollback, and the image to record as the target of any later rollback. */
 export async function rollbackSession(
   session: ClusterSession,
-  has: ClusterDescription,
+  current: ClusterDescription,
   image: ReleaseImage | undefined,
 ): Promise<{ readonly back: ClusterSession; readonly origin: RunOrigin }> {
   const { name, previous } = session.release;
   if (image?.release === name) {
-    const back = await pinnedTo(sessionOfPrevious(session, session.release), has, image);
+    const back = await pinnedTo(sessionOfPrevious(session, session.release), current, image);
     // Records the rollback's target as the image that it started from, so that a repeated `rollback` goes no further back.
     if (back !== null) return { back, origin: { from: image } };
     throw CommandFailed.of(
@@ -31,20 +31,20 @@ export async function rollbackSession(
   }
   const back = sessionOfPrevious(session, previous);
   // If the recorded image no longer exists, the previous release's newest image is used instead.
-  const exact = image?.release === previous.name ? await pinnedTo(back, has, image) : null;
+  const exact = image?.release === previous.name ? await pinnedTo(back, current, image) : null;
   return { back: exact ?? back, origin: {} };
 }
 
 /** Returns the session configured to roll out exactly this image; null if the image is no longer usable. */
 async function pinnedTo(
   session: ClusterSession,
-  has: ClusterDescription,
+  current: ClusterDescription,
   { imageId }: ReleaseImage,
 ): Promise<ClusterSession | null> {
   const { clients, release, config, typed } = session;
   const newest = await findImage(clients.ec2Reads, release.image);
   if (newest.kind === 'found' && newest.image.id === imageId)
-    return has.imageId === imageId ? session : { ...session, config: { ...config, imageId: 'by-name' } };
+    return current.imageId === imageId ? session : { ...session, config: { ...config, imageId: 'by-name' } };
   if ((await findImage(clients.ec2Reads, release.image, imageId)).kind === 'none') return null;
   const unpin = typed.by(release.name, 'upgrade', '--image-id by-name');
   session.say(`a rollback pins the cluster to ${imageId}; to return to the newest image later: ${unpin}`);

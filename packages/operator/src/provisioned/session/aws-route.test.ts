@@ -18,10 +18,10 @@ const byTransit = { DestinationCidrBlock: '10.0.0.0/8', TransitGatewayId: 'tgw-1
 function look(
   Routes: readonly object[],
   {
-    has = null,
+    current = null,
     owner = '1',
     ...more
-  }: { has?: typeof description | null; owner?: string; publicAddresses?: 'yes' } = {},
+  }: { current?: typeof description | null; owner?: string; publicAddresses?: 'yes' } = {},
 ): Promise<readonly string[]> {
   const table = { OwnerId: owner, Associations: [{ Main: true }], Routes };
   const clients = awsClients({
@@ -29,7 +29,7 @@ function look(
     DescribeVpcEndpointsCommand: {},
   });
 
-  return checkAwsRoute(clients.ec2Reads, { ...network, ...more }, has, { account: '1' });
+  return checkAwsRoute(clients.ec2Reads, { ...network, ...more }, current, { account: '1' });
 }
 
 // Safety rule: without a route to AWS, a new cluster halts at its first instance, which cannot read its secrets.
@@ -43,7 +43,7 @@ test('subnets that reach AWS only with a public address are refused without one'
 });
 
 test('an existing cluster gets a warning instead of a refusal', async () => {
-  expect(await look([byInternet], { has: description })).toEqual([
+  expect(await look([byInternet], { current: description })).toEqual([
     'New machines in subnet-0a, subnet-0b, subnet-0c must reach AWS (ec2 and ssm), but no route was found: neither a default route nor interface endpoints with private DNS in vpc-1.',
   ]);
 });

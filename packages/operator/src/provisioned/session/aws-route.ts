@@ -20,7 +20,7 @@ export interface RouteNeeds {
 export async function checkAwsRoute(
   ec2: EC2Client,
   { vpcId, subnets, publicAddresses }: ExistingNetwork,
-  has: ClusterDescription | null,
+  current: ClusterDescription | null,
   { account, calls: call = called }: RouteNeeds,
 ): Promise<readonly string[]> {
   const ways = await readVpcRoutes(ec2, vpcId);
@@ -35,7 +35,7 @@ export async function checkAwsRoute(
   // A VPC shared by another account is not refused, because its VPC endpoints are invisible to this account.
   const isShared = account !== undefined && ways.tables.some(({ OwnerId = account }) => OwnerId !== account);
   const unreachable = isShared ? [] : apart.filter(({ through }) => through === undefined);
-  if (has === null && unreachable.length > 0)
+  if (current === null && unreachable.length > 0)
     throw CommandFailed.of(
       'no-route-to-aws',
       4,

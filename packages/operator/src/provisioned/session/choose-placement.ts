@@ -29,16 +29,16 @@ interface Place extends Pick<ClusterSpec, 'cidr' | 'network'> {
 export async function choosePlacement(
   context: PlacementContext,
   {
-    has,
+    current,
     kept,
     nodes,
-  }: { readonly has: ClusterDescription | null; readonly kept: KnownPlacement; readonly nodes: number },
+  }: { readonly current: ClusterDescription | null; readonly kept: KnownPlacement; readonly nodes: number },
   { cloud, ...needs }: RouteNeeds & { readonly cloud: CloudAccess['kind'] },
 ): Promise<Place> {
   const { config, hints } = context;
-  const network = await findNetwork(context, { has, kept: kept.places ?? null, nodes });
+  const network = await findNetwork(context, { current, kept: kept.places ?? null, nodes });
   if (network === undefined)
-    return { cidr: await chooseBlock(context, has, kept.block, cloud), cautions: [] };
+    return { cidr: await chooseBlock(context, current, kept.block, cloud), cautions: [] };
   if (kept.places === undefined && kept.block !== null) {
     throw CommandFailed.of(
       'data-in-other-network',
@@ -47,8 +47,8 @@ export async function choosePlacement(
       hints.other('destroy', '--delete-data'),
     );
   }
-  const cautions = await checkAwsRoute(context.ec2, network, has, needs);
-  return { cidr: has?.cidr ?? network.blocks[0] ?? '', network, cautions };
+  const cautions = await checkAwsRoute(context.ec2, network, current, needs);
+  return { cidr: current?.cidr ?? network.blocks[0] ?? '', network, cautions };
 }
 
 /** The environment's existing CIDR block, else the requested one, else a free one. */
@@ -62,10 +62,10 @@ async function chooseBlock(
   const { environment, cluster } = context.id;
   const vpcs = await listVpcs(ec2);
   const own = vpcs.filter((vpc) => vpc.environment === environment && vpc.cluster === cluster);
-  const has = existing?.cidr ?? known ?? own[0]?.blocks[0];
-  if (has !== undefined) {
-    if (config.cidr === undefined || config.cidr === has) return has;
-    throw CommandFailed.of('data-in-other-network', 4, movedBlock(environment, has, config.cidr));
+  const current = existing?.cidr ?? known ?? own[0]?.blocks[0];
+  if (current !== undefined) {
+    if (config.cidr === undefined || config.cidr === current) return current;
+    throw CommandFailed.of('data-in-other-network', 4, movedBlock(environment, current, config.cidr));
   }
   const used = vpcs.flatMap(({ id, blocks }) => blocks.map((block) => ({ id, block })));
   if (config.cidr === undefined) {

@@ -33,7 +33,7 @@ function inAccount(
   };
 }
 
-const anew = { has: null, kept: null, nodes: 3 } as const;
+const anew = { current: null, kept: null, nodes: 3 } as const;
 
 test('without subnets a new cluster gets a VPC of its own', async () => {
   expect(await findNetwork(inAccount({}, {}), anew)).toBeUndefined();

@@ -26,7 +26,7 @@ export interface PlacementContext {
 
 /** The known facts about a cluster before its network is resolved. */
 export interface NetworkRequest {
-  readonly has: ClusterDescription | null;
+  readonly current: ClusterDescription | null;
   readonly kept: NodePlacements | null;
   readonly nodes: number;
 }
@@ -41,7 +41,7 @@ export async function findNetwork(
   wish: NetworkRequest,
 ): Promise<ExistingNetwork | undefined> {
   const { publicAddresses, reserveAddresses } = context.config;
-  const found = wish.has === null ? await newNetwork(context, wish) : networkOf(wish.has);
+  const found = wish.current === null ? await newNetwork(context, wish) : networkOf(wish.current);
   if (found === undefined) return undefined;
   return {
     ...found,

@@ -12,34 +12,34 @@ const open: Pick<ClusterDescription, 'clients' | 'securityGroupId'> = {
 const never = { securityGroupId: 'sg-members' };
 
 test('an omitted flag keeps the clients, and the ports are those of the release', () => {
-  expect(clientsOf({ asked: undefined, has: null, ports })).toBeUndefined();
-  expect(clientsOf({ asked: undefined, has: never, ports })).toBeUndefined();
-  expect(clientsOf({ asked: undefined, has: open, ports })).toEqual({ ports, from: ['10.20.0.0/16'] });
+  expect(clientsOf({ asked: undefined, current: null, ports })).toBeUndefined();
+  expect(clientsOf({ asked: undefined, current: never, ports })).toBeUndefined();
+  expect(clientsOf({ asked: undefined, current: open, ports })).toEqual({ ports, from: ['10.20.0.0/16'] });
 });
 
 test("group alone allows only the clients' security group", () => {
-  expect(clientsOf({ asked: ['group'], has: open, ports })).toEqual({ ports, from: [] });
+  expect(clientsOf({ asked: ['group'], current: open, ports })).toEqual({ ports, from: [] });
 });
 
 test('a group that is always allowed gets no second rule', () => {
   const asked = ['group', 'sg-members', 'sg-clients', 'sg-theirs', 'sg-theirs'];
-  expect(clientsOf({ asked, has: open, ports })).toEqual({ ports, from: ['sg-theirs'] });
+  expect(clientsOf({ asked, current: open, ports })).toEqual({ ports, from: ['sg-theirs'] });
 });
 
 test('none closes every port, and a cluster that was closed stays so', () => {
   const closed = { ports: [], from: [] };
-  expect(clientsOf({ asked: ['none'], has: open, ports })).toEqual(closed);
-  expect(clientsOf({ asked: ['none'], has: never, ports })).toBeUndefined();
-  const has = { ...never, clients: { securityGroupId: 'sg-clients', ...closed } };
-  expect(clientsOf({ asked: undefined, has, ports })).toEqual(closed);
+  expect(clientsOf({ asked: ['none'], current: open, ports })).toEqual(closed);
+  expect(clientsOf({ asked: ['none'], current: never, ports })).toBeUndefined();
+  const current = { ...never, clients: { securityGroupId: 'sg-clients', ...closed } };
+  expect(clientsOf({ asked: undefined, current, ports })).toEqual(closed);
   expect(clientsText(closed)).toBe('none');
 });
 
 test('a release without ports for clients is refused, unless they are to be closed', () => {
   const says = ['infra-v0 has no client ports, so --clients cannot be used.'];
-  expect(clientRefusals({ asked: ['group'], has: null, ports: undefined }, 'infra-v0')).toEqual(says);
-  expect(clientRefusals({ asked: ['none'], has: null, ports: undefined }, 'infra-v0')).toEqual([]);
-  expect(clientRefusals({ asked: ['group'], has: null, ports }, 'infra-v0')).toEqual([]);
+  expect(clientRefusals({ asked: ['group'], current: null, ports: undefined }, 'infra-v0')).toEqual(says);
+  expect(clientRefusals({ asked: ['none'], current: null, ports: undefined }, 'infra-v0')).toEqual([]);
+  expect(clientRefusals({ asked: ['group'], current: null, ports }, 'infra-v0')).toEqual([]);
 });
 
 test("the output names the clients' group, and the inbound rules that other clients need", () => {

@@ -5,7 +5,7 @@ import { sources } from '../../config/sources.js';
 /** A cluster's current and requested clients. */
 export interface ClientsRequest {
   readonly asked: Config['clients'];
-  readonly has: Pick<ClusterDescription, 'clients' | 'securityGroupId'> | null;
+  readonly current: Pick<ClusterDescription, 'clients' | 'securityGroupId'> | null;
   /** The ports that the release serves to clients. Undefined if there are none. */
   readonly ports: readonly ClientPort[] | undefined;
 }
@@ -14,8 +14,8 @@ export interface ClientsRequest {
  * Resolves who may connect: the value of `--clients`, else the cluster's current clients, on the target release's ports. Undefined if
  * clients were never allowed. Pure.
  */
-export function clientsOf({ asked, has, ports = [] }: ClientsRequest): ClusterClients | undefined {
-  const before = has?.clients;
+export function clientsOf({ asked, current, ports = [] }: ClientsRequest): ClusterClients | undefined {
+  const before = current?.clients;
   if (asked === undefined) {
     // Without `--clients`, a cluster whose client ports were closed stays closed, also after an upgrade to another release.
     if (before === undefined || isClosed(before)) return before && { ports: [], from: [] };
@@ -23,7 +23,7 @@ export function clientsOf({ asked, has, ports = [] }: ClientsRequest): ClusterCl
   }
   if (asked.includes('none')) return before && { ports: [], from: [] };
   // The cluster's own security groups are dropped from the list, because they are always allowed and EC2 rejects a duplicate rule.
-  const known = new Set(['group', has?.securityGroupId, before?.securityGroupId]);
+  const known = new Set(['group', current?.securityGroupId, before?.securityGroupId]);
   return { ports, from: [...new Set(asked)].filter((one) => !known.has(one)) };
 }
 

@@ -39,8 +39,8 @@ test.each<[string, Partial<Config>, typeof guest | typeof description | null, re
     ['--public-addresses applies only to clusters in'],
   ],
   ['public addresses in an existing VPC', { publicAddresses: 'yes' }, guest, []],
-])('%s: refused or not', (_, asked, has, says) => {
-  expect(networkRefusals({ ...config, ...asked }, has)).toEqual(
+])('%s: refused or not', (_, asked, current, says) => {
+  expect(networkRefusals({ ...config, ...asked }, current)).toEqual(
     says.map((one) => expect.stringContaining(one) as unknown),
   );
 });

@@ -2,14 +2,17 @@ import type { ClusterDescription, ClusterNames, ExistingNetwork } from '@moult/c
 import type { Config } from '../../config/config.js';
 import { sources } from '../../config/sources.js';
 
-type Has = Pick<ClusterDescription, 'environment' | 'cluster' | 'vpcId' | 'nodes' | 'network' | 'names'>;
+type CurrentCluster = Pick<
+  ClusterDescription,
+  'environment' | 'cluster' | 'vpcId' | 'nodes' | 'network' | 'names'
+>;
 
 /** The existing VPC that a cluster uses, as input for its stack. Undefined if it has its own VPC. Pure. */
 export function networkOf({
   vpcId,
   nodes,
   network,
-}: Pick<Has, 'vpcId' | 'nodes' | 'network'>): ExistingNetwork | undefined {
+}: Pick<CurrentCluster, 'vpcId' | 'nodes' | 'network'>): ExistingNetwork | undefined {
   if (network === undefined) return undefined;
   return {
     vpcId,
@@ -22,59 +25,64 @@ export function networkOf({
 }
 
 /** Why the requested network is refused, a sentence each. Pure. */
-export function networkRefusals(asked: Config, has: Has | null): readonly string[] {
+export function networkRefusals(asked: Config, current: CurrentCluster | null): readonly string[] {
   const { subnets, cidr } = asked;
   if (subnets !== undefined && cidr !== undefined)
     return [
       `${sources.cidr.flag} applies only to a new VPC, and cannot be combined with ${sources.subnets.flag}.`,
     ];
-  if (has === null) return [];
+  if (current === null) return [];
   const stays = 'its nodes keep their addresses.';
-  if (has.network === undefined) {
+  if (current.network === undefined) {
     const only = ([['publicAddresses'], ['reserveAddresses']] as const).flatMap(([key]) =>
       asked[key] === undefined ? [] : [`${sources[key].flag} applies only to clusters in an existing VPC.`],
     );
     return subnets === undefined
       ? only
-      : [`${has.environment} has a dedicated VPC and cannot be moved to ${subnets.join(', ')}: ${stays}`];
+      : [`${current.environment} has a dedicated VPC and cannot be moved to ${subnets.join(', ')}: ${stays}`];
   }
-  const own = [...new Set(has.nodes.map(({ subnetId }) => subnetId))];
+  const own = [...new Set(current.nodes.map(({ subnetId }) => subnetId))];
   if (subnets === undefined || [...subnets].sort().join() === [...own].sort().join()) return [];
-  return [`${has.environment} uses ${own.join(', ')} and cannot be moved to ${subnets.join(', ')}: ${stays}`];
+  return [
+    `${current.environment} uses ${own.join(', ')} and cannot be moved to ${subnets.join(', ')}: ${stays}`,
+  ];
 }
 
 /** The default name of a cluster in a hosted zone. Pure. */
-export function usualDomain({ cluster, environment }: Pick<Has, 'cluster' | 'environment'>): string {
+export function usualDomain({
+  cluster,
+  environment,
+}: Pick<CurrentCluster, 'cluster' | 'environment'>): string {
   return `${cluster}.${environment}`;
 }
 
 /** Resolves the cluster's DNS records. Undefined if it should have none. Pure. */
 export function namesOf(
   { hostedZone, domain }: Pick<Config, 'hostedZone' | 'domain'>,
-  has: Pick<Has, 'names'> | null,
+  current: Pick<CurrentCluster, 'names'> | null,
   usual: string,
 ): ClusterNames | undefined {
-  const was = has?.names;
-  const zoneId = hostedZone ?? was?.zoneId;
+  const previous = current?.names;
+  const zoneId = hostedZone ?? previous?.zoneId;
   if (zoneId === undefined || zoneId === 'none') return undefined;
-  return { zoneId, domain: domain ?? was?.domain ?? usual };
+  return { zoneId, domain: domain ?? previous?.domain ?? usual };
 }
 
 /** Refuses a domain without a hosted zone. Pure. */
-export function nameRefusals(asked: Config, has: Has | null): readonly string[] {
-  if (asked.domain === undefined || namesOf(asked, has, '') !== undefined) return [];
+export function nameRefusals(asked: Config, current: CurrentCluster | null): readonly string[] {
+  if (asked.domain === undefined || namesOf(asked, current, '') !== undefined) return [];
   return [`${sources.domain.flag} needs ${sources.hostedZone.flag}: the Route 53 zone for the DNS name.`];
 }
 
 /** The current and requested network and DNS settings, for printing changes. Pure. */
 export function networkPairs(
   asked: Config,
-  has: Has | null,
+  current: CurrentCluster | null,
 ): readonly (readonly [what: string, from: string, to: string])[] {
-  const before = has?.network;
+  const before = current?.network;
   const named = (names: ClusterNames | undefined): string =>
     names === undefined ? 'none' : `${names.domain} in ${names.zoneId}`;
-  const usual = has === null ? '' : usualDomain(has);
+  const usual = current === null ? '' : usualDomain(current);
   return [
     ...(before === undefined
       ? []
@@ -86,6 +94,6 @@ export function networkPairs(
             asked.reserveAddresses ?? before.reservedAddresses,
           ],
         ] as const)),
-    ['names', named(has?.names), named(namesOf(asked, has, usual))],
+    ['names', named(current?.names), named(namesOf(asked, current, usual))],
   ];
 }

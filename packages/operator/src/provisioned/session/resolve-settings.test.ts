@@ -9,7 +9,7 @@ const config: Config = {
   region: 'eu-central-1',
   keyPair: 'operator',
 };
-const has: ClusterDescription = {
+const current: ClusterDescription = {
   environment: 'prod',
   cluster: 'consul',
   release: 'infra-v1',
@@ -36,10 +36,17 @@ const has: ClusterDescription = {
     serviceAddress: '10.7.0.16',
   })),
 };
-const standing: ExistingCluster = { has, release: 'infra-v1', seenFrom: '203.0.113.7/32', expires: null };
+const standing: ExistingCluster = {
+  current,
+  release: 'infra-v1',
+  seenFrom: '203.0.113.7/32',
+  expires: null,
+};
 const seenBefore: ClusterDescription = {
-  ...has,
-  choices: { ...has.choices, operatorFrom: 'seen', imageFrom: 'name' } as NonNullable<typeof has.choices>,
+  ...current,
+  choices: { ...current.choices, operatorFrom: 'seen', imageFrom: 'name' } as NonNullable<
+    typeof current.choices
+  >,
 };
 
 test('omitted flags change nothing in an existing cluster', () => {
@@ -60,7 +67,7 @@ test('omitted flags change nothing in an existing cluster', () => {
 });
 
 test('omitted flags are defaults for a new cluster', () => {
-  expect(resolveSettings(config, { ...standing, has: null }).settled).toEqual({
+  expect(resolveSettings(config, { ...standing, current: null }).settled).toEqual({
     nodes: 3,
     instanceType: 't3.small',
     keyPair: 'operator',
@@ -86,7 +93,7 @@ test.each<[string, Partial<Config>, Partial<ExistingCluster>, string]>([
   [
     'a new operator address',
     {},
-    { has: seenBefore },
+    { current: seenBefore },
     'SSH is open to: 192.0.2.0/24, from now on 203.0.113.7/32',
   ],
 ])('%s is a change, and shown', (_, asked, other, says) => {
@@ -119,10 +126,10 @@ test.each<[string, Partial<Config>, string]>([
 // Safety rule: with an expiry time, kept volumes would lose their deletion protection, and `sweep` would delete them.
 test('--expires is refused for kept data, even without a cluster', () => {
   const asked = { ...config, expires: '2027-01-01T00:00:00Z' };
-  expect(resolveSettings(asked, { ...standing, has: null }).refusals).toEqual([
+  expect(resolveSettings(asked, { ...standing, current: null }).refusals).toEqual([
     'This environment is permanent, which --expires does not change.',
   ]);
-  const anew = { ...standing, has: null, expires: asked.expires };
+  const anew = { ...standing, current: null, expires: asked.expires };
   expect(resolveSettings(asked, anew).refusals).toEqual([]);
 });
 
@@ -140,24 +147,24 @@ test('an explicit image stays for its release, until by-name resets it', () => {
 });
 
 test('a failed address lookup keeps the previous block, and an explicit block is not looked up', () => {
-  const { settled } = resolveSettings(config, { ...standing, has: seenBefore, seenFrom: null });
+  const { settled } = resolveSettings(config, { ...standing, current: seenBefore, seenFrom: null });
   expect(settled.operator).toEqual({ cidr: '192.0.2.0/24', from: 'seen' });
-  expect(followsOperator(config, has)).toBe(false);
+  expect(followsOperator(config, current)).toBe(false);
   expect(followsOperator(config, seenBefore)).toBe(true);
   expect(followsOperator({ ...config, operatorCidr: '192.0.2.0/24' }, seenBefore)).toBe(false);
 });
 
 test('SSH does not count as blocked if the block is unchanged or unknown', () => {
-  expect(isClosedTo('203.0.113.7/32', has)).toBe(true);
-  expect(isClosedTo('192.0.2.0/24', has)).toBe(false);
-  expect(isClosedTo(null, has)).toBe(false);
+  expect(isClosedTo('203.0.113.7/32', current)).toBe(true);
+  expect(isClosedTo('192.0.2.0/24', current)).toBe(false);
+  expect(isClosedTo(null, current)).toBe(false);
   expect(isClosedTo('203.0.113.7/32', null)).toBe(false);
 });
 
 test('a stack without recorded choices gets the defaults', () => {
-  const { choices, ...before } = has;
+  const { choices, ...before } = current;
   expect(choices).toBeDefined();
-  const { settled, changes } = resolveSettings(config, { ...standing, has: before });
+  const { settled, changes } = resolveSettings(config, { ...standing, current: before });
   expect(settled).toMatchObject({ instanceType: 't3.small', dataVolumeGiB: 8, nodes: 5, imageId: null });
   expect(changes).toEqual([]);
 });

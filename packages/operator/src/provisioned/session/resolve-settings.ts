@@ -38,7 +38,7 @@ export interface SettingsResolution {
 
 /** The existing cluster and the command's context. */
 export interface ExistingCluster {
-  readonly has: ClusterDescription | null;
+  readonly current: ClusterDescription | null;
   readonly release: string;
   /** The ports that the release serves to clients. Omit if there are none. */
   readonly clientPorts?: readonly ClientPort[] | undefined;
@@ -53,16 +53,16 @@ export interface ExistingCluster {
  * cluster cannot apply it. Pure.
  */
 export function resolveSettings(asked: Config, standing: ExistingCluster): SettingsResolution {
-  const { has } = standing;
-  const clients = clientsOf({ asked: asked.clients, has, ports: standing.clientPorts });
-  const were = { ...defaults, ...has?.choices };
+  const { current } = standing;
+  const clients = clientsOf({ asked: asked.clients, current, ports: standing.clientPorts });
+  const were = { ...defaults, ...current?.choices };
   const settled: ResolvedSettings = {
-    nodes: asked.nodes ?? (has === null ? defaults.nodes : countOf(has)),
+    nodes: asked.nodes ?? (current === null ? defaults.nodes : countOf(current)),
     instanceType: asked.instanceType ?? were.instanceType,
     keyPair: asked.keyPair,
     dataVolumeGiB: asked.dataVolumeGiB ?? were.dataVolumeGiB,
     strategy: asked.strategy ?? were.strategy,
-    zones: has === null ? (asked.zones ?? null) : zonesOf(has),
+    zones: current === null ? (asked.zones ?? null) : zonesOf(current),
     operator: operatorOf(asked, standing),
     ...(clients === undefined ? {} : { clients }),
     imageId: imageOf(asked, standing),
@@ -75,17 +75,17 @@ export function resolveSettings(asked: Config, standing: ExistingCluster): Setti
 }
 
 /** Whether the operator's CIDR block must be detected, because none was given now or earlier. */
-export function followsOperator(asked: Config, has: ClusterDescription | null): boolean {
+export function followsOperator(asked: Config, current: ClusterDescription | null): boolean {
   if (asked.operatorCidr !== undefined) return asked.operatorCidr === 'auto';
-  return has?.choices?.operatorFrom !== 'given';
+  return current?.choices?.operatorFrom !== 'given';
 }
 
 /**
  * Whether SSH is open to another CIDR block than the required one, and so blocked until Terraform has run. If either block is unknown, access is assumed
  * to be unchanged. Pure.
  */
-export function isClosedTo(operatorCidr: string | null, has: ClusterDescription | null): boolean {
-  const open = has?.choices?.operatorCidr;
+export function isClosedTo(operatorCidr: string | null, current: ClusterDescription | null): boolean {
+  const open = current?.choices?.operatorCidr;
   return open !== undefined && operatorCidr !== null && operatorCidr !== open;
 }
 
@@ -103,32 +103,36 @@ function countOf({ nodes }: ClusterDescription): number {
   return Math.max(3, nodes.length);
 }
 
-function operatorOf(asked: Config, { has, seenFrom }: ExistingCluster): ResolvedSettings['operator'] {
-  const was = has?.choices;
-  if (!followsOperator(asked, has))
-    return { cidr: asked.operatorCidr ?? was?.operatorCidr ?? null, from: 'given' };
+function operatorOf(asked: Config, { current, seenFrom }: ExistingCluster): ResolvedSettings['operator'] {
+  const previous = current?.choices;
+  if (!followsOperator(asked, current))
+    return { cidr: asked.operatorCidr ?? previous?.operatorCidr ?? null, from: 'given' };
   // If this machine's address cannot be detected, SSH stays open to the previous CIDR block.
-  return { cidr: seenFrom ?? was?.operatorCidr ?? null, from: 'seen' };
+  return { cidr: seenFrom ?? previous?.operatorCidr ?? null, from: 'seen' };
 }
 
 /** Returns the explicitly chosen image id, or null. An id from an earlier command is kept only while the release stays the same. */
-function imageOf(asked: Config, { has, release }: ExistingCluster): string | null {
+function imageOf(asked: Config, { current, release }: ExistingCluster): string | null {
   if (asked.imageId !== undefined) return asked.imageId === 'by-name' ? null : asked.imageId;
-  return has?.choices?.imageFrom === 'id' && has.release === release ? has.imageId : null;
+  return current?.choices?.imageFrom === 'id' && current.release === release ? current.imageId : null;
 }
 
-function changesOf(asked: Config, settled: ResolvedSettings, { has }: ExistingCluster): readonly string[] {
-  const was = has?.choices;
-  if (was === undefined) return [];
+function changesOf(
+  asked: Config,
+  settled: ResolvedSettings,
+  { current }: ExistingCluster,
+): readonly string[] {
+  const previous = current?.choices;
+  if (previous === undefined) return [];
   const grown = `${String(settled.dataVolumeGiB)} GiB each, with their file systems`;
   const pairs: readonly (readonly [what: string, from: string, to: string, says?: string])[] = [
-    ['instance type', was.instanceType, settled.instanceType],
-    ['key pair', was.keyPair, settled.keyPair],
-    ['data volumes', `${String(was.dataVolumeGiB)} GiB`, `${String(settled.dataVolumeGiB)} GiB`, grown],
-    ['strategy', was.strategy, settled.strategy],
-    ['SSH is open to', was.operatorCidr, settled.operator.cidr ?? was.operatorCidr],
-    ['clients', clientsText(has?.clients), clientsText(settled.clients)],
-    ...networkPairs(asked, has),
+    ['instance type', previous.instanceType, settled.instanceType],
+    ['key pair', previous.keyPair, settled.keyPair],
+    ['data volumes', `${String(previous.dataVolumeGiB)} GiB`, `${String(settled.dataVolumeGiB)} GiB`, grown],
+    ['strategy', previous.strategy, settled.strategy],
+    ['SSH is open to', previous.operatorCidr, settled.operator.cidr ?? previous.operatorCidr],
+    ['clients', clientsText(current?.clients), clientsText(settled.clients)],
+    ...networkPairs(asked, current),
   ];
   return pairs.flatMap(([what, from, to, says]) =>
     from === to ? [] : [`changes: ${what}: ${from}, from now on ${says ?? to}`],
@@ -136,14 +140,14 @@ function changesOf(asked: Config, settled: ResolvedSettings, { has }: ExistingCl
 }
 
 function refusalsOf(asked: Config, settled: ResolvedSettings, standing: ExistingCluster): readonly string[] {
-  const { has, expires, release, clientPorts: ports } = standing;
+  const { current, expires, release, clientPorts: ports } = standing;
   return [
-    ...clientRefusals({ asked: asked.clients, has, ports }, release),
-    ...networkRefusals(asked, has),
-    ...nameRefusals(asked, has),
+    ...clientRefusals({ asked: asked.clients, current, ports }, release),
+    ...networkRefusals(asked, current),
+    ...nameRefusals(asked, current),
     ...malformed('cidr', asked.cidr),
     ...malformed('operatorCidr', asked.operatorCidr === 'auto' ? undefined : asked.operatorCidr),
-    ...(has === null ? [] : shapeRefusals(asked, settled, has)),
+    ...(current === null ? [] : shapeRefusals(asked, settled, current)),
     // Refuses an `--expires` that differs from the tags of existing resources, even kept volumes, so that a flag cannot make a permanent
     // environment throwaway.
     ...(asked.expires !== undefined && asked.expires !== expires
@@ -154,28 +158,32 @@ function refusalsOf(asked: Config, settled: ResolvedSettings, standing: Existing
   ];
 }
 
-function shapeRefusals(asked: Config, settled: ResolvedSettings, has: ClusterDescription): readonly string[] {
-  const count = countOf(has);
-  const zones = zonesOf(has);
-  const was = has.choices?.dataVolumeGiB ?? 0;
+function shapeRefusals(
+  asked: Config,
+  settled: ResolvedSettings,
+  current: ClusterDescription,
+): readonly string[] {
+  const count = countOf(current);
+  const zones = zonesOf(current);
+  const previous = current.choices?.dataVolumeGiB ?? 0;
   return [
     ...(settled.nodes === count
       ? []
       : [
           `This cluster has ${String(count)} nodes, not ${String(settled.nodes)}: the number of nodes cannot be changed.`,
         ]),
-    ...(asked.cidr === undefined || asked.cidr === has.cidr
+    ...(asked.cidr === undefined || asked.cidr === current.cidr
       ? []
-      : [movedBlock(has.environment, has.cidr, asked.cidr)]),
+      : [movedBlock(current.environment, current.cidr, asked.cidr)]),
     ...(asked.zones === undefined || [...asked.zones].sort().join() === [...zones].sort().join()
       ? []
       : [
           `The volumes of this cluster are in ${zones.join(', ')} and cannot be moved to ${asked.zones.join(', ')}.`,
         ]),
-    ...(settled.dataVolumeGiB >= was
+    ...(settled.dataVolumeGiB >= previous
       ? []
       : [
-          `The data volumes have ${String(was)} GiB: a volume cannot shrink to ${String(settled.dataVolumeGiB)}.`,
+          `The data volumes have ${String(previous)} GiB: a volume cannot shrink to ${String(settled.dataVolumeGiB)}.`,
         ]),
   ];
 }

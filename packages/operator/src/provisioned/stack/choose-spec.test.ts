@@ -33,7 +33,7 @@ const ways = {
 
 /** The CIDR block with SSH access after a command from 203.0.113.7, and whether Terraform must open SSH first. */
 async function opened(
-  has: ClusterDescription,
+  current: ClusterDescription,
   asked: Partial<Config> = {},
 ): Promise<{ readonly to: ClusterSpec['operatorCidr']; readonly isFirst: boolean }> {
   const { session } = testSession(account({ DescribeRouteTablesCommand: ways }));
@@ -43,7 +43,10 @@ async function opened(
     cloud: { ...session.cloud, kind: 'aws' as const },
     seenAs: () => Promise.resolve('203.0.113.7'),
   };
-  return { to: (await chooseSpec(there, has)).spec.operatorCidr, isFirst: await isLockedOut(there, has) };
+  return {
+    to: (await chooseSpec(there, current)).spec.operatorCidr,
+    isFirst: await isLockedOut(there, current),
+  };
 }
 
 // Safety rule: replacing the bastion's rule by an address that cannot reach the instances would block all SSH in the middle of a run.

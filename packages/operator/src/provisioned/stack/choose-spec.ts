@@ -44,7 +44,7 @@ export async function chooseSpec(
 ): Promise<ChosenSpec> {
   const { config, release, lifetime, stateBucket } = session;
   const { settled, changes, refusals } = resolveSettings(config, {
-    has: existing,
+    current: existing,
     release: release.name,
     clientPorts: release.clientPorts,
     seenFrom: await seenFrom(session, existing),
@@ -56,7 +56,7 @@ export async function chooseSpec(
   const { instanceType, keyPair, nodes, dataVolumeGiB, strategy, operator } = settled;
   const { cautions, ...place } = await choosePlacement(
     context,
-    { has: existing, kept, nodes },
+    { current: existing, kept, nodes },
     { cloud: session.cloud.kind, account: session.account, calls: provisioningOf(release).awsCalls },
   );
   const living = zonesIn(place, settled);
@@ -148,10 +148,15 @@ function boundaryOf({ permissionsBoundary }: Config): Pick<ClusterSpec, 'permiss
 }
 
 /** Whether SSH to a cluster is open to another CIDR block than the detected or requested one. */
-export async function isLockedOut(session: ClusterSession, has: ClusterDescription): Promise<boolean> {
+export async function isLockedOut(session: ClusterSession, current: ClusterDescription): Promise<boolean> {
   const { config, release } = session;
-  const standing = { has, release: release.name, seenFrom: await seenFrom(session, has), expires: null };
-  return isClosedTo(resolveSettings(config, standing).settled.operator.cidr, has);
+  const standing = {
+    current,
+    release: release.name,
+    seenFrom: await seenFrom(session, current),
+    expires: null,
+  };
+  return isClosedTo(resolveSettings(config, standing).settled.operator.cidr, current);
 }
 
 /** Detects this machine's CIDR block as AWS sees it, unless the cluster's SSH rule was set explicitly. Null if it is not detected. */

@@ -10,7 +10,7 @@ export interface StackSeen {
   readonly resources: ReadonlyMap<string, string>;
 }
 
-/** Reads the state of a cluster's stack. Throws an Error that names it when it does not describe one. */
+/** Reads a cluster's Terraform state from S3. Throws if the state is missing or describes no cluster. */
 export async function readStack(
   s3: S3Client,
   at: { readonly bucket: string; readonly environment: string; readonly cluster: string },

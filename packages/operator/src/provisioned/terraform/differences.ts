@@ -69,9 +69,9 @@ function leaves(value: unknown, path = ''): readonly (readonly [path: string, va
   return Object.entries(value).flatMap(([key, one]) => leaves(one, path === '' ? key : `${path}.${key}`));
 }
 
-function redactedDifference(was: unknown, is: unknown): Pick<Difference, 'before' | 'after'> {
-  const after = was === undefined ? 'a secret' : 'another secret';
-  return { before: was === undefined ? none : 'a secret', after: is === undefined ? none : after };
+function redactedDifference(previous: unknown, is: unknown): Pick<Difference, 'before' | 'after'> {
+  const after = previous === undefined ? 'a secret' : 'another secret';
+  return { before: previous === undefined ? none : 'a secret', after: is === undefined ? none : after };
 }
 
 /** The maximum displayed length of a value: enough for an ARN or a CIDR block, but not for a script. */
@@ -82,8 +82,8 @@ const lead = 20;
 const none = 'none';
 
 /** Formats two different values. Long ones are cut to where they first differ. */
-function formatDifference(was: unknown, is: unknown): Pick<Difference, 'before' | 'after'> {
-  const [before, after] = [textOf(was), textOf(is)];
+function formatDifference(previous: unknown, is: unknown): Pick<Difference, 'before' | 'after'> {
+  const [before, after] = [textOf(previous), textOf(is)];
   if (before === undefined || after === undefined) return { before: said(before, 0), after: said(after, 0) };
   const isLong = before.length > longest || after.length > longest;
   const from = isLong ? Math.max(0, firstDifference(before, after) - lead) : 0;

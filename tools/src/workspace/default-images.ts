@@ -17,7 +17,7 @@ function defaultImages(): readonly string[] {
 }
 
 /** Builds the default images unless the store has them. `block` must be unused by other clouds on this host. */
-export async function bake(cloud: LocalCloud, block: string): Promise<void> {
+export async function buildDefaultImages(cloud: LocalCloud, block: string): Promise<void> {
   const { endpoint, region, credentials, env } = cloud;
   const clients = newClients({ endpoint, region, credentials });
   const { Vpc } = await clients.ec2.send(new CreateVpcCommand({ CidrBlock: block }));

@@ -1,7 +1,7 @@
 import { DeleteTagsCommand, type EC2Client, paginateDescribeImages } from '@aws-sdk/client-ec2';
 import { poll, tagKeys } from '@moult/aws';
 import { findMarked, imagesInUse, removeImage, removeLeftover } from '@moult/image-builder';
-import { rehearsalTag } from './mark-baked.js';
+import { rehearsalTag } from './tag-build-resources.js';
 
 /** Retry interval and timeout (ms) for deleting a resource. A dependency that blocks a deletion disappears within minutes. */
 const patience = { everyMs: 1_000, deadlineMs: 300_000 };
@@ -29,9 +29,9 @@ export async function removeBuiltImages(
       { ...patience, what: `the deletion of ${kind} ${id}` },
     );
   }
-  const baked = await imagesBuiltFor(client, environment);
-  const used = baked.length === 0 ? new Set<string>() : await imagesInUse(client);
-  for (const id of baked) {
+  const built = await imagesBuiltFor(client, environment);
+  const used = built.length === 0 ? new Set<string>() : await imagesInUse(client);
+  for (const id of built) {
     if (used.has(id)) {
       say(`keeping image ${id}, because it is in use`);
       const Tags = [{ Key: rehearsalTag }, { Key: tagKeys.expires }];

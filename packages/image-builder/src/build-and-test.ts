@@ -12,13 +12,13 @@ import type { BuildRun } from './build/run.js';
 import { step } from './build/step.js';
 
 /** The built image and the tests that it passed. In test mode the image is removed before the build returns. */
-export interface Baked {
+export interface BuiltImage {
   readonly imageId: string;
   readonly tests: readonly string[];
 }
 
 /** Builds, tests and publishes the image. Each step registers its cleanup before the next one starts. */
-export async function bake(run: BuildRun): Promise<Baked> {
+export async function buildAndTest(run: BuildRun): Promise<BuiltImage> {
   const { settings, log, loaded, sources } = run;
   const context = { watch: settings.watch, log, signal: settings.signal };
   const work: Provisioning = { ...context, loaded, sources, environment: settings.environment };

@@ -2,9 +2,9 @@
 // missing image, and the builder refuses concurrent builds of one image.
 import { resolve } from 'node:path';
 import { LocalCloud } from '@moult/local-cloud';
-import { bake } from '../workspace/bake.js';
+import { buildDefaultImages } from '../workspace/default-images.js';
 
 const imageStore = resolve(import.meta.dirname, '../../../.moult/images');
 
 await using cloud = await LocalCloud.start({ seed: 1, imageStore });
-await bake(cloud, '10.99.253.0/24');
+await buildDefaultImages(cloud, '10.99.253.0/24');

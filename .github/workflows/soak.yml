@@ -10,7 +10,8 @@ concurrency: soak
 jobs:
   soak:
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    # The longest part, packaging, can take four hours on two cores.
+    timeout-minutes: 360
     strategy:
       fail-fast: false
       matrix:

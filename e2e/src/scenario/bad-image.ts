@@ -18,12 +18,16 @@ export const badImage: Scenario = {
   says: 'the new image never becomes healthy; the upgrade halts at the first node, which is rolled back with its data',
   to: (service) => service.neverHealthy,
   rollsBack: true,
-  play,
+  play: playBadImage,
 };
 
-async function play(stage: ScenarioContext): Promise<ScenarioResult> {
+/** Upgrades until the run halts, then rolls back. Tests replace `runUpgrade`. */
+export async function playBadImage(
+  stage: ScenarioContext,
+  runUpgrade: Parameters<typeof endOf>[1] = upgrade,
+): Promise<ScenarioResult> {
   const { session, created } = stage;
-  const end = await endOf(withDeadline(session, unhealthyDeadlineMs(created)), upgrade);
+  const end = await endOf(withDeadline(session, unhealthyDeadlineMs(created)), runUpgrade);
   const halted = await runOf(stage);
   session.interrupts.first.throwIfAborted();
   stage.say('rollback');

@@ -76,6 +76,7 @@ export function assemble(settings: Settings, parts: Parts): Context {
     work,
     clock,
     latency,
+    lazyLoadMiBps: settings.lazyLoadMiBps,
     mode: { strict: settings.strict, randomBlocks: settings.strict },
     pause: (span) => clock.delay(draw(delays, span), work.signal),
     // At least half the limit, because a call to moto takes long enough to hide a short lag.

@@ -51,6 +51,8 @@ export interface Context {
   readonly notVisibleYet: NotVisibleYet;
   readonly clock: Clock;
   readonly latency: LatencyProfile;
+  /** The throughput (MiB/s) of a volume that is loading its snapshot. If omitted, volumes are initialized at once. */
+  readonly lazyLoadMiBps?: number | undefined;
   /** Whether the cloud is strict, and whether new encrypted volumes hold random bytes. Both can change while it runs. */
   readonly mode: { strict: boolean; randomBlocks: boolean };
   /** Waits for a simulated delay from the latency profile. Returns early when the cloud stops. */

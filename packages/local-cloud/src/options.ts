@@ -47,6 +47,11 @@ export interface StartOptions {
   /** How long a snapshot stays pending, in milliseconds. Default: the profile's. */
   readonly snapshotMs?: number;
   /**
+   * The throughput (MiB/s) of a data volume that is still loading its snapshot, and the default rate of that load. Default: volumes are
+   * initialized at once.
+   */
+  readonly lazyLoadMiBps?: number;
+  /**
    * How a new interface's address is chosen: the lowest free one, or a seeded random one (`anywhere`), as EC2 may pick any. Default:
    * `lowest`.
    */
@@ -100,6 +105,7 @@ export interface Settings {
   readonly sessionSeconds?: number | undefined;
   readonly seed: number;
   readonly snapshotMs?: number | undefined;
+  readonly lazyLoadMiBps?: number | undefined;
   readonly addresses?: 'lowest' | 'anywhere' | undefined;
   readonly staleReads: 'off' | 'profile' | { readonly maxMs: number };
   readonly region: string;
@@ -129,6 +135,7 @@ const schema = z.object({
   sessionSeconds: z.int().min(1).optional(),
   seed: z.int().min(0).max(0xffffffff).optional(),
   snapshotMs: z.number().min(0).max(86_400_000).optional(),
+  lazyLoadMiBps: z.number().min(0.1).max(100).optional(),
   addresses: z.enum(['lowest', 'anywhere']).optional(),
   staleReads: z.union([z.literal('off'), z.object({ maxMs: z.number().min(0).max(300_000) })]).optional(),
   region: z

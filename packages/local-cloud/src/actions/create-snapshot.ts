@@ -63,7 +63,9 @@ export async function takeSnapshot(
     content: volume.kind === 'data' ? { kind: 'volume' } : await rootFiles(context, volume),
   };
   if (volume.kind === 'data') await context.host.volumes.snapshot(volumeId, snapshot.id);
-  snapshots.put(snapshot.id, snapshot);
+  const fullBytes =
+    volume.kind === 'data' ? await context.host.volumes.snapshotBytes?.(snapshot.id) : undefined;
+  snapshots.put(snapshot.id, { ...snapshot, fullBytes });
   context.work.queue(snapshot.id, `complete ${snapshot.id}`, async () => {
     await context.pause(context.latency.snapshot);
     snapshots.change(snapshot.id, (current) => ({ ...current, state: 'completed' }));

@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import type { Context } from '../context.js';
-import { createStorage } from '../lifecycle/volume-storage.js';
+import { createStorage, startInitialization } from '../lifecycle/volume-storage.js';
 import { newId } from '../model/ids.js';
 import { tagsFor, tagSpecifications } from '../model/tag-params.js';
 import type { Tags } from '../model/store.js';
@@ -20,6 +20,7 @@ const params = {
   VolumeType: oneOf(...volumeTypes).optional(),
   Iops: integer(0, 256_000).optional(),
   Throughput: integer(0, 2000).optional(),
+  VolumeInitializationRate: integer(100, 300).optional(),
   Encrypted: flag,
   KmsKeyId: text().optional(),
   ClientToken: text(64).optional(),
@@ -35,6 +36,12 @@ export const createVolume: Action = defineAction({
   check: (context, given) => {
     tagsFor(given.TagSpecification, ['volume']);
     const volume = planVolume(context, given);
+    if (given.VolumeInitializationRate !== undefined && given.SnapshotId === undefined) {
+      throw new ApiError(
+        'InvalidParameterCombination',
+        'VolumeInitializationRate is supported only for volumes created from snapshots.',
+      );
+    }
     if (context.mode.strict) checkRatios(volume);
   },
   async run(context, given, call) {
@@ -55,7 +62,10 @@ function create(context: Context, given: Params): Volume {
     try {
       // Only a data volume needs storage of its own. A root volume shares its snapshot's files, which stay unchanged until an instance
       // boots from them.
-      if (volume.kind === 'data') await createStorage(context, volume);
+      if (volume.kind === 'data') {
+        await createStorage(context, volume);
+        await startInitialization(context, volume);
+      }
       volumes.change(volume.id, (current) => ({ ...current, state: 'available' }));
     } catch (cause) {
       volumes.change(volume.id, (current) => ({ ...current, state: 'error' }));
@@ -87,6 +97,7 @@ function planVolume(context: Context, given: Params): Volume {
     ...volumeSettings(settings, snapshot),
     zone,
     snapshotId: given.SnapshotId ?? '',
+    initializationRate: given.VolumeInitializationRate,
     state: 'creating',
     createTime: context.clock.now(),
   };

@@ -45,6 +45,7 @@ test.each([
   'DescribeInstanceTypes',
   'DescribeLaunchTemplateVersions',
   'DescribeVolumesModifications',
+  'DescribeVolumeStatus',
 ])('%s refuses filters by tag, which EC2 does not have for it', async (action) => {
   for (const filter of ['tag:colour', 'tag-key', 'tag-value']) {
     expect(await asked(action, filter)).toMatchObject({ message: `The filter '${filter}' is invalid` });

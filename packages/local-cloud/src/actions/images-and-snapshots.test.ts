@@ -92,3 +92,25 @@ test('an empty NoDevice suppresses a device', async () => {
   await cloud.launch('BlockDeviceMapping.1.DeviceName=/dev/sdf&BlockDeviceMapping.1.NoDevice=');
   expect(cloud.context.store.volumes.all().map(({ kind }) => kind)).toEqual(['root']);
 });
+
+test.each([
+  ['the default rate', '', 128_000],
+  ['a provisioned rate', '&VolumeInitializationRate=128', 8_000],
+])('a volume is throttled until it has loaded its snapshot at %s', async (_, rate, wholeMs) => {
+  const cloud = await paperCloud({ lazyLoadMiBps: 8, staleReads: 'off' });
+  const limits: unknown[] = [];
+  cloud.host.disturb.slow = (_id, limit) => Promise.resolve(void limits.push(limit));
+  const volume = await cloud.call(
+    'CreateVolume',
+    `AvailabilityZone=us-east-1a&SnapshotId=${await snapshotted(cloud)}${rate}`,
+  );
+  const described = async (afterMs: number) => {
+    await cloud.clock.advance(afterMs);
+    return JSON.stringify(await cloud.call('DescribeVolumeStatus', `VolumeId.1=${text(volume['volumeId'])}`));
+  };
+  expect(await described(0)).toMatch(/"initializing".*"progress":0/);
+  expect(await described(wholeMs / 2)).toMatch(/"initializing".*"progress":50/);
+  expect(limits).toEqual([{ bytesPerSecond: 8 * 2 ** 20 }]);
+  expect(await described(wholeMs / 2)).toMatch(/"completed".*"progress":100/);
+  expect(limits.slice(1)).toEqual([undefined]);
+});

@@ -35,6 +35,7 @@ import { describeReplaceRootVolumeTasks } from './describe-replace-root-volume-t
 import { describeSecurityGroupRules } from './describe-security-group-rules.js';
 import { describeSnapshots } from './describe-snapshots.js';
 import { describeTags } from './describe-tags.js';
+import { describeVolumeStatus } from './describe-volume-status.js';
 import { describeVolumesModifications } from './describe-volumes-modifications.js';
 import { describeVolumes } from './describe-volumes.js';
 import { detachVolume } from './detach-volume.js';
@@ -104,6 +105,7 @@ export const ownedActions: ReadonlyMap<string, Action> = new Map(
     describeTags,
     describeVolumes,
     describeVolumesModifications,
+    describeVolumeStatus,
     detachVolume,
     disassociateIamInstanceProfile,
     getConsoleOutput,
@@ -156,7 +158,6 @@ export const refusedActions: ReadonlySet<string> = new Set([
   'DescribeImageAttribute',
   'DescribeSnapshotAttribute',
   'DescribeVolumeAttribute',
-  'DescribeVolumeStatus',
   'DetachNetworkInterface',
   'DisableImage',
   'EnableImage',

@@ -3,6 +3,7 @@ import {
   CreateVolumeCommand,
   DeleteVolumeCommand,
   DescribeVolumesCommand,
+  DescribeVolumeStatusCommand,
   DetachVolumeCommand,
   ModifyInstanceAttributeCommand,
   RebootInstancesCommand,
@@ -257,3 +258,33 @@ row(
     expect(await on(target, place, door(instance), read)).toBe('AFTER.before');
   },
 );
+
+row(
+  'an initialization rate needs a snapshot, and is 100 to 300 MiB/s',
+  { doc: api('CreateVolume') },
+  async () => {
+    const { SnapshotId = '' } = await target.ec2.send(
+      new CreateSnapshotCommand({ VolumeId: await volume() }),
+    );
+    await completed(SnapshotId);
+    expect(await refusal(volume({ VolumeInitializationRate: 100 }))).toMatch(/^InvalidParameter/);
+    for (const VolumeInitializationRate of [99, 301])
+      expect(await refusal(volume({ SnapshotId, VolumeInitializationRate }))).toMatch(/^InvalidParameter/);
+  },
+);
+
+row('a volume reports the end of its initialization', { doc: api('DescribeVolumeStatus') }, async () => {
+  const { SnapshotId = '' } = await target.ec2.send(new CreateSnapshotCommand({ VolumeId: await volume() }));
+  await completed(SnapshotId);
+  const id = await volume({ SnapshotId, VolumeInitializationRate: 300 });
+  expect(await available(id)).toMatchObject({ VolumeInitializationRate: 300 });
+  const status = await eventually(`${id} initialized`, async () => {
+    const { VolumeStatuses } = await target.ec2.send(new DescribeVolumeStatusCommand({ VolumeIds: [id] }));
+    return VolumeStatuses?.find((one) => one.InitializationStatusDetails?.Progress === 100);
+  });
+  expect(status.VolumeStatus?.Details).toContainEqual({ Name: 'initialization-state', Status: 'completed' });
+  expect(status.InitializationStatusDetails).toMatchObject({
+    InitializationType: 'provisioned-rate',
+    EstimatedTimeToCompleteInSeconds: 0,
+  });
+});

@@ -23,6 +23,7 @@ const resultElements: Readonly<Record<string, string>> = {
   DescribeTags: 'tagSet',
   DescribeVolumes: 'volumeSet',
   DescribeVolumesModifications: 'volumeModificationSet',
+  DescribeVolumeStatus: 'volumeStatusSet',
   DescribeVpcs: 'vpcSet',
 };
 

@@ -144,6 +144,8 @@ export interface VolumeHost {
   ): Promise<'detached' | 'busy'>;
   /** Point-in-time copy of the volume's bytes (reflink or sparse copy). */
   snapshot(volumeId: string, snapshotId: string): Promise<void>;
+  /** The size of a snapshot's written blocks. Omitted by hosts without data. */
+  snapshotBytes?(snapshotId: string): Promise<number>;
   removeSnapshot(snapshotId: string): Promise<void>;
   /** Copies a snapshot's bytes to a file that outlives the cloud; shares blocks where the file system can. */
   keepSnapshot(snapshotId: string, file: string): Promise<void>;

@@ -1,4 +1,4 @@
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createAttachments } from './attachments.js';
 import type { WhereIs } from './disturb.js';
@@ -59,6 +59,7 @@ export function createVolumeHost(host: HostContext): VolumeHost & { readonly whe
         if (at === undefined) await copySparse(from, to);
         else await whilePaused(host, at, () => copySparse(from, to));
       }),
+    snapshotBytes: async (snapshotId) => (await stat(snapshotFile(snapshotId))).blocks * 512,
     removeSnapshot: (snapshotId) => rm(snapshotFile(snapshotId), { force: true }),
     keepSnapshot: (snapshotId, file) => copySparse(snapshotFile(snapshotId), file),
     adoptSnapshot: async (snapshotId, file) => {

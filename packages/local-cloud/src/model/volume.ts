@@ -33,6 +33,10 @@ export interface Volume {
   /** The creation time in milliseconds since the epoch. */
   readonly createTime: number;
   readonly attachment?: Attachment;
+  /** The provisioned rate (MiB/s) at which the volume loads its snapshot. */
+  readonly initializationRate?: number | undefined;
+  /** Set while the volume loads its snapshot: the start and expected end, in milliseconds since the epoch. */
+  readonly initializing?: { readonly from: number; readonly to: number } | undefined;
   /** The host's id for the saved files of a detached `root` volume. */
   readonly hostImageId?: string;
 }
@@ -52,6 +56,8 @@ export interface Snapshot {
   /** The start time in milliseconds since the epoch. */
   readonly startTime: number;
   readonly content: SnapshotContent;
+  /** The size of the written blocks, if the host knows it. */
+  readonly fullBytes?: number | undefined;
   /** The other accounts that the snapshot is shared with. */
   readonly sharedWith?: readonly string[];
 }

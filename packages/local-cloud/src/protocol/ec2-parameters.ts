@@ -27,13 +27,7 @@ export const ec2OnlyParameters: Readonly<Record<string, readonly string[]>> = {
   CreateLaunchTemplateVersion: ['ResolveAlias'],
   CreateReplaceRootVolumeTask: ['VolumeInitializationRate'],
   CreateSnapshot: ['Location', 'OutpostArn'],
-  CreateVolume: [
-    'AvailabilityZoneId',
-    'MultiAttachEnabled',
-    'Operator.Principal',
-    'OutpostArn',
-    'VolumeInitializationRate',
-  ],
+  CreateVolume: ['AvailabilityZoneId', 'MultiAttachEnabled', 'Operator.Principal', 'OutpostArn'],
   CreateVpc: [
     'Ipv4IpamPoolId',
     'Ipv4NetmaskLength',

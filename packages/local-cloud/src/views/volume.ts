@@ -21,6 +21,7 @@ export function volumeXml(volume: Volume, tags: Tags): XmlNode {
     throughput: volume.throughput,
     encrypted: volume.encrypted,
     kmsKeyId: volume.kmsKeyId,
+    volumeInitializationRate: volume.initializationRate,
     multiAttachEnabled: false,
     tagSet: tagSet(tags),
   };
@@ -48,6 +49,7 @@ export function snapshotXml(snapshot: Snapshot, owner: string, tags: Tags, perce
     progress: snapshot.state === 'completed' ? '100%' : `${percent}%`,
     ownerId: owner,
     volumeSize: snapshot.sizeGiB,
+    fullSnapshotSizeInBytes: snapshot.state === 'completed' ? snapshot.fullBytes : undefined,
     description: snapshot.description,
     encrypted: snapshot.encrypted,
     kmsKeyId: snapshot.kmsKeyId,

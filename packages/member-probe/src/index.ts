@@ -30,6 +30,7 @@ export {
   withinDeadline,
 } from './ask/within-deadline.js';
 export { memberDeadlineMs, travelMs } from './ask/member-deadline.js';
+export { untilAborted } from './ask/until-aborted.js';
 export { maxAnswerBytes, maxRefusalBytes, parseAnswer, textOf } from './ask/answer.js';
 export { goDurationMs } from './ask/duration.js';
 export { type ByteSink, receiveSnapshot, type SnapshotReceived, type Take } from './ask/receive-snapshot.js';

@@ -12,6 +12,8 @@ export interface MemberTiming {
   readonly roundTripMs?: () => number;
   /** The user's setting for the deadline of one query (ms), without the round trips. Omit for the service's default. */
   readonly memberMs?: number | undefined;
+  /** Returns the time (ms) that is added to each deadline while an observation is repeated after a failure. */
+  readonly extraMs?: () => number;
 }
 
 /** PEM texts: the CA that verifies members, and the operator's client certificate and key. */

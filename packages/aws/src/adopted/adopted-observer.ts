@@ -39,6 +39,8 @@ export interface AdoptedObserverOptions {
   readonly doors: RootSessionSource;
   /** The run's clock, milliseconds. */
   readonly now: () => number;
+  /** Returns the time (ms) that is added to the timeouts of a query to an instance. */
+  readonly extraMs?: () => number;
 }
 
 const disk = z.object({ bytes: z.number().positive(), freeBytes: z.number().nonnegative() });
@@ -124,13 +126,17 @@ export class AdoptedObserver implements Observer {
     return this.#parts.site.nodes.find((one) => one.instance === instance);
   }
 
+  #extraMs(): number {
+    return this.#parts.extraMs?.() ?? 0;
+  }
+
   async #guest(instance: string, root: string | undefined): Promise<GuestSeen> {
     const { doors: sshPool, now } = this.#parts;
     const at = now();
     try {
       const node = this.#nodeOf(instance);
       if (node === undefined) throw new Error(`${instance} is not an instance of ${this.#parts.site.name}`);
-      const session = await sshPool.open(instance, openMs, root);
+      const session = await sshPool.open(instance, openMs + this.#extraMs(), root);
       const status = await this.#ask(session, node, root).catch((error: unknown) => {
         sshPool.drop(instance);
         throw error;
@@ -151,7 +157,12 @@ export class AdoptedObserver implements Observer {
     const attachedAt = root === undefined ? undefined : this.#attachedAt.get(root);
     const words = [this.#parts.site.unit, data, volume, mount.at, String(attachedAt ?? '')];
     const script = withNodeVariables(statusScript, node);
-    const question = { script, arguments: words, schema: statusSchema, deadlineMs: statusMs };
+    const question = {
+      script,
+      arguments: words,
+      schema: statusSchema,
+      deadlineMs: statusMs + this.#extraMs(),
+    };
     return queryGuest(session, question);
   }
 

@@ -44,6 +44,8 @@ export interface AwsObserverOptions {
   /** The service's systemd unit, without `.service`. */
   readonly service: string;
   readonly now: () => number;
+  /** Returns the time (ms) that is added to the timeouts of a query to an instance. */
+  readonly extraMs?: () => number;
 }
 
 /** Observes one cluster: its resources through EC2, and each instance's status over SSH. */
@@ -156,16 +158,20 @@ export class AwsObserver implements Observer {
     return Promise.all(instances.map((instance) => this.#guest(instance)));
   }
 
+  #extraMs(): number {
+    return this.#parts.extraMs?.() ?? 0;
+  }
+
   async #guest(instance: string): Promise<GuestSeen> {
     const { doors: sshPool, service, now } = this.#parts;
     const at = now();
     try {
-      const session = await sshPool.open(instance, openMs);
+      const session = await sshPool.open(instance, openMs + this.#extraMs());
       const question = {
         script: statusScript,
         arguments: [service],
         schema: guestStatusSchema,
-        deadlineMs: statusMs,
+        deadlineMs: statusMs + this.#extraMs(),
       };
       const status = await queryGuest(session, question).catch((error: unknown) => {
         sshPool.drop(instance);

@@ -10,13 +10,11 @@ export const ownOptions: readonly (readonly [string, string])[] = [
   ['--password-file <path>', 'file with the password of that user'],
 ];
 
-type Options = ProbeArguments['options'];
-
 /** Creates a client for each address on the command line. It reads the named files but opens no connection. */
 export async function connect(typed: ProbeArguments): Promise<readonly EtcdClient[] | Bad> {
   const tls = await readTls(typed.options);
   if ('kind' in tls) return tls;
-  const login = await readLogin(typed.options);
+  const login = await readLogin(typed);
   if ('kind' in login) return login;
   const open = typed.addresses.find(({ address }) => address.scheme === 'http');
   if (open !== undefined && Object.keys(tls).length > 0)
@@ -26,11 +24,16 @@ export async function connect(typed: ProbeArguments): Promise<readonly EtcdClien
   );
 }
 
-async function readLogin({ user, passwordFile }: Options): Promise<{ login?: Login } | Bad> {
+async function readLogin({
+  options: { user, passwordFile },
+  timeoutMs,
+}: ProbeArguments): Promise<{ login?: Login } | Bad> {
   if ((user === undefined) !== (passwordFile === undefined)) {
     return bad('--user and --password-file go together: one of them is missing');
   }
   if (user === undefined || passwordFile === undefined) return {};
   const read = await readPassword(passwordFile);
-  return 'kind' in read ? read : { login: newLogin({ name: user, password: read.password }) };
+  if ('kind' in read) return read;
+  // A longer login through a frozen member would keep the process alive after its timeout.
+  return { login: newLogin({ name: user, password: read.password }, { loginMs: timeoutMs }) };
 }

@@ -3,6 +3,7 @@ import {
   type Asked,
   type CallOptions,
   maxRefusalBytes,
+  MemberSilent,
   parseAnswer,
   textOf,
   type TransportAnswer,
@@ -63,9 +64,11 @@ export function withAnswer<T>(
   question: Question,
   read: (answer: TransportAnswer, asked: Asked) => Promise<T>,
 ): Promise<T> {
+  let isSent = false;
   return answeringInTime(caller, question, (signal, asked, restart) => {
     const send = async (headers: Readonly<Record<string, string>>): Promise<T> => {
       aboutToSend(question);
+      isSent = true;
       const answer = await caller.transport.request({
         method: question.body === undefined ? 'GET' : 'POST',
         path: question.path,
@@ -77,6 +80,8 @@ export function withAnswer<T>(
       if (answer.status === 200 || (question.accept ?? []).includes(answer.status))
         return read(watchDownload(answer, question, restart), asked);
       const says = await textOf(answer, asked, maxRefusalBytes).catch(() => '');
+      // A refusal may lead to a login and a second attempt.
+      isSent = false;
       throw readRefusal(asked, says, answer.status);
     };
     return caller.login === null
@@ -84,6 +89,9 @@ export function withAnswer<T>(
       : caller.login.with(caller.transport, signal, (token) =>
           send(token === '' ? {} : { authorization: token }),
         );
+  }).catch((error: unknown) => {
+    if (isSent || !(error instanceof MemberSilent) || error.why !== 'deadline') throw error;
+    throw new MemberSilent({ ...error.asked, question: 'login' }, error.why, error.afterMs, error.cause);
   });
 }
 

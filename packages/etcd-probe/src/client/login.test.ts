@@ -108,10 +108,27 @@ describe('a login', () => {
     const frozen = fakeMember(() => new Promise(() => undefined));
     const { fake } = member(new Set(), 'b');
     const clients = [frozen.client({ login, deadlineMs: 300 }), fake.client({ login, deadlineMs: 30_000 })];
-    expect(await Promise.all(clients.map(reading))).toEqual([
-      'no answer within 300 ms (/v3/kv/range)',
-      'read',
-    ]);
+    expect(await Promise.all(clients.map(reading))).toEqual(['no answer within 300 ms (login)', 'read']);
+  });
+
+  it('that outlasts its request serves the next one, and the expired request is never sent', async () => {
+    const paths: string[] = [];
+    let finish = (): void => undefined;
+    const slow = (): FakeMember =>
+      fakeMember(({ path, signal }) => {
+        paths.push(path);
+        if (path !== '/v3/auth/authenticate') return { json: { header: { revision: '1' } } };
+        return new Promise((resolve, reject) => {
+          finish = () => resolve({ json: { token: 'token' } });
+          signal.addEventListener('abort', () => reject(new Error('aborted')));
+        });
+      });
+    const login = newLogin(credentials, { patienceMs: 1 });
+    for (const look of ['first', 'second'])
+      expect(await reading(slow().client({ login, deadlineMs: 20 })), look).toContain('no answer');
+    finish();
+    expect(await reading(slow().client({ login }))).toBe('read');
+    expect(paths).toEqual(['/v3/auth/authenticate', '/v3/kv/range']);
   });
 
   it.each<[string, FakeAnswer, number | null]>([

@@ -1,4 +1,4 @@
-import type { Asked } from '@moult/member-probe';
+import { type Asked, untilAborted } from '@moult/member-probe';
 import { tryParseJson } from '@moult/service';
 import { z } from 'zod';
 import type { Transport } from '../transport/transport.js';
@@ -36,6 +36,12 @@ const maxTokenBytes = 65_536;
 const defaultPatienceMs = 500;
 
 /**
+ * The deadline of a login (ms). It outlasts the request that began it, so that a later request finds the token. Otherwise a password check
+ * that takes longer than one request would be restarted forever.
+ */
+const defaultLoginMs = 15_000;
+
+/**
  * Logs in on first use. Tokens expire after five minutes without use, and on a member when it restarts:
  * https://etcd.io/docs/v3.5/learning/design-auth-v3/
  * The first caller logs in for all, through its own member. If that fails or exceeds `patienceMs`, each waiting caller logs in through its own, so that
@@ -43,38 +49,43 @@ const defaultPatienceMs = 500;
  */
 export function newLogin(
   credentials: Credentials,
-  { patienceMs = defaultPatienceMs }: { readonly patienceMs?: number } = {},
+  {
+    patienceMs = defaultPatienceMs,
+    loginMs = defaultLoginMs,
+  }: { readonly patienceMs?: number; readonly loginMs?: number } = {},
 ): Login {
-  const underWay = new Map<Transport, Promise<string>>();
+  // By member, because each observation has new transports.
+  const underWay = new Map<string, Promise<string>>();
   let given: string | null = null;
-  const begin = async (transport: Transport, signal: AbortSignal): Promise<string> => {
+  const begin = async (transport: Transport): Promise<string> => {
+    const signal = AbortSignal.timeout(loginMs);
     try {
-      return (given = await authenticate(transport, credentials, signal));
+      return (given = await untilAborted(authenticate(transport, credentials, signal), signal));
     } finally {
-      underWay.delete(transport);
+      underWay.delete(transport.label);
     }
   };
-  const own = (transport: Transport, signal: AbortSignal): Promise<string> => {
-    const asked = underWay.get(transport) ?? begin(transport, signal);
-    underWay.set(transport, asked);
+  const own = (transport: Transport): Promise<string> => {
+    const asked = underWay.get(transport.label) ?? begin(transport);
+    underWay.set(transport.label, asked);
     return asked;
   };
-  const token = async (transport: Transport, signal: AbortSignal): Promise<string> => {
+  const token = async (transport: Transport): Promise<string> => {
     if (given !== null) return given;
     const [first] = underWay.entries();
-    if (first === undefined || first[0] === transport) return own(transport, signal);
-    return (await inTime(first[1], patienceMs)) ?? given ?? own(transport, signal);
+    if (first === undefined || first[0] === transport.label) return own(transport);
+    return (await inTime(first[1], patienceMs)) ?? given ?? own(transport);
   };
   return {
     with: async (transport, signal, call) => {
-      const used = await token(transport, signal);
+      const used = await untilAborted(token(transport), signal);
       try {
         return await call(used);
       } catch (error) {
         if (!isTokenRefused(error)) throw error;
         // Another call may have fetched a new token meanwhile.
         if (given === used) given = null;
-        return await call(await token(transport, signal));
+        return await call(await untilAborted(token(transport), signal));
       }
     },
   };

@@ -16,5 +16,5 @@ export function travelMs({ roundTripMs }: MemberTiming = {}): number {
 
 /** The deadline of one query (ms): the member's own time, which the user's setting overrides, plus the time on the network. */
 export function memberDeadlineMs(timing: MemberTiming = {}, ownMs: number = defaultMemberMs): number {
-  return (timing.memberMs ?? ownMs) + travelMs(timing);
+  return (timing.memberMs ?? ownMs) + travelMs(timing) + (timing.extraMs?.() ?? 0);
 }

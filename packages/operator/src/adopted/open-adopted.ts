@@ -12,7 +12,6 @@ import {
   type SshSession,
 } from '@moult/aws';
 import {
-  type LookPorts,
   type Machines,
   type Outcome,
   type Ports,
@@ -21,6 +20,7 @@ import {
   settingsSchema,
 } from '@moult/rolling-upgrade';
 import { journalOf } from '../rollout/current-run.js';
+import { DeadlineExtension, type ExtensiblePorts } from '../rollout/observe-until-healthy.js';
 import type { ClusterConnection, KeyValueClient } from '@moult/service';
 import { memoize } from '../program/memoize.js';
 import { runnerClock } from '../program/runner-clock.js';
@@ -41,7 +41,7 @@ const sshTimeoutMs = 3_000;
 
 /** An open connection to the machines and members of an adopted cluster. */
 export interface SeenAdopted extends AsyncDisposable {
-  readonly look: LookPorts;
+  readonly look: ExtensiblePorts;
   readonly connection: ClusterConnection;
   /** The service's rules for the members that were observed. */
   rules(seen: ServiceSeen, version: string): ServiceRules;
@@ -71,35 +71,32 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
     machineSessions(account, cluster, pins),
     memberAccess(adoption, account),
   ]);
+  const deadlines = new DeadlineExtension();
   const reach: MemberReach = {
     nodes,
     access,
     now,
     memberMs: settingsSchema.safeParse(account.settings).data?.memberMs,
-    ...routesOver(sshPool, cluster),
+    ...routesOver(sshPool, cluster, deadlines),
   };
   const connection = connectionOf(reach);
   const keyValue = service.keyValue?.bind(service, connection);
   const parts = { ec2, ec2Reads, now };
   const snapshots = join(account.folder, name, 'snapshots');
   const inside = { site, doors: sshPool, now };
-  const observer = new AdoptedObserver({ ...inside, ec2Reads });
+  const observer = new AdoptedObserver({ ...inside, ec2Reads, extraMs: deadlines.extraMs });
   const roots = new Ec2Roots({ ...parts, site }, { keepSnapshotsMs });
   const members = memberObserver(service, connection);
   // Certificate expiry is checked only once, however often a plan observes the members, and never during a run.
   const ending = memoize(() => certificateCautions(adoption, nodes, reach, connection));
-  const withCautions = async (seen: ServiceSeen): Promise<ServiceSeen> => {
+  const look = async (of: readonly string[]): Promise<ServiceSeen> => {
+    const seen = await members.look(of);
     const more = await ending();
     return more.length === 0 ? seen : { ...seen, cautions: [...(seen.cautions ?? []), ...more] };
   };
   return {
     connection,
-    look: {
-      clock,
-      eyes: observer,
-      roots,
-      driver: { look: async (of) => withCautions(await members.look(of)) },
-    },
+    look: { clock, eyes: observer, roots, deadlines, driver: { look } },
     rules: (seen, version) => service.rules(seen, version),
     ports: (run, rules, memberMs) => ({
       clock,
@@ -123,11 +120,14 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
 function routesOver(
   sshPool: RootSshPool,
   { nodes }: AdoptedCluster,
-): Pick<MemberReach, 'forward' | 'roundTripMs' | 'run'> {
+  { extraMs }: DeadlineExtension,
+): Pick<MemberReach, 'extraMs' | 'forward' | 'roundTripMs' | 'run'> {
   const stable = stableDials();
   const instanceOf = (node: string): string => nodes.find((one) => one.name === node)?.instance ?? '';
-  const sessionOf = (node: string): Promise<SshSession> => sshPool.open(instanceOf(node), sshTimeoutMs);
+  const sessionOf = (node: string): Promise<SshSession> =>
+    sshPool.open(instanceOf(node), sshTimeoutMs + extraMs());
   return {
+    extraMs,
     roundTripMs: () => sshPool.roundTripMs(),
     forward: async (node, { host, port }) => {
       await sessionOf(node);

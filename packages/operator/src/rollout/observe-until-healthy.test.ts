@@ -1,7 +1,8 @@
+import { memberDeadlineMs } from '@moult/member-probe';
 import type { LookPorts, Observation } from '@moult/rolling-upgrade';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { beforeEach, expect, test } from 'vitest';
-import { observeUntilHealthy } from './observe-until-healthy.js';
+import { DeadlineExtension, observeUntilHealthy } from './observe-until-healthy.js';
 
 let scenario: Scenario;
 let seen: Observation;
@@ -96,4 +97,12 @@ test('a member without an instance is not waited for', async () => {
   const without = { ...seen, cloud: { ...seen.cloud, instances: [] } };
   await observeUntilHealthy(portsOpenAfter(99, without), scenario.release('2'));
   expect(looks).toBe(1);
+});
+
+test('members that need eight seconds are observed with longer deadlines, which end with the observation', async () => {
+  const deadlines = new DeadlineExtension();
+  const ports = { ...portsWith(() => memberDeadlineMs(deadlines) < 8_000), deadlines };
+  const found = await observeUntilHealthy(ports, scenario.release('2'));
+  expect(found.service.members.map(({ answer }) => answer.kind)).not.toContain('silent');
+  expect(memberDeadlineMs(deadlines)).toBe(2_000);
 });

@@ -2,7 +2,7 @@ import { gather, type LookPorts, type Observation, type Release } from '@moult/r
 
 /**
  * How often a cluster is observed before a member counts as unhealthy. On a busy host, an SSH login can outlast one observation and a
- * member may briefly report itself unhealthy; with fewer than four (about ten seconds), plans for healthy clusters would be refused.
+ * member may briefly report itself unhealthy; with fewer than four, plans for healthy clusters would be refused.
  */
 const defaultObservations = 4;
 
@@ -13,18 +13,48 @@ export const neededMs = 3_600_000;
 const againMs = 1_000;
 
 /**
- * Observes a cluster for a plan. Retries while a member is unreachable or unhealthy although its instance is running, until it has failed
+ * The time (ms) that each repeated observation adds to its deadlines, and the most that is added. A timeout on a busy or distant machine
+ * says nothing about the member, and would recur with the same deadline.
+ */
+const extraStepMs = 2_500;
+const maxExtraMs = 7_500;
+
+/** The time that is currently added to the deadlines of one connection to a cluster. */
+export class DeadlineExtension {
+  readonly #active = new Set<{ readonly ms: number }>();
+
+  /** Returns the added time in milliseconds. */
+  readonly extraMs = (): number => Math.max(0, ...[...this.#active].map(({ ms }) => ms));
+
+  /** Extends the deadlines by `ms` while `work` runs. */
+  async extend<Result>(ms: number, work: () => Promise<Result>): Promise<Result> {
+    const entry = { ms };
+    this.#active.add(entry);
+    return work().finally(() => this.#active.delete(entry));
+  }
+}
+
+/** The ports of an observation outside a run. */
+export interface ExtensiblePorts extends LookPorts {
+  /** Omit if the deadlines are fixed. */
+  readonly deadlines?: Pick<DeadlineExtension, 'extend'>;
+}
+
+/**
+ * Observes a cluster for a plan. Retries with longer deadlines while a member is unreachable or unhealthy although its instance is running, until it has failed
  * `maxObservations` times in a row. Failures are counted per member, so that a member that is down does not use up the retries of the
  * others. If members keep flapping, it gives up after twice as many observations.
  */
 export async function observeUntilHealthy(
-  ports: LookPorts,
+  ports: ExtensiblePorts,
   release: Pick<Release, 'cluster' | 'nodes'> & Partial<Pick<Release, 'strategy'>>,
   maxObservations: number = defaultObservations,
 ): Promise<Observation> {
   let failures: ReadonlyMap<string, number> = new Map();
   for (let looks = 1; ; looks += 1) {
-    const seen = await gather(ports, release);
+    const extraMs = Math.min((looks - 1) * extraStepMs, maxExtraMs);
+    const observe = (): Promise<Observation> => gather(ports, release);
+    const seen = await (ports.deadlines?.extend(extraMs, observe) ?? observe());
     const before = failures;
     failures = new Map(failingNodes(seen).map((node) => [node, (before.get(node) ?? 0) + 1]));
     const isConfirmed = [...failures.values()].every((count) => count >= maxObservations);

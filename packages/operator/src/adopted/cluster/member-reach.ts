@@ -23,6 +23,7 @@ export function connectionOf(reach: MemberReach): ClusterConnection {
     now: reach.now,
     memberMs: reach.memberMs,
     ...(reach.roundTripMs === undefined ? {} : { roundTripMs: reach.roundTripMs }),
+    ...(reach.extraMs === undefined ? {} : { extraMs: reach.extraMs }),
     forward: (node, port) => reach.forward(node, { host: '127.0.0.1', port }),
     ...(reach.run === undefined ? {} : { run: reach.run }),
     secrets: () => Promise.resolve(secrets),

@@ -8,6 +8,7 @@ import {
   Ec2Machines,
   parameterFolders,
   type SshLogin,
+  type SshSession,
   runScript,
   S3Journal,
   S3Lease,
@@ -15,9 +16,10 @@ import {
   SshGuests,
 } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import type { Clock, LookPorts, Plan, Ports, ServiceRules } from '@moult/rolling-upgrade';
+import type { Clock, Plan, Ports, ServiceRules } from '@moult/rolling-upgrade';
 import type { ServiceDefinition, ClusterConnection } from '@moult/service';
 import { observerOf } from '../../rollout/members.js';
+import { DeadlineExtension, type ExtensiblePorts } from '../../rollout/observe-until-healthy.js';
 import { hostOf } from '../../account/host-of.js';
 import { memoize } from '../../program/memoize.js';
 import { runnerClock } from '../../program/runner-clock.js';
@@ -56,7 +58,7 @@ export interface RunTarget extends ClusterTarget {
 
 /** A cluster opened for observation. The only possible changes are client writes to its members. */
 export interface ObservedCluster extends AsyncDisposable {
-  readonly eyes: LookPorts;
+  readonly eyes: ExtensiblePorts;
   readonly reach: ClusterConnection;
 }
 
@@ -141,9 +143,9 @@ export function openCluster(access: RunTarget): OpenCluster {
 
 /** Opens a cluster without a run, for observations and client requests. */
 export function openForObservation(way: ClusterTarget): ObservedCluster {
-  const { observer, reach, clock, close } = connectCluster(way);
+  const { observer, reach, clock, deadlines, close } = connectCluster(way);
   return {
-    eyes: { eyes: observer, clock, driver: observerOf(way.service, reach) },
+    eyes: { eyes: observer, clock, deadlines, driver: observerOf(way.service, reach) },
     reach,
     [Symbol.asyncDispose]: close,
   };
@@ -159,22 +161,27 @@ function connectCluster(way: ClusterTarget) {
   const instanceTags = provisioning.instanceTags(description);
   const site: ClusterSite = { ...description, tags: way.tags, instanceTags };
   const sshPool = sshPools?.to(way) ?? createSshPool(way);
-  const observer = new AwsObserver({ ec2Reads, site, doors: sshPool, service: service.name, now });
+  const deadlines = new DeadlineExtension();
+  const { extraMs } = deadlines;
+  const sessionOf = (instance: string): Promise<SshSession> =>
+    sshPool.open(instance, sshSessionMs + extraMs());
+  const observer = new AwsObserver({ ec2Reads, site, doors: sshPool, service: service.name, now, extraMs });
   const reach: ClusterConnection = {
     nodes: description.nodes.map(({ name }) => name),
     secrets: memoize(() => new ClusterSecrets(clients.ssm, description).read(provisioning.operatorSecrets)),
     operatorOnly: memoize(() => readOperatorSecrets(way)),
-    forward: createForwarder(sshPool, observer),
+    forward: createForwarder(sessionOf, observer),
     run: async (node, script) =>
-      runScript(await sshPool.open(await observer.instanceOf(node, sameMomentMs), sshSessionMs), script),
+      runScript(await sessionOf(await observer.instanceOf(node, sameMomentMs)), script),
     now,
     roundTripMs: () => sshPool.roundTripMs(),
     memberMs: way.memberMs,
+    extraMs,
   };
   const close = async (): Promise<void> => {
     if (sshPools === undefined) await sshPool[Symbol.asyncDispose]();
   };
-  return { parts: { ec2, ec2Reads, site, now }, sshPool, observer, reach, clock, close };
+  return { parts: { ec2, ec2Reads, site, now }, sshPool, observer, reach, clock, deadlines, close };
 }
 
 function createSshPool({
@@ -205,14 +212,15 @@ async function readOperatorSecrets({
  * Tunnels over SSH to a member's API, which listens on the instance's loopback address. A closed SSH session is reopened on the next
  * connection.
  */
-function createForwarder(sshPool: SshPool, observer: AwsObserver): ClusterConnection['forward'] {
+function createForwarder(
+  sessionOf: (instance: string) => Promise<SshSession>,
+  observer: AwsObserver,
+): ClusterConnection['forward'] {
   const stable = stableDials();
   const host = '127.0.0.1';
   return async (node, port) => {
     const instance = await observer.instanceOf(node, sameMomentMs);
-    await sshPool.open(instance, sshSessionMs);
-    return stable({ instance, host, port }, async () =>
-      (await sshPool.open(instance, sshSessionMs)).forward(host, port),
-    );
+    await sessionOf(instance);
+    return stable({ instance, host, port }, async () => (await sessionOf(instance)).forward(host, port));
   };
 }

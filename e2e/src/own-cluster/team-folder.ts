@@ -78,6 +78,20 @@ export class TeamFolder implements AsyncDisposable {
     expect(signal, `moult ${line}\n${all}`).toBe('SIGKILL');
   }
 
+  /** Runs `moult`, injects a fault as soon as it prints a text, and expects it to succeed. Returns the output. */
+  async disturbMoult(line: string, at: string, inject: () => Promise<void>): Promise<string> {
+    const [program, ...first] = this.#moult;
+    const child = this.#start(program, [...first, ...line.split(' ')]);
+    let injected: Promise<void> | undefined;
+    child.all.on('data', (chunk: Buffer) => {
+      if (chunk.includes(at)) injected ??= inject();
+    });
+    const { exitCode, all } = await child;
+    await injected;
+    expect([exitCode, injected !== undefined], `moult ${line}\n${all}`).toEqual([0, true]);
+    return all;
+  }
+
   #start(program: string, args: readonly string[]) {
     const { PATH, HOME } = process.env;
     const env = { PATH, HOME, ...this.variables };

@@ -4,7 +4,10 @@
  */
 export const phraseSources = {
   backupLoaded: ['running with the data of the backup', 'packages/operator/src/backup/restore-stages.ts'],
-  memberLoaded: ['has loaded the backup', 'packages/operator/src/backup/restore-stages.ts'],
+  memberLoaded: ['has loaded the backup', 'packages/operator/src/backup/restore-data.ts'],
+  sourceVerified: ['every node has verified', 'packages/operator/src/backup/restore-data.ts'],
+  survivorChosen: ['the source is', 'packages/operator/src/backup/survivor-choice.ts'],
+  survivorRead: ['is at log position', 'packages/operator/src/backup/survivor-choice.ts'],
   memberStopped: ['is stopped; its previous data', 'packages/operator/src/backup/restore-stages.ts'],
   roundTrips: ['round trips of', 'packages/operator/src/rollout/writes-line.ts'],
   halted: ['halted at', 'packages/operator/src/render/describe-run-end.ts'],

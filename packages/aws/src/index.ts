@@ -107,10 +107,16 @@ export { backupKeyFolder, type ParameterFolders, parameterFolders } from './ssm/
 export { type BackupContent, type BackupManifest, BackupStore } from './backup/backup-store.js';
 export { keepImageUntil } from './backup/keep-image.js';
 export { type AcceptedPlan, acceptedPlans } from './backup/accepted-plans.js';
-export { loadSnapshot, type ScriptTarget, withSource } from './backup/load-snapshot.js';
+export { loadSnapshot, runAsRoot, type ScriptTarget, withSource } from './backup/load-snapshot.js';
 export { SourceVolumes } from './backup/source-volumes.js';
 export { startSnapshot, type VolumeSnapshot, volumeSnapshots } from './backup/volume-snapshots.js';
-export { type RestoreEntry, type RestoreStage, S3RestoreJournal } from './backup/restore-journal.js';
+export {
+  type RestoreEntry,
+  type RestoreStage,
+  S3RestoreJournal,
+  type SurvivorRecovery,
+  type SurvivorSource,
+} from './backup/restore-journal.js';
 export { ClusterSecrets, secretLagMs } from './ssm/secrets.js';
 export { findImage, type ImageFound } from './ec2/find-image.js';
 export { type CurrentRun, type RunRecord, S3CurrentRun } from './s3/current-run.js';

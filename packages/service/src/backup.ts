@@ -45,28 +45,50 @@ interface OnlineLoader {
   load(context: RestoreContext): Promise<void>;
 }
 
+/** How all members start from a snapshot of one member's data volume. */
+export interface VolumeSource {
+  /** A shell script for root that fails unless the image can start from the snapshot that is mounted at `source`. */
+  verify(source: string): string;
+  readonly loader: OfflineLoader;
+}
+
+/** How far a member's log has got, such as `[term, index]`. Earlier parts take precedence, and larger is later. */
+export type LogPosition = readonly number[];
+
+/** The member whose log position is read. */
+export interface PositionContext {
+  readonly connection: ClusterConnection;
+  readonly node: string;
+  /** Runs a shell script as root on the node, and returns its output. Rejects if it fails. */
+  readonly run: (script: string) => Promise<string>;
+}
+
 /** A backup is the service's own snapshot, which holds all data. */
 interface SnapshotMethod {
   readonly method: 'snapshot';
   /** Takes a snapshot through the leader's node and verifies it. Rejects if it is damaged. */
   save(connection: ClusterConnection, node: string): Promise<Uint8Array>;
   readonly loader: OfflineLoader | OnlineLoader;
+  /** Needed for a recovery from a survivor. */
+  readonly fromVolume?: VolumeSource;
 }
 
 /** A backup is an EBS snapshot of the leader's data volume, from which the service recovers as after a power failure. */
-interface VolumeMethod {
+interface VolumeMethod extends VolumeSource {
   readonly method: 'volume';
   /** Makes the node write every acknowledged write to its volume. */
   flush(connection: ClusterConnection, node: string): Promise<void>;
-  /** A shell script for root that fails unless the image can start from the snapshot that is mounted at `source`. */
-  verify(source: string): string;
-  readonly loader: OfflineLoader;
 }
 
 /** The capability to back up and restore a cluster. */
 export type BackupSupport = (SnapshotMethod | VolumeMethod) & {
   /** Versions of one series share a data format. Default: `MAJOR.MINOR`. */
   series?(version: string): string;
+  /**
+   * Reads the log position of the leader, or of a member that was started while all others are stopped. It must reject until that member has
+   * replayed its log. Omit if a cluster cannot be recovered from a survivor.
+   */
+  readPosition?(context: PositionContext): Promise<LogPosition>;
   /** Whether the cluster is configured to require authentication. Queries no member. */
   requiresLogin(stores: BackupStores): Promise<boolean>;
   /** The secrets that `repairLogins` needs. They are stored with the backup, encrypted. */

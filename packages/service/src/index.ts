@@ -17,7 +17,16 @@ export type {
   ServerPattern,
   UserDataHazard,
 } from './adoption.js';
-export type { BackupStores, BackupSupport, LoadInput, OfflineLoader, RestoreContext } from './backup.js';
+export type {
+  BackupStores,
+  BackupSupport,
+  LoadInput,
+  LogPosition,
+  OfflineLoader,
+  PositionContext,
+  RestoreContext,
+  VolumeSource,
+} from './backup.js';
 export { type Capability, requireCapability } from './capability.js';
 export type { ClientSettings, ClientSupport, ClientValue, KeyValueClient, RequestLimits } from './client.js';
 export type { ClusterLayout, SecretStore } from './cluster.js';

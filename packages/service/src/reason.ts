@@ -147,6 +147,7 @@ export const reasonCodes = [
   'renewal-overtaken',
   'renewal-under-way',
   'request-rejected',
+  'recovery-refused',
   'restore-unfinished',
   'rpc-tls-unknown',
   'secret-missing',

@@ -69,6 +69,7 @@ export const soakParts: Parts = {
     'e2e/src/own-cluster/apply-kills.',
     'e2e/src/own-cluster/distance.',
     'e2e/src/own-cluster/rehearsal.',
+    'e2e/src/own-cluster/survivors.',
   ],
   packaging: ['tools/', 'e2e/src/own-cluster/', 'e2e/src/bootstrap/'],
   scenarios: ['e2e/src/campaign/scenarios.'],

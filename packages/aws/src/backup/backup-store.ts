@@ -22,6 +22,8 @@ export interface BackupManifest {
   readonly requiresLogin: boolean;
   /** ISO 8601. The backup has every write that was acknowledged before this time. */
   readonly at: string;
+  /** The leader's log position just before the backup, for comparing it with a survivor. */
+  readonly position?: readonly number[];
   /** When the backup expires (ISO 8601). */
   readonly expires: string;
   /** The service's snapshot in the bucket, or an EBS snapshot of a node's data volume. */
@@ -47,6 +49,7 @@ const manifestSchema: z.ZodType<BackupManifest> = z.object({
   imageId: z.string(),
   requiresLogin: z.boolean(),
   at: z.iso.datetime(),
+  position: z.array(z.number()).exactOptional(),
   expires: z.iso.datetime(),
   data: z.discriminatedUnion('kind', [
     z.object({ kind: z.literal('snapshot'), bytes: z.number().int().positive() }),

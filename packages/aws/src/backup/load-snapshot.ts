@@ -39,18 +39,21 @@ if systemctl is-active -q ${service}.service; then echo '${service} is running' 
   const script = (source: string): string =>
     `${loader.script({ ...input, node: target.node, volume: dataPath, source })}\nrm -f ${file}\nsync -f ${dataPath}`;
   if (typeof data === 'string') return withSource(target, data, (source) => `${clear}\n${script(source)}`);
-  await run(target, clear);
+  await runAsRoot(target, clear);
   const hash = createHash('sha256');
   for (let start = 0; start < data.byteLength; start += chunkBytes) {
     const chunk = data.subarray(start, start + chunkBytes);
     hash.update(chunk);
-    await run(target, `${guard}\ncat >>${file}`, chunk);
+    await runAsRoot(target, `${guard}\ncat >>${file}`, chunk);
   }
-  await run(target, `${guard}\necho '${hash.digest('hex')}  ${file}' | sha256sum -c >&2\n${script(file)}`);
+  await runAsRoot(
+    target,
+    `${guard}\necho '${hash.digest('hex')}  ${file}' | sha256sum -c >&2\n${script(file)}`,
+  );
 }
 
 /** Runs a script with an attached volume mounted read-only. The mount is private, and ends with the script. */
-export function withSource(
+export async function withSource(
   target: ScriptTarget,
   volume: string,
   script: (mountPoint: string) => string,
@@ -60,18 +63,19 @@ for _ in $(seq 60); do [ -b "$device" ] || sleep 1; done
 mkdir -p ${sourcePath}
 mount -t ext4 -o ro,nodev,nosuid,noexec "$device" ${sourcePath}
 ${script(sourcePath)}`;
-  return run(target, `exec unshare --mount sh -euc ${quoted(mounted)}`);
+  await runAsRoot(target, `exec unshare --mount sh -euc ${quoted(mounted)}`);
 }
 
-async function run(
+/** Runs a script of a restore, and returns its output. Rejects if it fails. */
+export async function runAsRoot(
   { node, open, deadlineMs, signal }: ScriptTarget,
   script: string,
   input: Uint8Array = new Uint8Array(),
-): Promise<void> {
+): Promise<string> {
   // `flock` makes this command wait for any command that a killed restore has left running on the instance.
   const command = `sudo -n flock /run/moult-restore.lock sh -euc ${quoted(`umask 077\ncd /\n${script}`)}`;
-  const { ended, stderr } = await (await open()).exec(command, { input, deadlineMs, signal });
+  const { ended, stdout, stderr } = await (await open()).exec(command, { input, deadlineMs, signal });
   signal?.throwIfAborted();
-  if (ended.kind === 'exited' && ended.code === 0) return;
-  throw new Error(`${node} could not use the backup (${ended.kind}): ${stderr.trim().slice(-500)}`);
+  if (ended.kind === 'exited' && ended.code === 0) return stdout;
+  throw new Error(`A script failed on ${node} (${ended.kind}): ${stderr.trim().slice(-500)}`);
 }

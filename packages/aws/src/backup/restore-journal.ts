@@ -6,12 +6,33 @@ import type { ObjectLocation } from '../s3/objects.js';
 /** A stage of a restore. It is recorded before it begins. */
 export type RestoreStage = 'create' | 'prepare' | 'stop' | 'load' | 'start' | 'finish' | 'done' | 'abandoned';
 
+/** The completed snapshot of the survivor that a recovery has chosen. */
+export interface SurvivorSource {
+  readonly node: string;
+  readonly snapshot: string;
+  readonly sizeGiB: number;
+  /** When it was taken (ISO 8601). */
+  readonly at: string;
+}
+
+/** The state of a restore whose source is a surviving member. */
+export interface SurvivorRecovery {
+  /** The nodes that were not known to have lost their data when it began. */
+  readonly survivors: readonly string[];
+  /** The node that the operator has chosen. */
+  readonly named?: string;
+  readonly source?: SurvivorSource;
+}
+
 /** One event of a restore. */
 export interface RestoreEntry {
   /** Identifies the restore. */
   readonly restore: string;
   readonly backup: { readonly environment: string; readonly id: string };
   readonly stage: RestoreStage;
+  readonly recovery?: SurvivorRecovery;
+  /** Present if the members hold different data from this event until the next `start`. */
+  readonly mixed?: true;
   readonly by: string;
   /** When the event happened (ISO 8601). */
   readonly at: string;
@@ -21,6 +42,16 @@ const entrySchema = z.object({
   restore: z.string().regex(/^[a-z0-9-]+$/),
   backup: z.object({ environment: z.string(), id: z.string() }),
   stage: z.enum(['create', 'prepare', 'stop', 'load', 'start', 'finish', 'done', 'abandoned']),
+  recovery: z
+    .object({
+      survivors: z.array(z.string()),
+      named: z.string().exactOptional(),
+      source: z
+        .object({ node: z.string(), snapshot: z.string(), sizeGiB: z.number(), at: z.string() })
+        .exactOptional(),
+    })
+    .exactOptional(),
+  mixed: z.literal(true).exactOptional(),
   by: z.string(),
   at: z.string(),
 });

@@ -107,9 +107,16 @@ const backups: readonly ReleaseCommand[] = [
   {
     name: 'restore',
     says: "replace all of the cluster's data with a backup, or resume a restore",
-    operands: { are: '[backup]', says: 'ID of the backup; default: the newest' },
+    operands: {
+      are: '[backup]',
+      says: 'ID of the backup (default: the newest), or a node with --from-survivor',
+    },
     options: [
       new Option('--from <environment>', 'environment that the backup was taken in; default: this one'),
+      new Option(
+        '--from-survivor',
+        'rebuild a cluster without a quorum from its most advanced member, or from the named node',
+      ).conflicts(['from', 'abandon']),
       new Option('--abandon', 'abandon an unfinished restore without undoing it'),
       new Option('--yes', 'do not ask for confirmation'),
       ...resultAndEvents,

@@ -30,6 +30,7 @@ interface Options
     Partial<
       Record<
         | 'abandon'
+        | 'fromSurvivor'
         | 'backup'
         | 'deleteData'
         | 'dryRun'
@@ -130,8 +131,10 @@ const commands: Readonly<Record<DefinedCommandName, Run>> = {
     else if (verb === 'delete' && id !== undefined && rest.length === 1) await cluster.deleteBackup(id);
     else throw CommandFailed.of('invalid-input', 1, 'Use backup, backup list or backup delete ID.');
   },
-  restore: (cluster, options, [id]) =>
-    options.abandon === true ? cluster.abandonRestore() : cluster.restore(id, options),
+  restore: (cluster, options, [id]) => {
+    if (options.abandon === true) return cluster.abandonRestore();
+    return options.fromSurvivor === true ? cluster.restoreFromSurvivor(id) : cluster.restore(id, options);
+  },
   destroy: (cluster, options) => cluster.destroy(options),
   sweep: async (cluster, options) => show(options, await cluster.sweep(options)),
   preflight: async (cluster, options) => {

@@ -140,10 +140,14 @@ const backingUp: Work = ({ operands = [], ...invocation }) =>
   )(invocation);
 
 const restoring: Work = ({ operands: [id] = [], ...invocation }) =>
-  onSession((session, { from, abandon, yes }: { from?: string; abandon: Flag; yes: Flag }) =>
-    abandon === true
-      ? abandonRestore(session)
-      : restore(session, { id, from, confirm: promptOf(session, yes) }),
+  onSession(
+    (
+      session,
+      { from, fromSurvivor, abandon, yes }: { from?: string; fromSurvivor: Flag; abandon: Flag; yes: Flag },
+    ) =>
+      abandon === true
+        ? abandonRestore(session)
+        : restore(session, { id, from, fromSurvivor, confirm: promptOf(session, yes) }),
   )(invocation);
 
 /** The implementation of each command. */

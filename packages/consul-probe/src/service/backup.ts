@@ -9,6 +9,7 @@ import { ask, askFor, type Caller } from '../client/ask.js';
 import { consulClient, type ConsulClient } from '../client/client.js';
 import { inspectSnapshot } from '../snapshot/inspect.js';
 import { readCa, replaceCa } from '../snapshot/replace-ca.js';
+import { fromVolume, readPosition } from './recovery.js';
 
 const { first, agent } = serverSecretNames;
 const { moult, operator } = operatorSecretNames;
@@ -33,6 +34,8 @@ export const consulBackup: BackupSupport = {
   },
   issuedSecrets: [moult, operator],
   loader: { kind: 'online', load },
+  readPosition,
+  fromVolume,
   repairLogins: async (context) => {
     const { operators, saved } = context;
     for (const [name, record] of saved) if (isApplication(name)) await operators.ensure(name, () => record);

@@ -9,6 +9,7 @@ import { newLogin } from '../client/login.js';
 import { operatorSecretNames } from '../secrets/access-authority.js';
 import { credentialsOf, passwordSecrets } from '../secrets/passwords.js';
 import { inspectSnapshot } from '../snapshot/inspect.js';
+import { readPosition } from './recovery.js';
 
 const { rootPassword, operatorPassword } = operatorSecretNames;
 
@@ -23,6 +24,8 @@ const maxBytes = 3 * 1024 ** 3;
  * go stale. It assumes at most 100,000 writes per second since the backup: https://etcd.io/docs/v3.5/op-guide/recovery/
  */
 const revisionBump = (ageMs: number): number => Math.ceil(Math.max(ageMs, 1_000)) * 100;
+
+const databaseFile = 'etcd/member/snap/db';
 
 const isGrant = (name: string): boolean => name.startsWith(operatorSecretNames.application(''));
 
@@ -40,6 +43,18 @@ export const etcdBackup: BackupSupport = {
       (await operators.list()).filter((name) => passwordSecrets.includes(name) || isGrant(name)),
     ),
   loader: { kind: 'offline', directory: 'etcd', script: etcdLoadScript },
+  readPosition,
+  // A member's database file is a snapshot without a checksum: https://etcd.io/docs/v3.5/op-guide/recovery/
+  fromVolume: {
+    verify: (source) =>
+      `[ -s ${source}/${databaseFile} ] || { echo 'the snapshot has no database of etcd' >&2; exit 1; }`,
+    loader: {
+      kind: 'offline',
+      directory: 'etcd',
+      script: (input) =>
+        etcdLoadScript({ ...input, source: `${input.source}/${databaseFile}` }, '--skip-hash-check'),
+    },
+  },
   repairLogins,
 };
 

@@ -6,6 +6,7 @@ import { findPrimary } from '../client/primary.js';
 import { nodeTag } from '../client/replica-set.js';
 import { grantPrefix } from './access.js';
 import { configReply } from './rebuild.js';
+import { readPosition } from './recovery.js';
 
 /** The deadline for flushing data to disk before a volume snapshot (ms). A checkpoint of a large cache can take minutes. */
 const flushMs = 600_000;
@@ -33,6 +34,7 @@ cp -a ${source}/mongodb ${volume}/mongodb.restored
 chown -R mongodb: ${volume}/mongodb.restored
 mv -T ${volume}/mongodb.restored ${volume}/mongodb`,
   },
+  readPosition,
   afterRestore: 'Restart the clients: drivers reject a primary from an earlier election.',
   repairLogins: async (context) => {
     const { reach, operators, saved } = context;

@@ -9,12 +9,13 @@ import {
   type ClusterSession,
   secretsOf,
 } from '../provisioned/session/cluster-session.js';
-import { restoreUnfinished, unfinishedRestore } from '../provisioned/session/unfinished-restore.js';
+import { findRestoreBlocker, restoreUnfinished } from '../provisioned/session/unfinished-restore.js';
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
 import { columnLines } from '../render/column-lines.js';
 import { leaderOf, openSsh, settledStack } from './cluster-state.js';
 import { runningMembers } from './members.js';
 import { backupsOf, deleteBackups, findBackup } from './stored-backups.js';
+import { readBackupPosition } from './survivor-choice.js';
 import { timeId, upgradeCopies } from './upgrade-copies.js';
 import { backUpVolume } from './volume-backup.js';
 
@@ -83,7 +84,7 @@ function storedLine({ id, expires }: BackupManifest): string {
  * let the real one expire.
  */
 async function requireNoRestore(session: ClusterSession): Promise<void> {
-  const entry = await unfinishedRestore(session);
+  const entry = await findRestoreBlocker(session);
   if (entry !== null) throw restoreUnfinished(session, entry);
 }
 
@@ -101,6 +102,7 @@ async function take(leased: LeasedSession, stack: ClusterDescription, days: numb
   const release = tagOf(instances.find((one) => one.id === leader?.instance)?.tags, tagKeys.release);
   const id = timeId(now);
   const { nodes: secrets, operators } = secretsOf(session);
+  const position = await readBackupPosition(leased, stack, leader, version);
   const snapshot = support.method === 'snapshot' ? await support.save(opened.reach, node) : new Uint8Array();
   const manifest: BackupManifest = {
     version: 1,
@@ -112,6 +114,7 @@ async function take(leased: LeasedSession, stack: ClusterDescription, days: numb
     imageId,
     requiresLogin: await support.requiresLogin({ secrets, operators }),
     at: now.toISOString(),
+    ...position,
     expires: new Date(now.getTime() + days * dayMs).toISOString(),
     data:
       support.method === 'volume'

@@ -1,25 +1,33 @@
 import { randomUUID } from 'node:crypto';
-import { type RestoreEntry, type RestoreStage, S3RestoreJournal, SourceVolumes } from '@moult/aws';
+import { type RestoreEntry, SourceVolumes } from '@moult/aws';
+import type { ClusterDescription } from '@moult/cluster-stack';
 import { CommandFailed, type ExitCode, requireCapability, sayReasons } from '@moult/service';
 import { frontendOf } from '../program/frontend.js';
 import { create } from '../provisioned/commands/create.js';
+import { openObservedCluster } from '../provisioned/rollout/open-run.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { chooseImage } from '../provisioned/session/choose-image.js';
 import {
   clusterId,
   clusterLabel,
   type ClusterSession,
-  recordsLocation,
   secretsOf,
 } from '../provisioned/session/cluster-session.js';
 import { defaults } from '../provisioned/session/resolve-settings.js';
-import { restoreUnfinished, unfinishedRestore } from '../provisioned/session/unfinished-restore.js';
+import {
+  findRestoreBlocker,
+  restoreUnfinished,
+  unfinishedRestore,
+} from '../provisioned/session/unfinished-restore.js';
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
-import { openSsh, settledStack } from './cluster-state.js';
+import { observeMembers, openSsh, settledStack } from './cluster-state.js';
 import { refuseIncompatible } from './compatibility.js';
 import { replaceVolumes } from './discard-volumes.js';
-import { openRestore, type RestoreJob } from './restore-stages.js';
+import { chooseLoader, type RestoreJob } from './restore-data.js';
+import { sayApplicationSteps, sayLostWrites, sayServiceSteps, warnOfReload } from './restore-notices.js';
+import { findVolumeLosses, recordStage, recreateVolumes, runRestore } from './restore-run.js';
 import { backupsOf, findBackup, type Restorable } from './stored-backups.js';
+import { recoverFromSurvivor } from './survivor-recovery.js';
 import { upgradeCopies } from './upgrade-copies.js';
 
 /** The operand and options of `restore`. */
@@ -28,6 +36,8 @@ export interface RestoreRequest {
   readonly id: string | undefined;
   /** The environment that has the backup. Default: the session's. */
   readonly from: string | undefined;
+  /** Rebuilds the cluster from a surviving member instead. `id` then names its node. Default: the most advanced one. */
+  readonly fromSurvivor?: boolean | undefined;
   readonly confirm: (question: string) => Promise<boolean>;
   /** Creates the cluster from its definition if no instances exist to restore into. Omit for a ready-made release, which has `create`. */
   readonly creator?: () => Promise<Creator>;
@@ -39,24 +49,41 @@ interface Creator {
   readonly create: () => Promise<ExitCode>;
 }
 
-/** The stages that work on members, in order. */
-const stages = ['prepare', 'stop', 'load', 'start', 'finish'] as const;
-
-/** Replaces all data of a cluster by a backup, and creates the cluster first if there is none. It resumes an unfinished restore. */
+/**
+ * Replaces all data of a cluster by a backup, and creates the cluster first if there is none; or rebuilds it from a survivor. It resumes an
+ * unfinished restore.
+ */
 export async function restore(session: ClusterSession, request: RestoreRequest): Promise<ExitCode> {
-  const { afterRestore } = requireCapability(session.release.service, 'backup');
+  requireCapability(session.release.service, 'backup');
+  const { id, from, fromSurvivor, confirm } = request;
+  if (fromSurvivor === true && from !== undefined)
+    throw CommandFailed.of(
+      'invalid-input',
+      1,
+      '--from-survivor uses a member of this cluster, so it cannot be combined with --from.',
+    );
+  if (fromSurvivor === true) return recoverFromSurvivor(session, { node: id, confirm });
   const unfinished = await unfinishedRestore(session);
+  if (unfinished?.recovery === undefined) return restoreBackup(session, request, unfinished);
+  if (id !== undefined || from !== undefined) throw restoreUnfinished(session, unfinished);
+  return recoverFromSurvivor(session, { node: undefined, confirm });
+}
+
+async function restoreBackup(
+  session: ClusterSession,
+  request: RestoreRequest,
+  unfinished: RestoreEntry | null,
+): Promise<ExitCode> {
   const chosen = await chooseBackup(session, request, unfinished);
   const { manifest } = chosen;
   const creator = await checkTarget(session, chosen, { ...request, unfinished });
   // Safety rule: the backup is decrypted and verified before anything is changed.
   const content = await chosen.read();
   const label = clusterLabel(session.config);
-  session.say(
-    `backup ${manifest.id} of ${manifest.environment}: ${manifest.service} ${manifest.serviceVersion}`,
-  );
-  const earlier = chosen.isCopy === true ? ', and earlier ones that had not reached this copy' : '';
-  session.say(`All data of ${label} is replaced. Writes after ${manifest.at} are lost${earlier}.`);
+  const stack = creator === null ? await settledStack(session) : null;
+  const losses = stack === null ? [] : await findVolumeLosses(session, stack);
+  await sayLostWrites(session, chosen);
+  warnOfReload(session, unfinished, losses);
   if (!(await request.confirm(`${creator?.isNew === true ? 'Create' : 'Stop'} ${label} and restore it?`))) {
     session.say('nothing was changed');
     sayReasons(session, 'declined');
@@ -64,33 +91,37 @@ export async function restore(session: ClusterSession, request: RestoreRequest):
   }
   const backup = { environment: manifest.environment, id: manifest.id };
   const job = { ...content, ...chosen, backup, restore: unfinished?.restore ?? `restore-${randomUUID()}` };
+  if (stack !== null) await recreateVolumes(session, stack, losses);
   if (creator === null) await openSsh(session);
   else {
-    await withClusterLease(session, (leased) => record(leased.session, job, 'create'));
+    await withClusterLease(session, (leased) => recordStage(leased.session, job, 'create'));
     if (creator.isNew) await replaceVolumes(creator.session, job.restore);
     const code = await creator.create();
     if (code !== 0) return code;
   }
-  await session.interrupts.until('before the next step of the restore', () =>
-    withClusterLease(creator?.session ?? session, (leased) => runStages(leased, job)),
+  const cautions = await session.interrupts.until('before the next step of the restore', () =>
+    withClusterLease(creator?.session ?? session, (leased) => loadBackup(leased, job)),
   );
   session.say(`done: ${label} has the data of backup ${manifest.id}, and every member is healthy`);
   frontendOf(session).onResult({ backup });
-  await sayApplications(session);
-  if (afterRestore !== undefined) session.say(afterRestore);
+  await sayApplicationSteps(session, manifest, job.restore);
+  sayServiceSteps(session, cautions);
   return 0;
 }
 
-/** Ends an unfinished restore where it is, so that other commands can repair the cluster. */
+/** Ends an unfinished restore where it is, so that another source can be restored or the cluster repaired. */
 export async function abandonRestore(session: ClusterSession): Promise<ExitCode> {
   await withClusterLease(session, async (leased) => {
     const entry = await unfinishedRestore(leased.session);
     if (entry === null) throw CommandFailed.of('no-run', 1, 'There is no unfinished restore.');
-    await record(leased.session, entry, 'abandoned');
+    await recordStage(leased.session, entry, 'abandoned');
     await new SourceVolumes(leased.session.clients.ec2, clusterId(session)).removeAll();
   });
+  const blocker = await findRestoreBlocker(session);
   session.say(
-    'The restore is abandoned. Until you restore again, members may be stopped or hold different data.',
+    blocker === null
+      ? 'The restore is abandoned. Members may be stopped.'
+      : restoreUnfinished(session, blocker).message,
   );
   return 0;
 }
@@ -158,7 +189,8 @@ function buildReleaseCreator(given: ClusterSession, { manifest }: Restorable): C
   return { session, create: () => create(session) };
 }
 
-async function checkCluster(session: ClusterSession, backup: Omit<Restorable, 'read'>): Promise<void> {
+/** Refuses a backup that the running cluster cannot load. Returns the service version of its image. */
+async function checkCluster(session: ClusterSession, backup: Omit<Restorable, 'read'>): Promise<string> {
   const { clients, release, typed } = session;
   const stack = await settledStack(session);
   const { situation } = await readProvisioned(session);
@@ -169,59 +201,50 @@ async function checkCluster(session: ClusterSession, backup: Omit<Restorable, 'r
     throw CommandFailed.of('other-release', 4, because, typed.other('status'));
   }
   const { nodes: secrets, operators } = secretsOf(session);
+  const { serviceVersion } = await chooseImage(clients.ec2Reads, release, stack.imageId, typed);
   refuseIncompatible(session, backup, {
     volumeGiB: stack.choices?.dataVolumeGiB ?? defaults.dataVolumeGiB,
-    serviceVersion: (await chooseImage(clients.ec2Reads, release, stack.imageId, typed)).serviceVersion,
+    serviceVersion,
     requiresLogin: await requireCapability(release.service, 'backup').requiresLogin({ secrets, operators }),
+  });
+  return serviceVersion;
+}
+
+/** Checks the cluster again under the lease, and runs the restore's stages. Returns the service's warnings. */
+async function loadBackup(
+  leased: LeasedSession,
+  job: RestoreJob & Pick<RestoreEntry, 'backup'>,
+): Promise<readonly string[]> {
+  const { session } = leased;
+  const serviceVersion = await checkCluster(session, job);
+  const stack = await settledStack(session);
+  const stage = (await unfinishedRestore(session))?.stage ?? 'create';
+  if (stage === 'create' || stage === 'prepare') await requireLoadable(session, stack, job);
+  const { data } = job.manifest;
+  const sizeGiB = data.kind === 'volume' ? data.sizeGiB : 0;
+  return runRestore(leased, {
+    restore: job.restore,
+    stack,
+    serviceVersion,
+    sizeGiB,
+    unreachable: [],
+    findJob: () => Promise.resolve(job),
   });
 }
 
-/** Runs the stages of a restore. Each stage is recorded before it begins, and is repeated from its start if the command was killed. */
-async function runStages(
-  leased: LeasedSession,
-  job: RestoreJob & Pick<RestoreEntry, 'backup'>,
-): Promise<void> {
-  const { session } = leased;
-  // Reads the restore's state again under the lease, because another command may have run since the confirmation prompt.
-  const entry = await unfinishedRestore(session);
-  if (entry !== null && entry.restore !== job.restore) throw restoreUnfinished(session, entry);
-  // A service that loads its backup while running resumes from `stop` instead of `start`: its members may have accepted writes since, so
-  // their volumes need new snapshots.
-  const isOnline = requireCapability(session.release.service, 'backup').loader.kind === 'online';
-  const reached = isOnline && entry?.stage === 'start' ? 'stop' : entry?.stage;
-  const resumeAt = stages.findIndex((stage) => stage === reached);
-  await checkCluster(session, job);
-  await using members = await openRestore(leased, await settledStack(session), job);
-  if (resumeAt <= 0) await members.check();
-  for (const stage of stages.slice(Math.max(resumeAt, 0))) {
-    await record(session, job, stage);
-    await members[stage]().catch(async (error: unknown) => {
-      // A failure in `prepare` abandons the restore, because no member has been touched and there is nothing to resume.
-      if (stage === 'prepare') await record(session, job, 'abandoned');
-      throw error;
-    });
-  }
-  await record(session, job, 'done');
-}
-
-function record(
+/** If the service loads backups while running, all members must be healthy before any is stopped. */
+async function requireLoadable(
   session: ClusterSession,
-  { restore: id, backup }: Pick<RestoreEntry, 'backup' | 'restore'>,
-  stage: RestoreStage,
+  stack: ClusterDescription,
+  { manifest }: RestoreJob,
 ): Promise<void> {
-  const entry = { restore: id, backup, stage, by: session.holder, at: session.now().toISOString() };
-  return new S3RestoreJournal(session.clients.s3, recordsLocation(session)).record(entry);
-}
-
-async function sayApplications(session: ClusterSession): Promise<void> {
-  const grants = (await session.release.service.access?.list(secretsOf(session).operators)) ?? [];
-  if (grants.length === 0) return;
-  const { say, typed } = session;
-  say(`applications: ${grants.map(({ name }) => name).join(', ')}`);
-  say(
-    `A new cluster has new CAs. Issue new credentials to each application: ${typed.other('access', 'issue NAME')}`,
-  );
-  say(
-    `The restore brought back access that was revoked after the backup. Revoke it again: ${typed.other('access', 'end NAME')}`,
-  );
+  const { service } = session.release;
+  if (chooseLoader(requireCapability(service, 'backup'), manifest).kind === 'offline') return;
+  await using opened = await openObservedCluster(session, stack);
+  if (
+    (await observeMembers(opened.eyes, stack)).filter(({ healthy }) => healthy).length === stack.nodes.length
+  )
+    return;
+  const because = `${service.name} loads a backup through its running members, and not all are healthy. Repair them, or run destroy without --delete-data and restore again.`;
+  throw CommandFailed.of('member-unhealthy', 4, because, session.typed.other('status'));
 }

@@ -25,7 +25,7 @@ export function timeId(time: Date): string {
 }
 
 /**
- * Lists the safety copies of the data that upgrades and restores took, oldest first: the service's snapshots on this machine, or else EBS
+ * Lists the safety copies of the data that upgrades and restores took, oldest first: the service's snapshots on this machine, and EBS
  * snapshots. They are restored with the environment's current secrets. A copy whose journals were deleted is omitted, because its secrets
  * were deleted with them.
  */
@@ -36,7 +36,7 @@ export async function upgradeCopies(
   const { clients, release, stateBucket: bucket } = session;
   const support = requireCapability(release.service, 'backup');
   const id = { ...clusterId(session), environment };
-  const copies = await (support.method === 'volume' ? volumeCopies : localCopies)(session, environment);
+  const copies = await listCopies(session, environment);
   if (copies.length === 0) return [];
   const plans = await acceptedPlans(clients.s3, { bucket, prefix: clusterPrefix(id) });
   const { nodes: secrets, operators } = secretStores(clients.ssm, id, null);
@@ -91,6 +91,18 @@ function describeCopy(
     data,
   };
   return { manifest, isCopy: true, ...(own === undefined ? {} : { upgradedTo: own.serviceVersion }) };
+}
+
+async function listCopies(session: ClusterSession, environment: string): Promise<readonly Copy[]> {
+  const support = requireCapability(session.release.service, 'backup');
+  if (support.method === 'volume') return volumeCopies(session, environment);
+  // A volume also holds keys of its own cluster, so these services load it only in the same environment.
+  const isLoadable = support.fromVolume !== undefined && environment === session.config.environment;
+  const volumes = isLoadable ? await volumeCopies(session, environment) : [];
+  return [
+    ...(await localCopies(session, environment)),
+    ...volumes.filter(({ plan }) => plan.startsWith('restore-')),
+  ];
 }
 
 async function volumeCopies(session: ClusterSession, environment: string): Promise<readonly Copy[]> {

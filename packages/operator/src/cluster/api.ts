@@ -169,6 +169,8 @@ export interface Cluster extends AsyncDisposable {
   deleteBackup(id: string, options?: CommandOptions): Promise<void>;
   /** Restores a backup, by default the newest. `from` is the environment that has it. */
   restore(id?: string, options?: CommandOptions & { readonly from?: string | undefined }): Promise<void>;
+  /** Rebuilds a cluster that has lost its quorum from one member's data, by default the most advanced survivor's. */
+  restoreFromSurvivor(node?: string, options?: CommandOptions): Promise<void>;
   abandonRestore(options?: CommandOptions): Promise<void>;
   destroy(options?: CommandOptions & { readonly deleteData?: boolean | undefined }): Promise<void>;
   sweep(

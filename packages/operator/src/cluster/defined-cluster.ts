@@ -1,5 +1,5 @@
 import { backup } from '../backup/backup.js';
-import { abandonRestore } from '../backup/restore.js';
+import { abandonRestore, restore } from '../backup/restore.js';
 import { repairDefined, replaceDefined } from '../defined/recover.js';
 import { restoreDefined } from '../defined/restore.js';
 import { access } from '../provisioned/commands/access.js';
@@ -222,7 +222,16 @@ function createAccessCommands(
 
 function createDataCommands(
   runner: CommandRunner,
-): Commands<'abandonRestore' | 'backup' | 'deleteBackup' | 'destroy' | 'listBackups' | 'restore' | 'sweep'> {
+): Commands<
+  | 'abandonRestore'
+  | 'backup'
+  | 'deleteBackup'
+  | 'destroy'
+  | 'listBackups'
+  | 'restore'
+  | 'restoreFromSurvivor'
+  | 'sweep'
+> {
   const manage = <Value>(
     operands: readonly string[],
     options: Parameters<Cluster['backup']>[0],
@@ -250,6 +259,17 @@ function createDataCommands(
           restoreDefined(command.cluster, session, {
             id,
             from: options?.from,
+            confirm: createPrompt(command, session),
+          }),
+        ),
+      ),
+    restoreFromSurvivor: (id, options) =>
+      runner.ask(['restore', id, { 'from-survivor': true }], options, (command) =>
+        withProvisioned(command, 'recorded', (session) =>
+          restore(session, {
+            id,
+            from: undefined,
+            fromSurvivor: true,
             confirm: createPrompt(command, session),
           }),
         ),

@@ -2,6 +2,7 @@ import { etcdLoadScript } from '@moult/etcd-probe';
 import type { BackupSupport, LoadInput } from '@moult/service';
 import { databaseAccess, passwordNames } from '../client/member.js';
 import { inSession } from '../client/session.js';
+import { readPosition } from './recovery.js';
 import { allowPromotion, keepArchivingOff, restoredMembers } from './restored-members.js';
 
 /** The deadline for the checkpoint before a volume snapshot (ms). With a large cache it can take minutes. */
@@ -29,6 +30,7 @@ case $control in *WARNING* | *warning*) echo 'the control file of PostgreSQL is 
   requiresLogin: () => Promise.resolve(true),
   secrets: () => Promise.resolve(new Map()),
   loader: { kind: 'offline', directory: 'postgres', script: loadScript },
+  readPosition,
   afterRestore:
     'If WAL archiving was on, it is off now, because the restored data needs a new archive. The PostgreSQL page of the manual says how to turn it on.',
   repairLogins: async ({ reach }) => {
@@ -64,6 +66,8 @@ function seedScript({ source, volume }: LoadInput): string {
     'exit_on_error=on',
     'shared_buffers=128MB',
     'huge_pages=off',
+    'hot_standby=off',
+    'restore_command=false',
     'synchronous_commit=local',
     'log_statement=none',
     'log_min_error_statement=panic',
@@ -71,7 +75,9 @@ function seedScript({ source, volume }: LoadInput): string {
   ];
   return `copy=${volume}/postgres/restored
 cp -a ${source}/postgres/"$major" $copy
-rm -f $copy/postmaster.pid $copy/standby.signal
+rm -f $copy/postmaster.pid
+# A standby's data needs archive recovery, because crash recovery would ignore a timeline that its control file does not name yet.
+[ ! -e $copy/standby.signal ] || mv $copy/standby.signal $copy/recovery.signal
 chown -R postgres: ${volume}/postgres
 if [ "$(runuser -u postgres -- "$programs/postgres" -D $copy -C archive_mode)" != off ]; then
   echo "archive_mode = 'off'" >>$copy/postgresql.auto.conf

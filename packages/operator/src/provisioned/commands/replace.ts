@@ -64,7 +64,7 @@ export async function replace(
 }
 
 /** Validates the requested node names, and returns them in the cluster's own letter case, without duplicates. */
-function knownNodes(asked: readonly string[], { nodes }: ClusterDescription): readonly string[] {
+export function knownNodes(asked: readonly string[], { nodes }: ClusterDescription): readonly string[] {
   const names = nodes.map(({ name }) => name);
   const unknown = asked.filter((one) => !names.some((name) => name.toLowerCase() === one.toLowerCase()));
   if (unknown.length === 0 && asked.length > 0)

@@ -26,6 +26,7 @@ import {
   secretsOf,
   runnerOf,
 } from '../session/cluster-session.js';
+import { adviseDuringRestore } from '../session/unfinished-restore.js';
 import { chooseSpec, isLockedOut } from '../stack/choose-spec.js';
 import { restoreSecrets } from '../stack/ensure-secrets.js';
 import { findGrowths } from './grow-file-systems.js';
@@ -108,15 +109,26 @@ export async function readProvisioned(
         ? undefined
         : async () => session.rollBack?.(session) ?? rollBackCluster(await readProvisioned(session)),
     resume: (record) => resume(session, { record, known }, options),
-    describe: async () => {
-      const summary = stack === null ? null : await sayCluster(session, stack);
-      if (summary !== null) return { cluster: summary, repair: summary.repair ?? { out: [], problems: [] } };
-      await sayCredentialsEnd(session);
-      return { cluster: null };
-    },
+    describe: () => describeCluster(session, stack),
     finalizer: () => Promise.resolve(stack === null ? null : stackFinalizer(session, stack)),
   };
   return cluster;
+}
+
+async function describeCluster(
+  session: ClusterSession,
+  stack: ClusterDescription | null,
+): ReturnType<ProvisionedCluster['describe']> {
+  const summary = stack === null ? null : await sayCluster(session, stack);
+  if (summary === null) await sayCredentialsEnd(session);
+  const restoring = await adviseDuringRestore(session);
+  if (restoring !== null) {
+    const repair = { ...restoring, out: summary?.repair?.out ?? [] };
+    return { cluster: summary && { ...summary, repair }, repair };
+  }
+  return summary === null
+    ? { cluster: null }
+    : { cluster: summary, repair: summary.repair ?? { out: [], problems: [] } };
 }
 
 /** The input of the account checks. */

@@ -1,5 +1,6 @@
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { defaultSettings, diagnose, type Observation } from '@moult/rolling-upgrade';
+import type { ServiceDefinition } from '@moult/service';
 import type { CommandHints } from '../../render/command-hints.js';
 import type { RepairAdvice } from '../../rollout/managed-cluster.js';
 import { nodesOf } from '../engine/release-of.js';
@@ -20,52 +21,50 @@ export function repairAdvice(advised: Advised, stack: Stack, seen: Observation):
   const { out, lost, problems, next } = diagnose({ nodes: nodesOf(stack), settings: defaultSettings }, seen);
   if (next === null) return { out, problems };
   const comesFirst = lost.length > 0 || out.length > stack.nodes.length / 2;
-  if (next.kind === 'restore') {
-    const advice = restoreAdvice(advised, stack, seen);
-    return { ...advice, out, problems: [...problems, ...advice.problems], comesFirst };
+  if (next.kind === 'replace')
+    return { out, problems, next: advised.typed.other('replace', next.nodes.join(' ')), comesFirst };
+  if (next.kind === 'stop') {
+    // Safety rule: stopping instances is never the next command, because a timeout does not show that they have failed.
+    const decision = `Decide whether ${next.instances.join(', ')} in ${stack.region} hang, from their EC2 status checks and your clients. Stop only those that do.`;
+    return { out, problems: [...problems, decision], comesFirst };
   }
-  const command =
-    next.kind === 'replace'
-      ? advised.typed.other('replace', next.nodes.join(' '))
-      : `aws ec2 stop-instances --region ${stack.region} --instance-ids ${next.instances.join(' ')}`;
-  return { out, problems, next: command, comesFirst };
+  const survivors = stack.nodes.map(({ name }) => name).filter((name) => !lost.includes(name));
+  const advice = adviseRestore(advised, survivors);
+  return { ...advice, out, problems: [...problems, ...advice.problems], comesFirst };
+}
+
+/** Whether a service's cluster can be rebuilt from one member's volume. Pure. */
+export function canRecover({ backup }: Pick<ServiceDefinition, 'backup'>): boolean {
+  return (
+    backup?.readPosition !== undefined && (backup.method === 'volume' || backup.fromVolume !== undefined)
+  );
 }
 
 /**
- * Returns the advice for restoring a backup. Safety rule: the suggested next command only lists backups, because `destroy` and `restore`
+ * Safety rule: a survivor is offered before a backup. Without one, the next command only lists backups, because `destroy` and `restore`
  * discard the remaining data and there may be no backup.
  */
-function restoreAdvice(
+function adviseRestore(
   { release, typed }: Advised,
-  stack: Stack,
-  seen: Observation,
+  survivors: readonly string[],
 ): Pick<RepairAdvice, 'next' | 'problems'> {
   const { backup } = release.service;
   if (backup === undefined)
     return { problems: [`${copyFirst} Then destroy the cluster with its data, and restore the backup.`] };
-  // A restore on the existing instances needs a service that loads backups while stopped, because loading online needs healthy members.
-  const isInPlace = backup.loader.kind === 'offline' && canLoadOffline(stack, seen);
-  const before = isInPlace ? [] : [typed.other('destroy')];
-  const commands = [...before, typed.other('restore')].map((command) => `  ${command}`);
+  if (survivors.length > 0 && canRecover(release.service))
+    return {
+      problems: [
+        `The data of ${survivors.join(', ')} may be intact. A recovery from it usually loses fewer writes than a backup.`,
+      ],
+      next: typed.other('restore', '--from-survivor'),
+    };
+  // A service that loads backups online needs healthy members, so its cluster is created again.
+  const commands = backup.loader.kind === 'offline' ? ['restore'] : ['destroy', 'restore'];
   return {
     problems: [
       'Only if a backup is listed, replace all data with it. The remaining data is kept in snapshots:',
-      ...commands,
+      ...commands.map((command) => `  ${typed.other(command)}`),
     ],
     next: typed.other('backup', 'list'),
   };
-}
-
-/** Whether every node has a reachable instance with its formatted volume. */
-function canLoadOffline({ nodes }: Stack, { cloud, guests }: Observation): boolean {
-  const reachable = guests.flatMap(({ instance, answer }) => (answer.kind === 'answered' ? [instance] : []));
-  return nodes.every(({ volumeId }) =>
-    cloud.volumes.some(
-      ({ id, history, attachment }) =>
-        id === volumeId &&
-        history === 'initialised' &&
-        attachment.kind === 'attached' &&
-        reachable.includes(attachment.instance),
-    ),
-  );
 }

@@ -30,6 +30,29 @@ export async function repairTarget(
 ): Promise<Target> {
   const { lost } = diagnose({ nodes: nodesOf(stack), settings: defaultSettings }, observed);
   const keeping = only.rebuild ? [] : only.nodes.filter((node) => !lost.includes(node));
+  const { session, description, image } = await chooseRepairDeployment(typed, stack, only, keeping);
+  const from = last.pointer.record?.from;
+  const origin = { ...(from === undefined ? {} : { from }), keepsImage: true } as const;
+  const strategy = session.config.strategy ?? stack.choices?.strategy ?? 'swap';
+  return stackTarget(session, { description, before: stack, image, strategy, origin, observed });
+}
+
+/** The release, image and launch template of a repair. */
+interface RepairDeployment {
+  readonly session: ClusterSession;
+  readonly description: ClusterDescription;
+  readonly image: ChosenImage;
+  /** The image that the nodes ran. It differs from `image` if it is no longer usable. */
+  readonly ranImageId: string;
+}
+
+/** Chooses the deployment that can read the data of the nodes in `keeping`. */
+export async function chooseRepairDeployment(
+  typed: ClusterSession,
+  stack: ClusterDescription,
+  only: Selection,
+  keeping: readonly string[],
+): Promise<RepairDeployment> {
   const volumes = stack.nodes.flatMap(({ name, volumeId }) => (keeping.includes(name) ? [volumeId] : []));
   const running = await runningImages(typed, stack);
   const recorded =
@@ -50,10 +73,7 @@ export async function repairTarget(
     imageId: image.image.id,
     launchTemplate: { ...stack.launchTemplate, version },
   };
-  const from = last.pointer.record?.from;
-  const origin = { ...(from === undefined ? {} : { from }), keepsImage: true } as const;
-  const strategy = session.config.strategy ?? stack.choices?.strategy ?? 'swap';
-  return stackTarget(session, { description, before: stack, image, strategy, origin, observed });
+  return { session, description, image, ranImageId: imageId };
 }
 
 /** Applies Terraform again without changing the release or the image, to allow SSH from this machine or to replace a missing volume. */

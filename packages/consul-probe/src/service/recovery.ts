@@ -1,0 +1,59 @@
+import { createHash } from 'node:crypto';
+import type { LoadInput, LogPosition, PositionContext, VolumeSource } from '@moult/service';
+import { z } from 'zod';
+
+/** Prints the agent's Raft statistics. Without a leader, the agent accepts only its own recovery token. */
+const statisticsScript = `{ [ ! -s /run/consul/recovery-token ] || printf 'header = "X-Consul-Token: %s"\\n' "$(cat /run/consul/recovery-token)"; } |
+  curl -sSf -m 10 -K - http://127.0.0.1:8500/v1/agent/self | jq -cen input.Stats.raft`;
+
+const count = z.coerce.number().int();
+const statistics = z.object({
+  last_log_term: count,
+  last_log_index: count,
+  last_snapshot_term: count,
+  last_snapshot_index: count,
+});
+
+/** Reads the term and index of a server's last Raft entry, which is in a snapshot if its log is empty. */
+export async function readPosition({ run }: PositionContext): Promise<LogPosition> {
+  const raft = statistics.parse(JSON.parse(await run(statisticsScript)));
+  return [
+    Math.max(raft.last_log_term, raft.last_snapshot_term),
+    Math.max(raft.last_log_index, raft.last_snapshot_index),
+  ];
+}
+
+/**
+ * Starts every server from a copy of one server's Raft log, with a `peers.json` that commits all of its entries:
+ * https://developer.hashicorp.com/consul/tutorials/operate-consul/recovery-outage
+ */
+export const fromVolume: VolumeSource = {
+  verify: (source) =>
+    `[ -s ${source}/consul/raft/raft.db ] || [ -d ${source}/consul/raft/wal ] || { echo 'the snapshot has no Raft log' >&2; exit 1; }`,
+  loader: { kind: 'offline', directory: 'consul', script: buildLoadScript },
+};
+
+/**
+ * The servers get new node IDs, so that a former server has no vote. Without the file `bootstrapped`, they join each other's gossip pool at
+ * their start; otherwise the first leader would remove the others from Raft as unknown.
+ */
+function buildLoadScript({ cluster, node, restore, source, volume }: LoadInput): string {
+  const deriveId = (name: string): string =>
+    createHash('sha256')
+      .update(`${restore} ${name}`)
+      .digest('hex')
+      .replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5');
+  const peers = cluster.nodes.map(({ name, serviceAddress }) => ({
+    id: deriveId(name),
+    address: `${serviceAddress}:8300`,
+  }));
+  return `copy=${volume}/consul.restored
+rm -rf $copy ${volume}/bootstrapped
+mkdir -p $copy/serf
+cp -a ${source}/consul/raft $copy/raft
+for keyring in ${source}/consul/serf/*.keyring; do [ ! -e "$keyring" ] || cp -a "$keyring" $copy/serf; done
+printf %s ${deriveId(node)} >$copy/node-id
+echo '${JSON.stringify(peers)}' >$copy/raft/peers.json
+chown -R consul: $copy
+mv -T $copy ${volume}/consul`;
+}

@@ -1,0 +1,82 @@
+import { type BackupManifest, type RestoreEntry, S3RestoreJournal } from '@moult/aws';
+import { requireCapability } from '@moult/service';
+import { canRecover } from '../provisioned/rollout/repair-advice.js';
+import {
+  clusterLabel,
+  type ClusterSession,
+  recordsLocation,
+  secretsOf,
+} from '../provisioned/session/cluster-session.js';
+import { hasStarted } from './restore-run.js';
+import type { Restorable } from './stored-backups.js';
+import { upgradeCopies } from './upgrade-copies.js';
+
+/** Says which writes the restore of a backup loses, and names the sources that would lose fewer. */
+export async function sayLostWrites(
+  session: ClusterSession,
+  { manifest, isCopy }: Restorable,
+): Promise<void> {
+  const { say, typed, config, release } = session;
+  const earlier = isCopy === true ? ', and earlier ones that had not reached this copy' : '';
+  say(`backup ${manifest.id} of ${manifest.environment}: ${manifest.service} ${manifest.serviceVersion}`);
+  say(`All data of ${clusterLabel(config)} is replaced. Writes after ${manifest.at} are lost${earlier}.`);
+  if (manifest.environment !== config.environment) return;
+  // Only the copies of runs count, because a restore also takes snapshots of empty and damaged volumes.
+  const newest = (await upgradeCopies(session, manifest.environment)).findLast(
+    ({ upgradedTo }) => upgradedTo !== undefined,
+  )?.manifest;
+  if (newest !== undefined && Date.parse(newest.at) > Date.parse(manifest.at))
+    say(`A run took a newer copy, at ${newest.at}: ${typed.other('restore', newest.id)}`);
+  if (canRecover(release.service))
+    say(
+      `If the quorum is lost but a member still has its data, keep that instead: ${typed.other('restore', '--from-survivor')}`,
+    );
+}
+
+/** Warns before the confirmation if a resumed restore has to load its source again. */
+export function warnOfReload(
+  { say, typed }: ClusterSession,
+  entry: RestoreEntry | null,
+  losses: readonly string[],
+): void {
+  if (!hasStarted(entry) || losses.length === 0) return;
+  say(
+    `warning: ${losses.join(', ')} lost the data volume, so every member is loaded again. Writes since the members started are lost.`,
+  );
+  say(`To keep them, repair the cluster instead, after: ${typed.other('restore', '--abandon')}`);
+}
+
+/** Says what the operator has to do for applications after the restore of a backup. */
+export async function sayApplicationSteps(
+  session: ClusterSession,
+  backup: BackupManifest,
+  restore: string,
+): Promise<void> {
+  const { say, typed, release, config } = session;
+  const { nodes, operators } = secretsOf(session);
+  const grants = (await release.service.access?.list(operators)) ?? [];
+  const { entries } = await new S3RestoreJournal(session.clients.s3, recordsLocation(session)).read();
+  const wasCreated = entries.some((one) => one.restore === restore && one.stage === 'create');
+  // A cluster that is created again keeps its CAs, unless its secrets were deleted too.
+  const isRegenerated =
+    wasCreated && [...(await nodes.modified()).values()].every((at) => at.getTime() > Date.parse(backup.at));
+  if (grants.length > 0) say(`applications: ${grants.map(({ name }) => name).join(', ')}`);
+  if (isRegenerated || backup.environment !== config.environment) {
+    say(
+      `This cluster has another CA than the backup's. Applications need its certificate, "authority" in: ${typed.other('outputs', '--json')}`,
+    );
+    if (grants.length > 0)
+      say(`Issue new credentials to each application: ${typed.other('access', 'issue NAME')}`);
+  }
+  if (grants.length > 0)
+    say(
+      `The restore brought back access that was revoked after the backup. Revoke it again: ${typed.other('access', 'end NAME')}`,
+    );
+}
+
+/** Prints the service's warnings about the restored cluster, and its own closing advice. */
+export function sayServiceSteps({ say, release }: ClusterSession, cautions: readonly string[]): void {
+  const { afterRestore } = requireCapability(release.service, 'backup');
+  for (const caution of cautions) say(`warning: ${caution}`);
+  if (afterRestore !== undefined) say(afterRestore);
+}

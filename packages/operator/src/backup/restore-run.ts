@@ -1,0 +1,169 @@
+import { type RestoreEntry, type RestoreStage, S3RestoreJournal } from '@moult/aws';
+import type { ClusterDescription } from '@moult/cluster-stack';
+import { errorMessage } from '@moult/rolling-upgrade';
+import { CommandFailed, requireCapability } from '@moult/service';
+import { buildConnectionTarget, openObservedCluster } from '../provisioned/rollout/open-run.js';
+import { reapplyStack } from '../provisioned/rollout/repair-target.js';
+import { type ClusterSession, recordsLocation } from '../provisioned/session/cluster-session.js';
+import { restoreUnfinished, unfinishedRestore } from '../provisioned/session/unfinished-restore.js';
+import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
+import { chooseLoader, type RestoreJob } from './restore-data.js';
+import { type InstanceRules, provideInstances } from './restore-instances.js';
+import { RestoreNodes } from './restore-nodes.js';
+import { RestoreStages } from './restore-stages.js';
+
+/** The fields that every journal entry of one restore has. */
+type RestoreIdentity = Pick<RestoreEntry, 'backup' | 'recovery' | 'restore'>;
+
+/** A confirmed restore. */
+export interface RestoreRun extends InstanceRules {
+  readonly restore: string;
+  /** The stack, with the image that new instances get. */
+  readonly stack: ClusterDescription;
+  /** The service version of that image. */
+  readonly serviceVersion: string;
+  /** The size of the volume that is loaded, or 0 for the service's own snapshot. */
+  readonly sizeGiB: number;
+  /** Returns the data to load, once every node has an instance. */
+  readonly findJob: (nodes: RestoreNodes) => Promise<RestoreJob & RestoreIdentity>;
+}
+
+/** The stages that work on members, in order. */
+const stages = ['prepare', 'stop', 'load', 'start', 'finish'] as const;
+
+/**
+ * Runs a restore from its last recorded stage, and returns the service's warnings. After the loss of an instance it continues with a new
+ * one, at most once for each node, so that instances that keep failing do not keep it running.
+ */
+export async function runRestore(leased: LeasedSession, run: RestoreRun): Promise<readonly string[]> {
+  const { session, signals } = leased;
+  const { restore, stack } = run;
+  const target = await buildConnectionTarget(session, stack);
+  for (let losses = 0; ; losses += 1) {
+    // Reads the restore's state again under the lease, because another command may have run since the confirmation prompt.
+    const entry = await unfinishedRestore(session);
+    if (entry !== null && entry.restore !== restore) throw restoreUnfinished(session, entry);
+    await using nodes = new RestoreNodes(leased, target, run);
+    try {
+      await provideInstances(nodes, run);
+      await requireReachable(nodes);
+      return await runStages(nodes, await run.findJob(nodes), entry?.stage);
+    } catch (error) {
+      signals.leave.throwIfAborted();
+      const lost = await nodes.findLost();
+      if (lost.length === 0 || losses === stack.nodes.length) throw addChoices(session, error);
+      for (const { name, instance } of lost)
+        session.say(`${name} has lost its instance ${instance}; the restore continues with a new one`);
+    }
+  }
+}
+
+/** Turns a halt into a choice for the operator. It has no next command, because resuming would meet the same cause again. */
+function addChoices({ typed }: ClusterSession, error: unknown): unknown {
+  if (!(error instanceof CommandFailed) || error.next !== typed.other('restore')) return error;
+  return CommandFailed.of('restore-unfinished', 3, [
+    error.message,
+    `Decide how to continue. Either remove the cause, and resume: ${typed.other('restore')}`,
+    'It replaces an instance that you stop, and a data volume that you delete.',
+    `Or give up this source, and then restore another: ${typed.other('restore', '--abandon')}`,
+  ]);
+}
+
+/** Safety rule: an unreachable instance is not replaced without consent, because the fault may be on the operator's side. */
+async function requireReachable(nodes: RestoreNodes): Promise<void> {
+  for (const member of nodes.members)
+    await nodes
+      .scripts(member)
+      .open()
+      .catch((error: unknown) => {
+        throw CommandFailed.of('member-unhealthy', 4, [
+          `The instance ${member.instance} of ${member.name} is unreachable: ${errorMessage(error)}`,
+          'Decide whether it hangs: check your SSH access first. If it does, stop it, and the same command replaces it.',
+        ]);
+      });
+}
+
+/** Each stage is recorded before it begins, and is repeated from its start if the command was killed. */
+async function runStages(
+  nodes: RestoreNodes,
+  job: RestoreJob & RestoreIdentity,
+  recorded: RestoreStage | undefined,
+): Promise<readonly string[]> {
+  const { session } = nodes.leased;
+  const isOnline =
+    chooseLoader(requireCapability(nodes.target.service, 'backup'), job.manifest).kind === 'online';
+  // A service that loads its backup while running resumes from `stop` instead of `start`: its members may have accepted writes since, so
+  // their volumes need new snapshots.
+  const reached = isOnline && recorded === 'start' ? 'stop' : recorded;
+  const remaining = stages.slice(
+    Math.max(
+      stages.findIndex((stage) => stage === reached),
+      0,
+    ),
+  );
+  const members = new RestoreStages(nodes, job);
+  for (const stage of remaining) {
+    // A recovery has stopped the members and taken their snapshots in order to choose its source.
+    if (stage === 'stop' && job.recovery !== undefined && reached !== 'stop') continue;
+    await recordStage(session, job, stage, stage === 'load' && !isOnline ? { mixed: true } : {});
+    await members[stage]().catch(async (error: unknown) => {
+      // A failure in `prepare` abandons the restore, because no data has been replaced and there is nothing to resume.
+      if (stage === 'prepare' && job.recovery === undefined) await recordStage(session, job, 'abandoned');
+      throw error;
+    });
+  }
+  await recordStage(session, job, 'done');
+  return members.cautions;
+}
+
+/** Appends an entry to the journal of restores. Call it under the lease. */
+export function recordStage(
+  session: ClusterSession,
+  { restore, backup, recovery }: RestoreIdentity,
+  stage: RestoreStage,
+  more: Pick<RestoreEntry, 'mixed'> = {},
+): Promise<void> {
+  const entry = { restore, backup, stage, by: session.holder, at: session.now().toISOString() };
+  return new S3RestoreJournal(session.clients.s3, recordsLocation(session)).record({
+    ...entry,
+    ...more,
+    ...(recovery && { recovery }),
+  });
+}
+
+/** The nodes whose data volume was deleted, or has been replaced by a blank one. */
+export async function findVolumeLosses(
+  session: ClusterSession,
+  stack: ClusterDescription,
+): Promise<readonly string[]> {
+  await using opened = await openObservedCluster(session, stack);
+  const { volumes } = await opened.eyes.eyes.cloud(
+    stack.cluster,
+    stack.nodes.map(({ volumeId }) => volumeId),
+  );
+  return stack.nodes.flatMap(({ name, volumeId }) =>
+    volumes.some(({ id, history }) => id === volumeId && history === 'initialised') ? [] : [name],
+  );
+}
+
+/** Whether a restore's members may have accepted writes on the restored data. Pure. */
+export function hasStarted(entry: RestoreEntry | null): boolean {
+  return entry?.stage === 'start' || entry?.stage === 'finish';
+}
+
+/**
+ * Lets Terraform create the volumes that these nodes have lost. Safety rule: a restore that has passed `load` returns to `stop` first,
+ * because a member must not start on a blank volume.
+ */
+export async function recreateVolumes(
+  session: ClusterSession,
+  stack: ClusterDescription,
+  nodes: readonly string[],
+): Promise<void> {
+  if (nodes.length === 0) return;
+  await withClusterLease(session, async (leased) => {
+    const entry = await unfinishedRestore(leased.session);
+    if (entry !== null && hasStarted(entry)) await recordStage(leased.session, entry, 'stop');
+  });
+  await reapplyStack(session, stack, { nodes, rebuild: false });
+}

@@ -1,0 +1,246 @@
+import { randomUUID } from 'node:crypto';
+import type { BackupManifest, RestoreEntry, SurvivorRecovery, SurvivorSource } from '@moult/aws';
+import type { ClusterDescription } from '@moult/cluster-stack';
+import { defaultSettings, diagnose, type Observation } from '@moult/rolling-upgrade';
+import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
+import { frontendOf } from '../program/frontend.js';
+import { knownNodes } from '../provisioned/commands/replace.js';
+import { nodesOf } from '../provisioned/engine/release-of.js';
+import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
+import { canRecover } from '../provisioned/rollout/repair-advice.js';
+import { chooseRepairDeployment } from '../provisioned/rollout/repair-target.js';
+import { observeStack } from '../provisioned/rollout/stack-target.js';
+import { clusterLabel, type ClusterSession } from '../provisioned/session/cluster-session.js';
+import { defaults } from '../provisioned/session/resolve-settings.js';
+import {
+  findRestoreBlocker,
+  restoreUnfinished,
+  unfinishedRestore,
+} from '../provisioned/session/unfinished-restore.js';
+import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
+import { openSsh, settledStack } from './cluster-state.js';
+import type { RestoreNodes } from './restore-nodes.js';
+import { sayServiceSteps, warnOfReload } from './restore-notices.js';
+import {
+  findVolumeLosses,
+  recordStage,
+  recreateVolumes,
+  type RestoreRun,
+  runRestore,
+} from './restore-run.js';
+import { backupsOf } from './stored-backups.js';
+import { snapshotBestSurvivor } from './survivor-choice.js';
+
+/** The options of a recovery. */
+interface RecoveryRequest {
+  /** The node whose data is used. Default: the most advanced survivor. */
+  readonly node: string | undefined;
+  readonly confirm: (question: string) => Promise<boolean>;
+}
+
+/** A confirmed recovery. */
+interface Confirmed {
+  /** The journal entry that it resumes, or null. */
+  readonly entry: RestoreEntry | null;
+  readonly recovery: SurvivorRecovery;
+  readonly unreachable: readonly string[];
+}
+
+/** Rebuilds a cluster that has lost its quorum from the data of one surviving member. It resumes an unfinished recovery. */
+export async function recoverFromSurvivor(
+  session: ClusterSession,
+  request: RecoveryRequest,
+): Promise<ExitCode> {
+  const { service } = session.release;
+  if (!canRecover(service))
+    throw CommandFailed.of('not-supported', 1, `Moult cannot recover ${service.name} from a survivor.`);
+  const entry = await findRestoreBlocker(session);
+  // Safety rule: the members of a partly loaded restore have different histories, so their log positions cannot be compared.
+  if (entry !== null && (entry.recovery === undefined || entry.stage === 'abandoned'))
+    throw restoreUnfinished(session, entry);
+  await openSsh(session);
+  const stack = await requireStack(session);
+  const [node] = request.node === undefined ? [] : knownNodes([request.node], stack);
+  const seen = await observeStack(session, stack);
+  const unreachable = findUnreachable(seen);
+  const recovery =
+    entry === null ? beginRecovery(session, stack, seen, node) : resumeRecovery(session, entry, node);
+  const losses = await findVolumeLosses(session, stack);
+  await sayConsequences(session, recovery, unreachable);
+  warnOfReload(session, entry, losses);
+  const label = clusterLabel(session.config);
+  if (!(await request.confirm(`Stop ${label} and rebuild it from a survivor?`))) {
+    session.say('nothing was changed');
+    sayReasons(session, 'declined');
+    return 1;
+  }
+  await recreateVolumes(session, stack, losses);
+  const confirmed = { entry, recovery, unreachable: unreachable.map(({ id }) => id) };
+  await session.interrupts.until('before the next step of the recovery', () =>
+    withClusterLease(session, (leased) => runRecovery(leased, confirmed)),
+  );
+  return 0;
+}
+
+/** Unlike the restore of a backup, a recovery keeps the volumes of a cluster without instances. */
+async function requireStack(session: ClusterSession): Promise<ClusterDescription> {
+  const { situation, stack } = await readProvisioned(session);
+  return stack !== null && situation.kind === 'no-machines' ? stack : settledStack(session);
+}
+
+/** The running instances that do not respond. Safety rule: if none responds, the fault is probably on the operator's side. Pure. */
+function findUnreachable({ cloud, guests }: Observation): Observation['cloud']['instances'] {
+  const running = cloud.instances.filter(({ state }) => state === 'running');
+  const silent = running.filter(
+    ({ id }) => !guests.some((one) => one.instance === id && one.answer.kind === 'answered'),
+  );
+  if (silent.length === 0 || silent.length < running.length) return silent;
+  const because =
+    'No instance is reachable, so the cluster may still serve clients. Decide whether they hang: check your SSH access first. If they do, stop them and repeat this command.';
+  throw CommandFailed.of('member-unhealthy', 4, because);
+}
+
+/** Safety rule: a recovery is refused while the cluster has a quorum, and does not choose a source while a repair would lose nothing. Pure. */
+function beginRecovery(
+  { typed }: ClusterSession,
+  stack: ClusterDescription,
+  seen: Observation,
+  node: string | undefined,
+): SurvivorRecovery {
+  const { out, lost, next } = diagnose({ nodes: nodesOf(stack), settings: defaultSettings }, seen);
+  const refuse = (because: string): CommandFailed =>
+    CommandFailed.of('recovery-refused', 4, because, typed.other('status'));
+  const survivors = stack.nodes.map(({ name }) => name).filter((name) => !lost.includes(name));
+  if (out.length < stack.nodes.length / 2)
+    throw refuse('The cluster has a quorum, so it needs no recovery from a survivor.');
+  if (survivors.length === 0) throw refuse('No member has its data any more.');
+  if (node !== undefined) return { survivors, named: node };
+  if (next !== null && next.kind !== 'restore')
+    throw refuse(
+      'A majority may still have its data, so a repair would lose no write. If that data is damaged, name the node to use: --from-survivor NODE.',
+    );
+  return { survivors };
+}
+
+function resumeRecovery(
+  session: ClusterSession,
+  entry: RestoreEntry,
+  node: string | undefined,
+): SurvivorRecovery {
+  const { recovery = { survivors: [] } } = entry;
+  if (node === undefined || node === recovery.source?.node) return recovery;
+  // Safety rule: the source is fixed once loading has begun, because the other survivors' data may be gone.
+  if (entry.stage !== 'prepare') throw restoreUnfinished(session, entry);
+  return { survivors: recovery.survivors, named: node };
+}
+
+async function sayConsequences(
+  session: ClusterSession,
+  { survivors, named, source }: SurvivorRecovery,
+  unreachable: Observation['cloud']['instances'],
+): Promise<void> {
+  const { say } = session;
+  const chosen = source?.node ?? named;
+  say(
+    `Every member gets the data of ${chosen ?? `the most advanced survivor (${survivors.join(', ')})`}. Each volume's data is kept in a snapshot.`,
+  );
+  say(
+    'Acknowledged writes that had not reached that member are lost: the last ones, or all since it was down or cut off. Writes that were never acknowledged may appear.',
+  );
+  for (const { id, node } of unreachable)
+    say(`The instance ${id} of ${node} is unreachable. It is shut down, and a new one gets its volume.`);
+  if (source !== undefined) return;
+  const others = survivors.filter((name) =>
+    named === undefined ? unreachable.some(({ node }) => node === name) : name !== named,
+  );
+  if (others.length > 0)
+    say(
+      `${others.join(', ')} may be a better source, and is ${named === undefined ? 'compared then' : 'not compared'}.`,
+    );
+  const newest = (await backupsOf(session).list()).complete.at(-1);
+  if (newest !== undefined)
+    say(`Backup ${newest.id} is the better source if that member was out since before ${newest.at}.`);
+}
+
+async function runRecovery(
+  leased: LeasedSession,
+  { entry, recovery, unreachable }: Confirmed,
+): Promise<void> {
+  const { session } = leased;
+  const current = await unfinishedRestore(session);
+  if (
+    current?.restore !== entry?.restore ||
+    current?.recovery?.source?.snapshot !== entry?.recovery?.source?.snapshot
+  )
+    throw CommandFailed.of(
+      'under-way',
+      4,
+      'Another restore has run since the confirmation.',
+      session.typed.other('status'),
+    );
+  const candidates = recovery.named === undefined ? recovery.survivors : [recovery.named];
+  // After an aborted upgrade, the nodes run different images. All get the newest that a candidate has run, which reads every candidate's data.
+  const {
+    description: stack,
+    image,
+    ranImageId,
+  } = await chooseRepairDeployment(
+    session,
+    await requireStack(session),
+    { nodes: candidates, rebuild: false },
+    candidates,
+  );
+  const backup = { environment: stack.environment, id: 'survivor' };
+  const identity = { restore: entry?.restore ?? `restore-${randomUUID()}`, backup, recovery };
+  await recordStage(session, identity, current?.stage ?? 'prepare');
+  let { source } = recovery;
+  const findJob: RestoreRun['findJob'] = async (nodes) => {
+    source ??= await snapshotBestSurvivor(nodes, candidates, recovery.named !== undefined);
+    const manifest = describeSource(nodes, source);
+    // No secrets are saved, because a survivor's data has the cluster's own logins.
+    return {
+      ...identity,
+      recovery: { ...recovery, source },
+      survivor: source.node,
+      manifest,
+      snapshot: new Uint8Array(),
+      saved: new Map(),
+    };
+  };
+  const images = [ranImageId, stack.imageId];
+  const cautions = await runRestore(leased, {
+    restore: identity.restore,
+    sizeGiB: stack.choices?.dataVolumeGiB ?? defaults.dataVolumeGiB,
+    stack,
+    serviceVersion: image.serviceVersion,
+    images,
+    unreachable,
+    findJob,
+  });
+  session.say(
+    `done: ${clusterLabel(session.config)} has the data of ${source?.node ?? ''}, and every member is healthy`,
+  );
+  frontendOf(session).onResult({ survivor: source?.node });
+  sayServiceSteps(session, cautions);
+}
+
+function describeSource(
+  { target, serviceVersion }: RestoreNodes,
+  { at, ...volume }: SurvivorSource,
+): BackupManifest {
+  const { environment, release, imageId } = target.description;
+  const data = { kind: 'volume', ...volume } as const;
+  return {
+    version: 1,
+    id: 'survivor',
+    environment,
+    service: target.service.name,
+    serviceVersion,
+    release,
+    imageId,
+    requiresLogin: false,
+    at,
+    expires: at,
+    data,
+  };
+}

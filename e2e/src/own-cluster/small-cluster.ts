@@ -25,9 +25,10 @@ export async function createSmallCluster(
 export async function defineSmallCluster(
   team: TeamFolder,
   lab: Laboratory,
-  name: string,
+  service: string | { readonly name: string; readonly settings: object },
   others: readonly string[] = [],
 ): Promise<void> {
+  const { name, ...rest } = typeof service === 'string' ? { name: service } : service;
   team.variables = { ...lab.env('dev'), ...terraformVariables(), MOULT_HOME: '' };
   // Use Consul 1.8.7, because no package repository has the version that `init` would choose.
   await team.moult(`init ${name} --name ${name}${name === 'consul' ? ' --service-version 1.8.7' : ''}`);
@@ -37,7 +38,7 @@ export async function defineSmallCluster(
     environments[environment] = { network: { cidr: `10.${String(await takeBlock(64, 26))}.0.0/16` } };
   const definition = {
     name,
-    service: { name, version: /version: '([^']+)'/.exec(text)?.[1] },
+    service: { name, version: /version: '([^']+)'/.exec(text)?.[1], ...rest },
     volume: { sizeGiB: name === 'postgres' ? 2 : 1 },
     rollout: { bakeMs: 10_000, canaryBakeMs: 10_000, pollMs: 500 },
     environments,

@@ -90,3 +90,4 @@ export { etcdService } from './service/etcd-service.js';
 export { type EtcdReach, memberOf as etcdMember } from './access/reach.js';
 export { etcdLoadScript } from './service/backup.js';
 export { etcdRebuild } from './service/rebuild.js';
+export { createCertificateSupport } from './service/certificates.js';

@@ -56,7 +56,7 @@ export { type Halt, type HaltCause, haltCause, type NextCommand } from './journa
 export type { GateName } from './model/gate-name.js';
 export type { Evidence, Verdict } from './journal/verdict.js';
 export { advance, replay } from './journal/advance.js';
-export { guardLeft } from './journal/guard-left.js';
+export { guardFound, guardLeft } from './journal/guard-left.js';
 export { knownRoots } from './journal/known-roots.js';
 export { IllegalFact } from './journal/illegal-fact.js';
 export type { RootProgress } from './journal/root-progress.js';

@@ -63,11 +63,24 @@ export interface PositionContext {
   readonly run: (script: string) => Promise<string>;
 }
 
+/** A snapshot that is read in pieces. Disposing of it frees its space. */
+interface SnapshotFile extends AsyncDisposable {
+  /** The size in bytes. */
+  readonly size: number;
+  /** Reads `length` bytes at an offset, or fewer at the end. */
+  read(at: number, length: number): Promise<Uint8Array>;
+}
+
 /** A backup is the service's own snapshot, which holds all data. */
 interface SnapshotMethod {
   readonly method: 'snapshot';
   /** Takes a snapshot through the leader's node and verifies it. Rejects if it is damaged. */
   save(connection: ClusterConnection, node: string): Promise<Uint8Array>;
+  /**
+   * Replaces `save` for snapshots that may not fit into memory, with a temporary file in `folder`. With an offline loader, they are also
+   * restored in pieces, and `RestoreContext.snapshot` is empty.
+   */
+  download?(connection: ClusterConnection, node: string, folder: string): Promise<SnapshotFile>;
   readonly loader: OfflineLoader | OnlineLoader;
   /** Needed for a recovery from a survivor. */
   readonly fromVolume?: VolumeSource;

@@ -41,6 +41,7 @@ export type {
   NodeScript,
   ScriptResult,
 } from './connection.js';
+export type { AlarmContext, ConfiguredSettings, DataLimits, LimitVerdict } from './data-limits.js';
 export type { DriverInput, ServiceDefinition } from './definition.js';
 export type { Finalization, PendingFinalization } from './finalization.js';
 export { DeadlinePassed, poll, type PollOptions, type PollResult } from './poll.js';
@@ -54,7 +55,7 @@ export type {
   SharedSecretAnswer,
 } from './provisioning.js';
 export { parseReasons, type Reason, reasonCodes, reasonLines, sayReasons } from './reason.js';
-export type { Rotation, RotationContext, RotationStep } from './rotation.js';
+export type { CertificateSupport, Rotation, RotationContext, RotationStep } from './rotation.js';
 export { tryParseJson } from './try-parse-json.js';
 export type {
   Answer,

@@ -1,5 +1,7 @@
 import type { ClusterLayout, SecretStore } from './cluster.js';
 import type { ClusterConnection } from './connection.js';
+import type { DataLimits } from './data-limits.js';
+import type { CertificateSupport } from './rotation.js';
 
 /** A port that is opened in the cluster's security group. */
 export interface Port {
@@ -82,6 +84,10 @@ export interface Provisioning {
    * records a feature is lost.
    */
   missingFeatures?(secrets: SecretStore, operators?: SecretStore): Promise<readonly SecurityFeature[]>;
+  /** Omit if no setting limits the size of the data. */
+  readonly limits?: DataLimits;
+  /** Lets `renew-certificates` replace expired certificates. */
+  readonly certificates?: CertificateSupport;
   /** A command that shows the cluster's state on a node, and its form if members require authentication. */
   readonly inspectCommand: { readonly anonymous: string; readonly authenticated?: string };
 }

@@ -36,6 +36,18 @@ export interface Rotation {
   write(secrets: SecretStore, step: RotationStep, context: RotationContext): Promise<'changed' | 'unchanged'>;
   /** Describes the cluster at a stage. */
   says(stage: string): string;
+  /** Set if the rotation replaces all certificates and `write` queries no member, so that it can be completed after they have expired. */
+  readonly isOffline?: true;
   /** A sentence about what the operator still has to do after a completed rotation. */
   readonly afterwards?: string;
+}
+
+/** Replaces expired certificates. A rotation cannot, because it needs members that accept each other. */
+export interface CertificateSupport {
+  /** Whether the node secret with this name holds certificates that members may be using. */
+  isCertificate(name: string): boolean;
+  /** Stores valid certificates. It must query no member, and be safe to repeat after a kill. */
+  reissue(secrets: SecretStore, context: RotationContext): Promise<void>;
+  /** The systemd units that load the stored certificates when they start. */
+  readonly units: readonly string[];
 }

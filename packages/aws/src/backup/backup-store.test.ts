@@ -68,11 +68,23 @@ test('a backup is read back whole, and the bucket reveals neither data nor secre
   expect([objects.size, keys.size]).toEqual([0, 0]);
 });
 
+test('a stream holds one part at a time, and can be read again', async () => {
+  const { store } = memoryStore();
+  await store.write(manifest, content);
+  const { stream } = await store.readAsStream(manifest);
+  for (const reading of [stream?.(), stream?.()]) {
+    const parts: Uint8Array[] = [];
+    for await (const part of reading ?? []) parts.push(part);
+    expect([parts.length, snapshot.equals(Buffer.concat(parts))]).toEqual([3, true]);
+  }
+});
+
 test('a part in the place of another is rejected', async () => {
   const { store, objects } = memoryStore();
   await store.write(manifest, content);
   objects.set(keyOf('data-1'), objects.get(keyOf('data-0')) ?? Buffer.alloc(0));
   await expect(store.read(manifest)).rejects.toThrow('data-1 is damaged');
+  await expect(store.readAsStream(manifest)).rejects.toThrow('data-1 is damaged');
 });
 
 test('a backup that was damaged on its way is not listed as complete', async () => {

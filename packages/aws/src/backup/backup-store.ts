@@ -1,4 +1,4 @@
-import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
+import { createCipheriv, createDecipheriv, createHash, randomBytes } from 'node:crypto';
 import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
 import { tryParseJson } from '@moult/service';
 import { z } from 'zod';
@@ -24,6 +24,8 @@ export interface BackupManifest {
   readonly at: string;
   /** The leader's log position just before the backup, for comparing it with a survivor. */
   readonly position?: readonly number[];
+  /** The original values of service settings that a run had changed temporarily. A restore sets them again. */
+  readonly originalSettings?: Readonly<Record<string, string>>;
   /** When the backup expires (ISO 8601). */
   readonly expires: string;
   /** The service's snapshot in the bucket, or an EBS snapshot of a node's data volume. */
@@ -34,8 +36,10 @@ export interface BackupManifest {
 
 /** The encrypted part of a backup. */
 export interface BackupContent {
-  /** The service's own snapshot file. Empty if the backup is an EBS snapshot. */
+  /** The service's own snapshot file. Empty if the backup is an EBS snapshot, or if `stream` is set. */
   readonly snapshot: Uint8Array;
+  /** Reads a snapshot that may not fit into memory from its start, in chunks of at most 8 MiB. */
+  readonly stream?: () => AsyncIterable<Uint8Array>;
   readonly saved: ReadonlyMap<string, string>;
 }
 
@@ -50,6 +54,7 @@ const manifestSchema: z.ZodType<BackupManifest> = z.object({
   requiresLogin: z.boolean(),
   at: z.iso.datetime(),
   position: z.array(z.number()).exactOptional(),
+  originalSettings: z.record(z.string(), z.string()).exactOptional(),
   expires: z.iso.datetime(),
   data: z.discriminatedUnion('kind', [
     z.object({ kind: z.literal('snapshot'), bytes: z.number().int().positive() }),
@@ -81,36 +86,51 @@ export class BackupStore {
     this.#keys = keys;
   }
 
-  /** Stores a backup and reads it back. The manifest is written last, so only a verified backup is listed. */
-  async write(manifest: BackupManifest, { snapshot, saved }: BackupContent): Promise<void> {
+  /** Like {@link upload}, for a snapshot in memory. */
+  write(manifest: BackupManifest, { snapshot, saved }: BackupContent): Promise<void> {
+    const read = (at: number, length: number): Promise<Uint8Array> =>
+      Promise.resolve(snapshot.subarray(at, at + length));
+    return this.upload(manifest, { size: snapshot.byteLength, read }, saved);
+  }
+
+  /** Stores a backup part by part, and reads it back. The manifest is written last, so only a verified backup is listed. */
+  async upload(
+    manifest: BackupManifest,
+    file: { readonly size: number; read(at: number, length: number): Promise<Uint8Array> },
+    saved: BackupContent['saved'],
+  ): Promise<void> {
     const { id } = manifest;
     if ((await this.#objects.read(`${id}/manifest.json`)) !== null)
       throw new Error(`The backup ${id} already exists.`);
     const key = randomBytes(32);
     await this.#put(key, `${id}/secrets`, Buffer.from(JSON.stringify([...saved])));
     await this.#keys.replace(`key-${id}`, key.toString('base64'));
-    for (const { name, start } of partsOf(manifest))
-      await this.#put(key, name, snapshot.subarray(start, start + partBytes));
-    if (Buffer.compare((await this.read(manifest)).snapshot, snapshot) !== 0)
+    const sent = createHash('sha256');
+    for (const { name, start } of partsOf(manifest)) {
+      const part = await file.read(start, partBytes);
+      sent.update(part);
+      await this.#put(key, name, part);
+    }
+    const stored = await hashStream((await this.#open(manifest)).stream());
+    if (stored !== sent.digest('hex') || file.size !== storedBytes(manifest))
       throw new Error(`The stored backup ${id} differs from the snapshot.`);
     await this.#objects.put(`${id}/manifest.json`, JSON.stringify(manifest));
   }
 
   /** Decrypts a backup into memory. Rejects if a part is missing, changed or out of place. */
   async read(manifest: BackupManifest): Promise<BackupContent> {
-    const { id } = manifest;
-    const key = Buffer.from((await this.#keys.read([`key-${id}`])).get(`key-${id}`) ?? '', 'base64');
-    const secrets = tryParseJson((await this.#get(key, `${id}/secrets`)).toString());
+    const { saved, stream } = await this.#open(manifest);
     const snapshot = Buffer.alloc(storedBytes(manifest));
-    let bytes = 0;
-    for (const { name, start } of partsOf(manifest)) {
-      const part = await this.#get(key, name);
-      part.copy(snapshot, start);
-      bytes += part.byteLength;
-    }
-    if (bytes !== snapshot.byteLength)
-      throw new Error(`The backup ${id} does not have the size in its manifest.`);
-    return { snapshot, saved: new Map(z.array(z.tuple([z.string(), z.string()])).parse(secrets)) };
+    let at = 0;
+    for await (const part of stream()) at += part.copy(snapshot, at);
+    return { snapshot, saved };
+  }
+
+  /** Verifies a backup like {@link read}, but keeps no part in memory: the returned stream downloads them again. */
+  async readAsStream(manifest: BackupManifest): Promise<BackupContent> {
+    const content = await this.#open(manifest);
+    await hashStream(content.stream());
+    return { ...content, snapshot: new Uint8Array() };
   }
 
   /** The complete backups, oldest first, and the IDs of interrupted ones. Rejects if a manifest is damaged. */
@@ -136,6 +156,25 @@ export class BackupStore {
     await removeObject(this.#s3, { bucket, key: `${prefix}${id}/manifest.json` });
     await this.#keys.delete([`key-${id}`]);
     await removeObjects(this.#s3, { bucket, prefix: `${prefix}${id}/` });
+  }
+
+  async #open(manifest: BackupManifest) {
+    const { id } = manifest;
+    const key = Buffer.from((await this.#keys.read([`key-${id}`])).get(`key-${id}`) ?? '', 'base64');
+    const secrets = tryParseJson((await this.#get(key, `${id}/secrets`)).toString());
+    const saved = new Map(z.array(z.tuple([z.string(), z.string()])).parse(secrets));
+    return { saved, stream: () => this.#readParts(key, manifest) };
+  }
+
+  async *#readParts(key: Buffer, manifest: BackupManifest): AsyncGenerator<Buffer> {
+    let bytes = 0;
+    for (const { name } of partsOf(manifest)) {
+      const part = await this.#get(key, name);
+      bytes += part.byteLength;
+      yield part;
+    }
+    if (bytes !== storedBytes(manifest))
+      throw new Error(`The backup ${manifest.id} does not have the size in its manifest.`);
   }
 
   async #put(key: Buffer, name: string, plain: Uint8Array): Promise<void> {
@@ -168,6 +207,12 @@ export class BackupStore {
     const { bucket, prefix } = this.#objects.place;
     return { Bucket: bucket, Key: `${prefix}${name}` };
   }
+}
+
+async function hashStream(parts: AsyncIterable<Uint8Array>): Promise<string> {
+  const hash = createHash('sha256');
+  for await (const part of parts) hash.update(part);
+  return hash.digest('hex');
 }
 
 function storedBytes({ data }: BackupManifest): number {

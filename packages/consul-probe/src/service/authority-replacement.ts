@@ -48,6 +48,7 @@ export function replaceAuthority(afterDeletionMs: number = deletedMs): Rotation 
       });
     },
     says,
+    isOffline: true,
     afterwards:
       'Applications also trust the old CA until they get new files: run access issue for each once more.',
   };

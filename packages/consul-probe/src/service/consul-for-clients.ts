@@ -18,7 +18,7 @@ import {
 } from './consul-service.js';
 import { gossipKeyName, newGossipKey } from './gossip-key.js';
 import { rpcTls } from './rpc-tls.js';
-import { certificatesFrom } from './server-certificates.js';
+import { certificatesFrom, renewServerCertificates } from './server-certificates.js';
 import { withTokens } from './token-renewal.js';
 
 const { authority, mode, rpcTls: rpcTlsName, agent, first } = consulAccess.secretNames.servers;
@@ -54,6 +54,11 @@ export const networkProvisioning: Provisioning = {
       await consulAccess.ensureSecrets(stores, wanted, certificatesFrom(now, cluster.environment));
     }
     await secrets.ensure(gossipKeyName, newGossipKey);
+  },
+  certificates: {
+    isCertificate: (name) => name.startsWith('https-'),
+    reissue: renewServerCertificates,
+    units: ['consul'],
   },
   missingFeatures: async (secrets, operators) => {
     // Read the ACL mode first. If that secret is lost, the call rejects before anything has been changed.

@@ -55,6 +55,12 @@ export function clusterAlarms(caller: Caller, options: CallOptions): Promise<rea
   return askFor(caller, { ...options, path: '/v3/maintenance/alarm', body: { action: 'GET' } }, alarms);
 }
 
+/** Clears an alarm, also one of a member that no longer exists. */
+export async function disarmAlarm(caller: Caller, { memberId, alarm }: Alarm): Promise<void> {
+  const body = { action: 'DEACTIVATE', memberID: memberId, alarm };
+  await askFor(caller, { path: '/v3/maintenance/alarm', body }, alarms);
+}
+
 /** The outcome of a leadership transfer. */
 export type Transfer = 'transferred' | 'unsupported';
 

@@ -47,7 +47,7 @@ function alarms(seen: ClusterSeen): readonly UnsafeSetting[] {
 
 const alarmDescriptions: Readonly<Record<string, string>> = {
   NOSPACE:
-    'the database has exceeded its quota and accepts no writes; compact, defragment and disarm it first',
+    'the database has exceeded its quota and accepts no writes; raise quota-backend-bytes, or compact, defragment and disarm it first',
   CORRUPT: 'the data of this member differs from the others’; it has to be replaced by a fresh copy first',
 };
 

@@ -19,8 +19,9 @@ export function certificateEnd(secrets: ReadonlyMap<string, string>, now: number
     end <= now
       ? `The certificates of the cluster expired on ${date}`
       : `The certificates of the cluster expire on ${date}, in ${String(Math.floor((end - now) / dayMs))} days`;
+  const how = end <= now ? 'and restarts the members' : 'while the cluster runs';
   return [
-    `${says}: members refuse each other and the operator from then on. The command renew-certificates replaces them while the cluster runs.`,
+    `${says}: members refuse each other and the operator from then on. The command renew-certificates replaces them ${how}.`,
   ];
 }
 

@@ -8,15 +8,14 @@ import { etcdAuth } from '../client/auth.js';
 import { newLogin } from '../client/login.js';
 import { operatorSecretNames } from '../secrets/access-authority.js';
 import { credentialsOf, passwordSecrets } from '../secrets/passwords.js';
+import { downloadSnapshot } from '../snapshot/download.js';
 import { inspectSnapshot } from '../snapshot/inspect.js';
+import { clearAlarms } from './alarms.js';
 import { readPosition } from './recovery.js';
 
 const { rootPassword, operatorPassword } = operatorSecretNames;
 
-/**
- * The size limit of a backup's snapshot, which is held in memory. It is etcd's default quota of 2 GiB, plus room for a database that has
- * exceeded it.
- */
+/** The size limit of `save`, which holds the snapshot in memory. A buffer of Node.js 20 has at most 4 GiB. */
 const maxBytes = 3 * 1024 ** 3;
 
 /**
@@ -37,6 +36,7 @@ export const etcdBackup: BackupSupport = {
     const member = await memberOf(connection, node);
     return snapshotInMemory((sink) => member.receiveSnapshot(sink, { maxBytes }), inspectSnapshot);
   },
+  download: async (connection, node, folder) => downloadSnapshot(await memberOf(connection, node), folder),
   requiresLogin: async ({ operators }) => (await operators.list()).includes(rootPassword),
   secrets: async ({ operators }) =>
     operators.read(
@@ -55,7 +55,10 @@ export const etcdBackup: BackupSupport = {
         etcdLoadScript({ ...input, source: `${input.source}/${databaseFile}` }, '--skip-hash-check'),
     },
   },
-  repairLogins,
+  repairLogins: async (context) => {
+    await repairLogins(context);
+    await clearAlarms(context.reach);
+  },
 };
 
 /**

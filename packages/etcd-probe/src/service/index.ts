@@ -1,10 +1,12 @@
-import type { ClientPort, ClientSupport, Provisioning, ServiceDefinition } from '@moult/service';
+import type { ClientPort, ClientSupport, Provisioning, Rotation, ServiceDefinition } from '@moult/service';
 import { memberOf } from '../access/reach.js';
 import { etcdSecretNames } from '../secrets/new-etcd-secrets.js';
 import { etcdAdoption } from './adoption.js';
 import { accessToEtcd } from './application-access.js';
 import { etcdBackup } from './backup.js';
+import { createCertificateSupport } from './certificates.js';
 import { etcdService } from './etcd-service.js';
+import { etcdQuota } from './quota.js';
 import { etcdRebuild } from './rebuild.js';
 
 /** Deadline of a local read (ms). A healthy member responds at once. */
@@ -42,6 +44,13 @@ const client: ClientSupport = {
   served: { port: 2379, authority: etcdSecretNames.clientAuthority },
 };
 
+const rotation: Rotation = {
+  ...etcdService.renewal,
+  write: async (secrets, step, { description: { nodes }, now, operators }) =>
+    etcdService.renewal.write(secrets, step, { nodes, now, operators: await operators?.() }),
+  isOffline: true,
+};
+
 const provisioning: Provisioning = {
   loginUser: etcdService.loginUser,
   peerPorts: etcdService.peerPorts.map((port) => ({ name: 'peers', port, protocol: 'tcp' })),
@@ -59,6 +68,8 @@ const provisioning: Provisioning = {
   },
   operatorSecrets: etcdService.operatorSecrets,
   operatorOnlySecrets: etcdService.operatorOnlySecrets,
+  limits: etcdQuota,
+  certificates: createCertificateSupport(rotation, ['etcd']),
   // The command runs in a root shell, because only root can read the key files and expand the wildcards in their names.
   inspectCommand: {
     anonymous: `sudo sh -c "${etcdService.byHand}"`,
@@ -74,13 +85,7 @@ export const etcd: ServiceDefinition = {
   driver: ({ connection, rules, snapshots }) => etcdService.driver(rules, connection, snapshots),
   provisioning,
   adoption: etcdAdoption,
-  rotations: {
-    default: {
-      ...etcdService.renewal,
-      write: async (secrets, step, { description: { nodes }, now, operators }) =>
-        etcdService.renewal.write(secrets, step, { nodes, now, operators: await operators?.() }),
-    },
-  },
+  rotations: { default: rotation },
   rebuild: etcdRebuild,
   access: accessToEtcd,
   backup: etcdBackup,

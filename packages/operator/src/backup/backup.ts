@@ -2,6 +2,7 @@ import { type BackupManifest, clusterInstances, keepImageUntil, tagKeys, tagOf }
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode, requireCapability, sayReasons } from '@moult/service';
+import type { ObservedCluster } from '../provisioned/engine/open-cluster.js';
 import { openObservedCluster } from '../provisioned/rollout/open-run.js';
 import {
   clusterId,
@@ -12,7 +13,8 @@ import {
 import { findRestoreBlocker, restoreUnfinished } from '../provisioned/session/unfinished-restore.js';
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
 import { columnLines } from '../render/column-lines.js';
-import { leaderOf, openSsh, settledStack } from './cluster-state.js';
+import { takeSnapshot } from './backup-content.js';
+import { leaderOf, openSsh, readOriginalSettings, readStackForBackup } from './cluster-state.js';
 import { runningMembers } from './members.js';
 import { backupsOf, deleteBackups, findBackup } from './stored-backups.js';
 import { readBackupPosition } from './survivor-choice.js';
@@ -46,7 +48,7 @@ export async function backup(session: ClusterSession, request: BackupRequest): P
   await openSsh(session);
   const manifest = await withClusterLease(session, async (leased) => {
     await requireNoRestore(leased.session);
-    return storeBackup(leased, await settledStack(leased.session), Number(keepDays));
+    return storeBackup(leased, await readStackForBackup(leased.session), Number(keepDays));
   });
   session.say(`done: ${storedLine(manifest)}`);
   answer(manifest);
@@ -103,7 +105,8 @@ async function take(leased: LeasedSession, stack: ClusterDescription, days: numb
   const id = timeId(now);
   const { nodes: secrets, operators } = secretsOf(session);
   const position = await readBackupPosition(leased, stack, leader, version);
-  const snapshot = support.method === 'snapshot' ? await support.save(opened.reach, node) : new Uint8Array();
+  const originalSettings = await readOriginalSettings(session);
+  await using snapshot = await takeSnapshot(session, opened.reach, node);
   const manifest: BackupManifest = {
     version: 1,
     id,
@@ -115,22 +118,29 @@ async function take(leased: LeasedSession, stack: ClusterDescription, days: numb
     requiresLogin: await support.requiresLogin({ secrets, operators }),
     at: now.toISOString(),
     ...position,
+    ...(originalSettings === null ? {} : { originalSettings }),
     expires: new Date(now.getTime() + days * dayMs).toISOString(),
     data:
       support.method === 'volume'
         ? await backUpVolume(leased, stack, support, { id, node })
-        : { kind: 'snapshot', bytes: snapshot.byteLength },
+        : { kind: 'snapshot', bytes: snapshot.size },
   };
-  await backupsOf(session).write(manifest, {
-    snapshot,
-    saved: await support.secrets({ secrets, operators }),
-  });
+  await backupsOf(session).upload(manifest, snapshot, await support.secrets({ secrets, operators }));
+  await warnOfAlarms(session, opened);
   // Protects the backup's image from `image prune`. A failure is only a warning, because any image of the same minor version can restore
   // the backup.
   await keepImageUntil(session.clients.ec2Reads, imageId, manifest.expires).catch((error: unknown) => {
     session.say(`warning: ${imageId} is not protected from image prune: ${errorMessage(error)}`);
   });
   return manifest;
+}
+
+async function warnOfAlarms({ say }: ClusterSession, { eyes, reach }: ObservedCluster): Promise<void> {
+  const alarms = (await eyes.driver.look(reach.nodes)).unsafe.filter(({ setting }) => setting === 'alarm');
+  for (const [name, because] of new Map(alarms.map((one) => [one.value, one.because])))
+    say(
+      `warning: the backup was taken during the alarm ${name}, and a restore brings its cause back: ${because}`,
+    );
 }
 
 /** Deletes expired and incomplete backups. It runs only after a new backup is stored, so that the last one is never deleted. */

@@ -1,13 +1,14 @@
 import type { ClusterDescription } from '@moult/cluster-stack';
-import type { LookPorts } from '@moult/rolling-upgrade';
+import { guardFound, guardLeft, type LookPorts, type Progress } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import { nodesOf } from '../provisioned/engine/release-of.js';
-import { applyStack } from '../provisioned/rollout/apply-stack.js';
-import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
-import { clusterLabel, type ClusterSession } from '../provisioned/session/cluster-session.js';
-import { isLockedOut } from '../provisioned/stack/choose-spec.js';
+import { type ProvisionedCluster, readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
+import { clusterLabel, type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
+import { currentRun } from '../rollout/current-run.js';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
 import { isOngoing } from '../rollout/situation.js';
+
+export { openSsh } from '../provisioned/rollout/open-ssh.js';
 
 /** A member that responds. */
 export interface RespondingMember {
@@ -18,15 +19,47 @@ export interface RespondingMember {
 }
 
 /**
- * Returns the cluster's Terraform stack. It requires running instances and no unfinished run, because a run temporarily changes service
- * settings that a backup would preserve.
+ * Returns the cluster's Terraform stack for a restore. It requires running instances and no unfinished run, whose checks rest on the current
+ * data.
  * @throws {CommandFailed} (4)
  */
 export async function settledStack(session: ClusterSession): Promise<ClusterDescription> {
-  const { situation, stack } = await readProvisioned(session);
-  const { config, typed } = session;
-  if (isOngoing(situation))
-    throw CommandFailed.of('under-way', 4, 'A run has not finished.', typed.other('status'));
+  const cluster = await readProvisioned(session);
+  if (isOngoing(cluster.situation))
+    throw CommandFailed.of('under-way', 4, 'A run has not finished.', session.typed.other('status'));
+  return requireStack(session, cluster);
+}
+
+/**
+ * Returns the cluster's Terraform stack for a backup. Call it under the lease, which keeps an unfinished run from continuing.
+ * @throws {CommandFailed} (4)
+ */
+export async function readStackForBackup(session: ClusterSession): Promise<ClusterDescription> {
+  const cluster = await readProvisioned(session);
+  if (isOngoing(cluster.situation) && isConverting(cluster.last.progress))
+    throw CommandFailed.of('under-way', 4, 'A run is converting the data.', session.typed.other('status'));
+  return requireStack(session, cluster);
+}
+
+/** Safety rule: no backup is taken once a conversion has begun, because a volume may hold parts of both formats. A rollback converts first. */
+function isConverting({ plan, subjects }: Progress): boolean {
+  return (
+    plan?.conversion?.way === 'back' || Object.values(subjects).some(({ steps }) => 'convert-data' in steps)
+  );
+}
+
+/** The original values of the service settings that a run has changed and not yet restored. Null if there are none. */
+export async function readOriginalSettings(
+  session: ClusterSession,
+): Promise<Readonly<Record<string, string>> | null> {
+  const { progress } = await currentRun(recordsOf(session));
+  return progress.phase.kind === 'finished' ? guardLeft(progress) : guardFound(progress);
+}
+
+function requireStack(
+  { config, typed }: ClusterSession,
+  { situation, stack }: ProvisionedCluster,
+): ClusterDescription {
   if (stack !== null && situation.kind !== 'no-machines') return stack;
   throw CommandFailed.of(
     'no-cluster',
@@ -34,15 +67,6 @@ export async function settledStack(session: ClusterSession): Promise<ClusterDesc
     `No cluster runs in ${clusterLabel(config)}.`,
     typed.other('status'),
   );
-}
-
-/** Updates the security group to allow SSH from this machine, if its address has changed. Call it before taking the lease. */
-export async function openSsh(session: ClusterSession): Promise<void> {
-  const { situation, stack } = await readProvisioned(session);
-  // Terraform is applied only if this command's release is the one that the cluster runs, because any other would change the launch
-  // template.
-  if (stack?.release !== session.release.name || isOngoing(situation)) return;
-  if (await isLockedOut(session, stack)) await applyStack(session);
 }
 
 /** The members that respond. The observation is repeated a few times while any member is unhealthy. */

@@ -20,12 +20,13 @@ interface Target {
  * @throws {CommandFailed} (4)
  */
 export function refuseIncompatible(
-  { release: { service }, typed }: Pick<ClusterSession, 'release' | 'typed'>,
+  { release, typed }: Pick<ClusterSession, 'release' | 'typed'>,
   { manifest: backup, upgradedTo }: Omit<Restorable, 'read'>,
   target: Target,
 ): void {
   const refusal = (because: string, next?: string): CommandFailed =>
     CommandFailed.of('backup-incompatible', 4, because, next);
+  const { service } = release;
   const support = requireCapability(service, 'backup');
   const seriesOf = (version: string): string => support.series?.(version) ?? minorOf(version);
   const isLater = (version: string): boolean =>
@@ -39,6 +40,7 @@ export function refuseIncompatible(
     throw refusal(
       `The backup is of a volume of ${String(backup.data.sizeGiB)} GiB, and the cluster's volumes have ${String(target.volumeGiB)} GiB. Enlarge them first.`,
     );
+  refuseLargeSnapshot(release, backup.data, target);
   if ((target.requiresLogin ?? backup.requiresLogin) === backup.requiresLogin) return;
   throw backup.requiresLogin
     ? refusal(
@@ -48,4 +50,24 @@ export function refuseIncompatible(
     : refusal(
         'The cluster requires authentication, and the backup was taken without it. Restore it to a new cluster without authentication.',
       );
+}
+
+/** Safety rule: no data is replaced by a snapshot that the members cannot unpack, or with which they would accept no writes. */
+function refuseLargeSnapshot(
+  { service, serviceSettings }: ClusterSession['release'],
+  data: Restorable['manifest']['data'],
+  { volumeGiB }: Target,
+): void {
+  if (data.kind !== 'snapshot') return;
+  // A node holds the uploaded snapshot and the data that it is unpacked to, and the file system takes up to a tenth of the volume.
+  const neededGiB = Math.ceil((2 * data.bytes) / 0.9 / 1024 ** 3);
+  const isTooLarge = service.backup?.loader.kind === 'offline' && neededGiB > volumeGiB;
+  // A ready-made release cannot raise a limit, so a refusal would make its backup useless.
+  const overLimit =
+    serviceSettings && service.provisioning?.limits?.checkSnapshot(data.bytes, serviceSettings);
+  const problem = isTooLarge ? `Loading the backup needs volumes of ${String(neededGiB)} GiB.` : overLimit;
+  if (problem == null) return;
+  const remedy =
+    'Apply that change first. If the cluster is beyond repair, run destroy without --delete-data, and restore with the change.';
+  throw CommandFailed.of('backup-incompatible', 4, [problem, remedy]);
 }

@@ -18,6 +18,7 @@ export function toDeployment(
     package: { name: 'moult', version: moultBuild() },
     service,
     image: imageIdentity(definition),
+    serviceSettings: definition.service.settings,
     userData: '#!/bin/sh\n',
     synthesise: synthesiseCluster,
     stack: {

@@ -145,7 +145,7 @@ function whyNoBackup(
   isDeployed: boolean,
 ): string | undefined {
   if (isBare(managed)) return 'the cluster is being created';
-  // A run changes settings of the service for its duration, which a backup would preserve.
+  // A resumed run may have to bring a node back, which must not depend on a backup.
   if (isOngoing(managed.situation)) return 'an unfinished run is resumed';
   if (service.backup === undefined) return `Moult cannot back up ${service.name}`;
   // Such an apply only opens SSH to another address or repairs the cluster, and a repair must not depend on a backup.

@@ -1,6 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { tmpdir } from 'node:os';
-import { etcdRebuild, etcdSecretNames, etcdService as etcd } from '@moult/etcd-probe';
+import {
+  createCertificateSupport,
+  etcdRebuild,
+  etcdSecretNames,
+  etcdService as etcd,
+} from '@moult/etcd-probe';
 import type { ClientPort, ClientSupport, Provisioning, ServiceDefinition } from '@moult/service';
 import { withLocalEtcd } from '../adopted/local-etcd.js';
 import { databasePort, passwordNames, patroniPort, postgresMember } from '../client/member.js';
@@ -61,6 +66,7 @@ const provisioning: Provisioning = {
     await etcd.ensureSecrets(secrets, nodes, now, beside);
   },
   operatorSecrets: [...etcd.operatorSecrets, passwordNames.superuser, passwordNames.api],
+  certificates: createCertificateSupport(postgresRenewal, ['etcd', 'postgres']),
   inspectCommand: { anonymous: 'sudo -u postgres patronictl -c /run/postgres/patroni.json list' },
 };
 

@@ -25,6 +25,7 @@ export const postgresRenewal: Rotation = {
   },
   write: (secrets, step, { description, now }) => write(secrets, step, { nodes: description.nodes, now }),
   says,
+  isOffline: true,
   afterwards:
     'Applications also trust the old CA until they get new files: give each of them the new ca.pem once more.',
 };

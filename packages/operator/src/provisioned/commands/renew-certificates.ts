@@ -1,5 +1,6 @@
 import { CommandFailed, requireCapability, type ExitCode, type Rotation } from '@moult/service';
 import { type ClusterSession, secretsOf, recordsOf } from '../session/cluster-session.js';
+import { refuseDuringRestore } from '../session/unfinished-restore.js';
 import { decideAction } from '../../rollout/next-action.js';
 import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import { optionOf, renewalUnderWay, reread } from '../stack/reread.js';
@@ -8,6 +9,7 @@ import { writeSecrets } from './write-secrets.js';
 import { upgradeRequest } from '../../rollout/plan-rollout.js';
 import { resumeRun } from '../../rollout/run-rollout.js';
 import { renewPasswords } from './renew-passwords.js';
+import { replaceExpired } from './replace-expired.js';
 import { rollOut } from '../../rollout/upgrade.js';
 
 /**
@@ -30,7 +32,14 @@ export type Renewing =
  */
 export async function renewCertificates(session: ClusterSession, what: Renewing): Promise<ExitCode> {
   await session.login();
-  if (what === 'passwords') return renewPasswords(session);
+  const replaced = what === 'renew' || what === 'applications-ready' ? await replaceExpired(session) : null;
+  if (replaced !== null) return replaced;
+  // A restore may need expired certificates replaced before it can finish. Any rotation must wait for it, like an upgrade.
+  await refuseDuringRestore(session, 'upgrade');
+  return what === 'passwords' ? renewPasswords(session) : rotate(session, what);
+}
+
+async function rotate(session: ClusterSession, what: Exclude<Renewing, 'passwords'>): Promise<ExitCode> {
   const note = await readSecretsNote(recordsOf(session));
   const renewal = renewalFor(session, note, what);
   const direction = what === 'undo' ? 'back' : 'forward';

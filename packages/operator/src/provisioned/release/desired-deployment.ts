@@ -1,5 +1,10 @@
 import type { ClientPort, ClusterSpec, StackExtras } from '@moult/cluster-stack';
-import { type Provisioning, requireCapability, type ServiceDefinition } from '@moult/service';
+import {
+  type ConfiguredSettings,
+  type Provisioning,
+  requireCapability,
+  type ServiceDefinition,
+} from '@moult/service';
 import type { Config } from '../../config/config.js';
 
 /** The target of a provisioned cluster: its image and its Terraform configuration. A definition and a ready-made release both map to it. */
@@ -13,6 +18,8 @@ export interface DesiredDeployment {
   readonly service: ServiceDefinition;
   /** The image is found by name and version among those that passed their tests. */
   readonly image: { readonly name: string; readonly version: string };
+  /** The service settings in the image. Absent for a ready-made release, which cannot change them. */
+  readonly serviceSettings?: ConfiguredSettings;
   /** Name pattern of the public base image. Default: `debian-12-amd64-*`. */
   readonly baseImage?: string;
   /** The user data of every instance, unchanged. It must not contain secrets. */

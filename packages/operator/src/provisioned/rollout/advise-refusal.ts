@@ -39,6 +39,11 @@ export function adviseRefusal(
   refused: Refused,
 ): Awaited<ReturnType<Target['advise']>> {
   const { refusals, repair } = refused;
+  if (isBlockedAfterAbort(request, refused))
+    return {
+      sentences: ['This blocks both an upgrade and a rollback. Fix it, then repeat the command.'],
+      next: undefined,
+    };
   const isRepair = request.intent === 'create' || request.intent === 'heal';
   const needsRepair = refusals.some(
     ({ kind }) => curedByRepair.has(kind) || (isRepair && avoidedByReplace.has(kind)),
@@ -47,6 +52,14 @@ export function adviseRefusal(
     return adviseOtherwise({ release, typed, current }, request, refused);
   const said = refusals.map(describeRefusal);
   return { sentences: repair.problems.filter((one) => !said.includes(one)), next: repair.next };
+}
+
+/** After an abort, `status` advises a rollout. If an alarm or a setting blocks every rollout, advising a command would form a cycle. */
+function isBlockedAfterAbort({ last }: RolloutRequest, { refusals, repair }: Refused): boolean {
+  const isBlocked = refusals.some((one) => one.kind === 'unsafe-setting' && one.setting.by !== 'image');
+  if (!isBlocked || repair?.comesFirst === true) return false;
+  const { phase } = last.progress;
+  return phase.kind === 'finished' && phase.left.length > 0;
 }
 
 function adviseOtherwise(

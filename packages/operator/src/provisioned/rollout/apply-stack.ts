@@ -171,7 +171,7 @@ async function readApplied(
 }
 
 /** Publishes the parameters that other stacks read. A failure is only a warning, because the cluster does not need them. */
-async function updateOutputs(session: ClusterSession, description: ClusterDescription): Promise<void> {
+export async function updateOutputs(session: ClusterSession, description: ClusterDescription): Promise<void> {
   const { clients, lifetime, release } = session;
   const expires = lifetime.kind === 'throwaway' ? lifetime.expires : null;
   try {

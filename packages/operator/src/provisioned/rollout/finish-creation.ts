@@ -12,6 +12,7 @@ import { openObservedCluster } from './open-run.js';
 import type { ObservedCluster } from '../engine/open-cluster.js';
 import { accessContext, allowedOperatorSecrets } from '../stack/cluster-secrets.js';
 import { nodesOf } from '../engine/release-of.js';
+import { adviseExpiry } from './expired-certificates.js';
 import { observeCluster } from './observe-cluster.js';
 import { repairAdvice } from './repair-advice.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';
@@ -128,6 +129,8 @@ export async function describeCluster(
   const route = sshRoute({ ...config, cloud, user, auth: await session.login() });
   const summary = summarise(description, { seen, instances, cautions }, route, config);
   const repair = repairAdvice(session, description, seen);
+  const expired = await adviseExpiry(session);
+  if (expired !== null) return { ...summary, repair: { out: repair.out, ...expired } };
   return repair.out.length === 0 ? summary : { ...summary, repair };
 }
 

@@ -17,6 +17,8 @@ import { holdServiceAddresses } from '../stack/hold-addresses.js';
 import type { PlannedChange } from '../terraform/messages.js';
 import { toolVersions } from '../terraform/tool-versions.js';
 import { adviseRefusal } from './advise-refusal.js';
+import { applyDataLimits, checkDataLimits } from './data-limits.js';
+import { adviseExpiry } from './expired-certificates.js';
 import { reportKeptSnapshots } from './kept-snapshots.js';
 import { observeCluster } from './observe-cluster.js';
 import { openObservedCluster, openRun } from './open-run.js';
@@ -57,7 +59,7 @@ export function stackTarget(session: ClusterSession, stack: TargetStack): Target
   const instances = (): ReturnType<typeof clusterInstances> =>
     clusterInstances(clients.ec2Reads, clusterId(session));
   return {
-    observe: async ({ maxObservations }) => {
+    observe: async ({ intent, maxObservations }) => {
       const [versions, running] = await Promise.all([
         templateVersions(clients.ec2Reads, description.launchTemplate.id),
         instances(),
@@ -71,17 +73,23 @@ export function stackTarget(session: ClusterSession, stack: TargetStack): Target
       const service = { ...seen.service, cautions: [...(seen.service.cautions ?? []), ...cautions] };
       const observation = { ...seen, service };
       session.onSeen?.({ kind: 'nodes', seen: observation });
-      return { release: wanted, observation, rules: release.service.rules(service, image.serviceVersion) };
+      return {
+        release: wanted,
+        observation: await checkDataLimits(session, description, { intent, seen: observation }),
+        rules: release.service.rules(service, image.serviceVersion),
+      };
     },
     checkPlan: async (planned) => {
       if (planned.kind === 'planned') await refuseUnreachable(clients, planned.plan, description.network);
       else if (stack.isUnapplied === true && planned.refusals.length > 0)
         refuseHiddenRoll(planned.refusals, (await planStack(session)).changes, typed.other('status'));
     },
-    advise: (request, refusals, seen) => {
+    advise: async (request, refusals, seen) => {
+      const expired = await adviseExpiry(session);
+      if (expired !== null) return { sentences: expired.problems, next: expired.next };
       const current = stack.before?.release ?? release.name;
       const repair = repairAdvice(session, description, seen);
-      return Promise.resolve(adviseRefusal({ release, typed, current }, request, { refusals, seen, repair }));
+      return adviseRefusal({ release, typed, current }, request, { refusals, seen, repair });
     },
     origin: async (plan, last) => {
       if (stack.origin !== undefined || plan.intent === 'create') return stack.origin ?? {};
@@ -105,6 +113,7 @@ export function createStackDeployment(session: ClusterSession, stack: RunStack):
       // was stopped.
       if (stack.isResumed === true)
         await holdServiceAddresses(session.clients.ec2Reads, description, session.typed);
+      await applyDataLimits(session, description, plan);
       const { service } = release;
       if (isFirstCreation(plan))
         await markFounding(

@@ -14,6 +14,8 @@ export interface SecretsNote {
   readonly stage: string | null;
   /** The stage that is being written; machines may have read some of it. */
   readonly writing: { readonly to: string | null } | null;
+  /** Present while expired certificates are replaced: the step that has begun. */
+  readonly expired?: 'reissue' | 'restart' | undefined;
 }
 
 /** The rotation state of a cluster whose secrets were never rotated. */
@@ -23,6 +25,7 @@ const schema: z.ZodType<SecretsNote> = z.object({
   edition: z.int().min(0),
   stage: z.string().nullable(),
   writing: z.object({ to: z.string().nullable() }).nullable(),
+  expired: z.enum(['reissue', 'restart']).optional(),
 });
 
 /**

@@ -7,6 +7,7 @@ import { unsafeFor } from '../../plan/unsafe-for.js';
 import { versionNow } from '../data-site.js';
 import { isRollingBack } from '../root-site.js';
 import { excused, expectedMembers, type NodeSite } from '../site.js';
+import { haltOnAlarm } from './active-alarm.js';
 import { hasNoSentinel } from './replicas.js';
 import { serviceCrash } from './service-crash.js';
 
@@ -48,6 +49,8 @@ export function toleranceRestored(here: NodeSite): Verdict {
     (one) => one.by === 'image' && away.includes(one.node),
   );
   if (unfit !== undefined) return no(on, `${unfit.node}: ${unfit.because}`, { ...unfit });
+  const alarmed = haltOnAlarm(on, here);
+  if (alarmed !== null) return alarmed;
   if (isElecting(observation, plan.settings.freshMs)) return notYet(on, electing, { away });
   return notYet(on, `${away.join(', ')} not healthy yet`, { away });
 }

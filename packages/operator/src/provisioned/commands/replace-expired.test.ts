@@ -1,0 +1,92 @@
+import type { SshPool } from '@moult/aws';
+import { consul } from '@moult/consul-probe/service';
+import { etcd } from '@moult/etcd-probe/service';
+import { postgres } from '@moult/postgres-probe/service';
+import { requireCapability, type RotationContext, type ServiceDefinition } from '@moult/service';
+import { expect, test, vi } from 'vitest';
+import { BackupAccount } from '../../testing/backup-account.js';
+import { description } from '../../testing/test-session.js';
+import { type ClusterTarget, SshPools } from '../engine/open-cluster.js';
+import { adviseExpiry, readExpiry } from '../rollout/expired-certificates.js';
+import { sayCluster } from '../rollout/finish-creation.js';
+import { recordsOf, secretsOf } from '../session/cluster-session.js';
+import { neverRenewed, readSecretsNote, writeSecretsNote } from '../stack/secrets-note.js';
+import { renewCertificates } from './renew-certificates.js';
+
+const longAgo = Date.now() - 11 * 365 * 86_400_000;
+
+/** A cluster with the secrets that a service created eleven years ago. */
+async function expiredCluster(real: ServiceDefinition) {
+  const { session: base } = new BackupAccount();
+  const provisioning = requireCapability(real, 'provisioning');
+  const service = { ...base.release.service, provisioning, rotations: requireCapability(real, 'rotations') };
+  const session = { ...base, release: { ...base.release, service } };
+  const { nodes: secrets, operators } = secretsOf(session);
+  await provisioning.ensureSecrets(secrets, description, longAgo, { operators, access: 'tokens' });
+  const nodes = { now: Date.now(), failing: '', restarted: [] as string[] };
+  const pool = new SshPools().to({} as ClusterTarget);
+  const open: SshPool['open'] = async (instance, deadlineMs) => {
+    const ssh = await pool.open(instance, deadlineMs);
+    const exec = ssh.exec.bind(ssh);
+    ssh.exec = async (command, options) => {
+      const ended = await exec(command, options);
+      if (options.input === 'date +%s') return { ...ended, stdout: String(nodes.now / 1_000) };
+      if (!String(options.input).includes('systemctl try-restart')) return ended;
+      if (instance === nodes.failing) throw new Error('timeout');
+      nodes.restarted.push(instance);
+      return ended;
+    };
+    return ssh;
+  };
+  vi.spyOn(SshPools.prototype, 'to').mockReturnValue(Object.assign(Object.create(pool) as SshPool, { open }));
+  return { session, secrets, nodes, readAll: async () => secrets.read(await secrets.list()) };
+}
+
+test.each([etcd, consul, postgres])(
+  'status names the command that replaces expired certificates of $name',
+  async (real) => {
+    const { session, nodes, readAll } = await expiredCluster(real);
+    const others = async () => [...(await readAll())].filter(([, text]) => !text.includes('CERTIFICATE'));
+    const before = await others();
+    expect((await sayCluster(session, description)).repair?.next).toContain('renew-certificates');
+    expect(await renewCertificates(session, 'renew')).toBe(0);
+    expect(nodes.restarted).toEqual(['i-1', 'i-2', 'i-3']);
+    expect(await readExpiry(session)).toBeNull();
+    expect(await others()).toEqual(before);
+    expect(await readSecretsNote(recordsOf(session))).toEqual(neverRenewed);
+  },
+);
+
+test('after a failed restart, the same command finishes with the same certificates', async () => {
+  const { session, nodes, readAll } = await expiredCluster(etcd);
+  nodes.failing = 'i-2';
+  await expect(renewCertificates(session, 'renew')).rejects.toThrow('consul-2');
+  expect((await adviseExpiry(session))?.next).toContain('renew-certificates');
+  const stored = await readAll();
+  nodes.failing = '';
+  expect(await renewCertificates(session, 'renew')).toBe(0);
+  expect([await readAll(), await adviseExpiry(session)]).toEqual([stored, null]);
+});
+
+test('an unfinished rotation is completed with the CA that applications already have', async () => {
+  const { session, secrets, readAll } = await expiredCluster(postgres);
+  const context = { description, now: Date.now() } as unknown as RotationContext;
+  await postgres.rotations?.['default']?.write(secrets, { from: null, to: 'prepared' }, context);
+  await writeSecretsNote(recordsOf(session), {
+    edition: 0,
+    stage: 'prepared',
+    writing: { to: 'both-trusted' },
+  });
+  const announced = (await readAll()).get('renewal-new-client-ca');
+  await renewCertificates(session, 'renew');
+  expect((await readAll()).get('client-ca')).toBe(announced);
+  expect(await readSecretsNote(recordsOf(session))).toEqual(neverRenewed);
+});
+
+test('nothing changes if only the local clock says that the certificates have expired', async () => {
+  const { session, nodes, readAll } = await expiredCluster(etcd);
+  const stored = await readAll();
+  nodes.now = longAgo;
+  await expect(renewCertificates(session, 'renew')).rejects.toThrow('Correct the clocks');
+  expect([await readAll(), nodes.restarted]).toEqual([stored, []]);
+});

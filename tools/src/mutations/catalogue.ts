@@ -11,6 +11,7 @@ import { formattingInvariants } from './data/formatting.js';
 import { leaseInvariants } from './data/leases.js';
 import { mongodbInvariants } from './data/mongodb.js';
 import { postgresInvariants } from './data/postgres.js';
+import { remedyInvariants } from './data/remedies.js';
 import { removalInvariants } from './data/removal.js';
 import { rollbackInvariants } from './data/rollback.js';
 import { secretInvariants } from './data/secrets.js';
@@ -67,6 +68,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...mongodbInvariants,
   ...cassandraInvariants,
   ...clusterNameInvariants,
+  ...remedyInvariants,
   ...backupInvariants,
   ...distanceInvariants,
 ];

@@ -1,4 +1,4 @@
-import type { SshPool } from '@moult/aws';
+import { S3RestoreJournal, type SshPool } from '@moult/aws';
 import { consul } from '@moult/consul-probe/service';
 import { etcd } from '@moult/etcd-probe/service';
 import { postgres } from '@moult/postgres-probe/service';
@@ -9,7 +9,8 @@ import { description } from '../../testing/test-session.js';
 import { type ClusterTarget, SshPools } from '../engine/open-cluster.js';
 import { adviseExpiry, readExpiry } from '../rollout/expired-certificates.js';
 import { sayCluster } from '../rollout/finish-creation.js';
-import { recordsOf, secretsOf } from '../session/cluster-session.js';
+import { recordsLocation, recordsOf, secretsOf } from '../session/cluster-session.js';
+import { refuseDuringRestore } from '../session/unfinished-restore.js';
 import { neverRenewed, readSecretsNote, writeSecretsNote } from '../stack/secrets-note.js';
 import { renewCertificates } from './renew-certificates.js';
 
@@ -89,4 +90,21 @@ test('nothing changes if only the local clock says that the certificates have ex
   nodes.now = longAgo;
   await expect(renewCertificates(session, 'renew')).rejects.toThrow('Correct the clocks');
   expect([await readAll(), nodes.restarted]).toEqual([stored, []]);
+});
+
+test('an unfinished restore allows replacing expired certificates, but no rotation', async () => {
+  const { session } = await expiredCluster(etcd);
+  const backup = { environment: 'prod', id: '20270102-030405' };
+  const entry = {
+    restore: 'restore-1',
+    backup,
+    stage: 'finish',
+    by: 'ada',
+    at: new Date().toISOString(),
+  } as const;
+  await new S3RestoreJournal(session.clients.s3, recordsLocation(session)).record(entry);
+  await refuseDuringRestore(session, 'renew-certificates');
+  expect(await renewCertificates(session, 'renew')).toBe(0);
+  for (const mode of ['renew', 'passwords'] as const)
+    await expect(renewCertificates(session, mode)).rejects.toMatchObject({ reasons: ['restore-unfinished'] });
 });

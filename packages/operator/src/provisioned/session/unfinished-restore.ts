@@ -11,6 +11,7 @@ const allowed: ReadonlySet<string> = new Set([
   'journal',
   'outputs',
   'plan',
+  'renew-certificates',
   'restore',
 ]);
 

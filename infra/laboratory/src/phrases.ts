@@ -4,6 +4,7 @@
  */
 export const phraseSources = {
   backupLoaded: ['running with the data of the backup', 'packages/operator/src/backup/restore-stages.ts'],
+  backupStaged: ['has copied the backup beside its data', 'packages/operator/src/backup/restore-data.ts'],
   memberLoaded: ['has loaded the backup', 'packages/operator/src/backup/restore-data.ts'],
   sourceVerified: ['every node has verified', 'packages/operator/src/backup/restore-data.ts'],
   survivorChosen: ['the source is', 'packages/operator/src/backup/survivor-choice.ts'],

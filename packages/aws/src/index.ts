@@ -107,8 +107,17 @@ export { backupKeyFolder, type ParameterFolders, parameterFolders } from './ssm/
 export { type BackupContent, type BackupManifest, BackupStore } from './backup/backup-store.js';
 export { keepImageUntil } from './backup/keep-image.js';
 export { type AcceptedPlan, acceptedPlans } from './backup/accepted-plans.js';
-export { loadSnapshot, runAsRoot, type ScriptTarget, withSource } from './backup/load-snapshot.js';
-export { SourceVolumes } from './backup/source-volumes.js';
+export {
+  discardStagedSnapshot,
+  loadSnapshot,
+  runAsRoot,
+  type ScriptTarget,
+  type SnapshotLoad,
+  stageSnapshot,
+  withSource,
+} from './backup/load-snapshot.js';
+export { stagingPath } from './backup/staging-scripts.js';
+export { initializationMiBps, SourceVolumes } from './backup/source-volumes.js';
 export { startSnapshot, type VolumeSnapshot, volumeSnapshots } from './backup/volume-snapshots.js';
 export {
   type RestoreEntry,

@@ -34,6 +34,13 @@ export interface OfflineLoader {
   readonly kind: 'offline';
   /** The service's directory on the data volume. It is deleted before the script runs. */
   readonly directory: string;
+  /**
+   * For a volume snapshot: a shell word for the directory below `source` that this node needs, or undefined if it needs none. The script
+   * finds a copy at `DIRECTORY.restored` on the data volume. Where there is room, the copy is made while the member still runs.
+   */
+  selectData?(input: LoadInput): string | undefined;
+  /** Whether only one member loads the data, and writes wait until others have copied it from that one. */
+  readonly clonesLeader?: boolean;
   /** An idempotent shell script that root runs. It must contain no secret. */
   script(input: LoadInput): string;
 }

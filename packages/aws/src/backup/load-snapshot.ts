@@ -1,8 +1,18 @@
-import { createHash } from 'node:crypto';
+import { createHash, type Hash } from 'node:crypto';
 import type { LoadInput, OfflineLoader } from '@moult/service';
 import { dataPath } from '../guest/protocol.js';
 import type { SshSession } from '../ssh/session.js';
 import { quoted } from '../ssh/upload.js';
+import {
+  appendScript,
+  buildBeginScript,
+  buildCopyScript,
+  buildEndScript,
+  discardScript,
+  partialPath,
+  stagedPath,
+  stagingPath,
+} from './staging-scripts.js';
 
 const file = `${dataPath}/restore.snapshot`;
 const sourcePath = '/run/moult-source';
@@ -20,36 +30,101 @@ export interface ScriptTarget {
   readonly signal?: AbortSignal;
 }
 
-/** A backup, and the stopped member that loads it. */
+/** The service's snapshot, in memory or as a repeatable stream. */
+type SnapshotData = Uint8Array | (() => AsyncIterable<Uint8Array>);
+
+/** A backup, and the member that loads it. */
 export interface SnapshotLoad extends Omit<LoadInput, 'node' | 'source' | 'volume'> {
   /** The systemd unit, without `.service`. */
   readonly service: string;
   readonly loader: OfflineLoader;
   /** The service's snapshot, or the ID of an attached source volume. */
-  readonly data: Uint8Array | string;
+  readonly data: SnapshotData | string;
+}
+
+/** The result of copying a backup beside a member's data. */
+type Staging =
+  | { readonly kind: 'nothing-to-copy' | 'staged' }
+  | { readonly kind: 'skipped'; readonly because: string };
+
+/** Copies a backup beside a running member's data if there is room, so that {@link loadSnapshot} only has to move it. Idempotent. */
+export async function stageSnapshot(
+  target: ScriptTarget,
+  load: SnapshotLoad,
+  bytes: number,
+): Promise<Staging> {
+  const { data, restore } = load;
+  const parse = (answer: string): Staging =>
+    answer === 'staged' ? { kind: answer } : { kind: 'skipped', because: answer };
+  if (typeof data === 'string') {
+    const directory = load.loader.selectData?.(buildInput(target, load, sourcePath));
+    if (directory === undefined) return { kind: 'nothing-to-copy' };
+    return parse(await runAsRoot(target, wrapInMount(data, buildCopyScript(restore, directory))));
+  }
+  const begun = await runAsRoot(target, buildBeginScript(restore, String(Math.ceil(bytes / 1024))));
+  if (begun !== '') return parse(begun);
+  const hash = createHash('sha256');
+  for await (const chunk of readChunks(data)) {
+    hash.update(chunk);
+    const answer = await runAsRoot(target, appendScript, chunk);
+    if (answer !== '') return parse(answer);
+  }
+  return parse(await runAsRoot(target, `${buildHashCheck(hash, partialPath)}\n${buildEndScript(restore)}`));
+}
+
+/** Removes the copy that {@link stageSnapshot} made. */
+export async function discardStagedSnapshot(target: ScriptTarget): Promise<void> {
+  await runAsRoot(target, discardScript);
 }
 
 /** Replaces a stopped member's data by a backup. Idempotent. */
 export async function loadSnapshot(target: ScriptTarget, load: SnapshotLoad): Promise<void> {
-  const { service, loader, data, ...input } = load;
+  const { service, loader, data } = load;
   const guard = `mountpoint -q ${dataPath} || { echo 'the data volume is not mounted' >&2; exit 1; }
 if systemctl is-active -q ${service}.service; then echo '${service} is running' >&2; exit 1; fi`;
-  // Delete the old data before uploading the backup, because the volume may be full.
-  const clear = `${guard}\nrm -rf ${dataPath}/${quoted(loader.directory)} ${file}`;
-  const script = (source: string): string =>
-    `${loader.script({ ...input, node: target.node, volume: dataPath, source })}\nrm -f ${file}\nsync -f ${dataPath}`;
-  if (typeof data === 'string') return withSource(target, data, (source) => `${clear}\n${script(source)}`);
-  await runAsRoot(target, clear);
-  const hash = createHash('sha256');
-  for (let start = 0; start < data.byteLength; start += chunkBytes) {
-    const chunk = data.subarray(start, start + chunkBytes);
-    hash.update(chunk);
-    await runAsRoot(target, `${guard}\ncat >>${file}`, chunk);
+  const [live, staged] = [`${dataPath}/${quoted(loader.directory)}`, stagedPath(load.restore)];
+  const copy = typeof data === 'string' ? `${live}.restored` : file;
+  // Delete the old data before copying the backup, because the volume may be full. The staged copy is used only once, because the loader
+  // changes it.
+  const clear = `${guard}
+rm -rf ${live} ${live}.restored ${file}
+if [ -e ${staged} ]; then mv -T ${staged} ${copy}; printf staged; fi
+rm -rf ${stagingPath}
+sync -f ${dataPath}`;
+  const input = buildInput(target, load, typeof data === 'string' ? sourcePath : file);
+  const script = `${loader.script(input)}\nrm -f ${file}\nsync -f ${dataPath}`;
+  if (typeof data === 'string') {
+    const directory = loader.selectData?.(input);
+    const fill = directory === undefined ? '' : `[ -e ${copy} ] || cp -a ${directory} ${copy}`;
+    return withSource(target, data, () => `${clear}\n${fill}\n${script}`);
   }
-  await runAsRoot(
-    target,
-    `${guard}\necho '${hash.digest('hex')}  ${file}' | sha256sum -c >&2\n${script(file)}`,
-  );
+  if ((await runAsRoot(target, clear)) !== 'staged') {
+    const hash = createHash('sha256');
+    for await (const chunk of readChunks(data)) {
+      hash.update(chunk);
+      await runAsRoot(target, `${guard}\ncat >>${file}`, chunk);
+    }
+    await runAsRoot(target, buildHashCheck(hash, file));
+  }
+  await runAsRoot(target, `${guard}\n${script}`);
+}
+
+function buildInput(
+  { node }: ScriptTarget,
+  { service: _service, loader: _loader, data: _data, ...input }: SnapshotLoad,
+  source: string,
+): LoadInput {
+  return { ...input, node, volume: dataPath, source };
+}
+
+function buildHashCheck(hash: Hash, path: string): string {
+  return `echo '${hash.digest('hex')}  ${path}' | sha256sum -c >&2`;
+}
+
+async function* readChunks(data: SnapshotData): AsyncIterable<Uint8Array> {
+  for await (const part of typeof data === 'function' ? data() : [data])
+    for (let start = 0; start < part.byteLength; start += chunkBytes)
+      yield part.subarray(start, start + chunkBytes);
 }
 
 /** Runs a script with an attached volume mounted read-only. The mount is private, and ends with the script. */
@@ -58,12 +133,16 @@ export async function withSource(
   volume: string,
   script: (mountPoint: string) => string,
 ): Promise<void> {
+  await runAsRoot(target, wrapInMount(volume, script(sourcePath)));
+}
+
+function wrapInMount(volume: string, script: string): string {
   const mounted = `device=/dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_${quoted(volume.replaceAll('-', ''))}
 for _ in $(seq 60); do [ -b "$device" ] || sleep 1; done
 mkdir -p ${sourcePath}
 mount -t ext4 -o ro,nodev,nosuid,noexec "$device" ${sourcePath}
-${script(sourcePath)}`;
-  await runAsRoot(target, `exec unshare --mount sh -euc ${quoted(mounted)}`);
+${script}`;
+  return `exec unshare --mount sh -euc ${quoted(mounted)}`;
 }
 
 /** Runs a script of a restore, and returns its output. Rejects if it fails. */

@@ -10,6 +10,8 @@ export interface VolumeSnapshot {
   readonly state: string;
   readonly encrypted: boolean;
   readonly sizeGiB: number;
+  /** The size of the written blocks, if EC2 reports it. */
+  readonly fullBytes?: number | undefined;
   readonly at: Date;
   readonly node: string;
   /** The ID of the backup that it belongs to. */
@@ -23,6 +25,7 @@ const snapshotSchema = z.object({
   State: z.string(),
   Encrypted: z.boolean().default(false),
   VolumeSize: z.number(),
+  FullSnapshotSizeInBytes: z.number().optional(),
   StartTime: z.date(),
   Tags: z.array(z.object({ Key: z.string(), Value: z.string().default('') })).default([]),
 });
@@ -43,6 +46,7 @@ export async function volumeSnapshots(
         state: one.State,
         encrypted: one.Encrypted,
         sizeGiB: one.VolumeSize,
+        fullBytes: one.FullSnapshotSizeInBytes,
         at: one.StartTime,
         node: tagOf(Tags, tagKeys.node) ?? '',
         backup: tagOf(Tags, tagKeys.backup),

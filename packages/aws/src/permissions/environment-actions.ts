@@ -55,6 +55,7 @@ export const environmentActions: readonly NeededAction[] = [
   { action: 'ec2:DescribeSecurityGroupRules', commands: ['paginateDescribeSecurityGroupRules'], on: 'any' },
   { action: 'ec2:DescribeSecurityGroups', commands: ['paginateDescribeSecurityGroups'], on: 'any' },
   { action: 'ec2:DescribeSubnets', commands: ['paginateDescribeSubnets'], on: 'any' },
+  { action: 'ec2:DescribeVolumeStatus', commands: ['DescribeVolumeStatusCommand'], on: 'any' },
   {
     action: 'ec2:DescribeVolumesModifications',
     commands: ['paginateDescribeVolumesModifications'],

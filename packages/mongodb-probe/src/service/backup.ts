@@ -29,9 +29,8 @@ done`,
   loader: {
     kind: 'offline',
     directory: 'mongodb',
-    script: ({ source, volume }) => `rm -rf ${volume}/mongodb.restored
-cp -a ${source}/mongodb ${volume}/mongodb.restored
-chown -R mongodb: ${volume}/mongodb.restored
+    selectData: ({ source }) => `${source}/mongodb`,
+    script: ({ volume }) => `chown -R mongodb: ${volume}/mongodb.restored
 mv -T ${volume}/mongodb.restored ${volume}/mongodb`,
   },
   readPosition,

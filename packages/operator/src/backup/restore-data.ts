@@ -1,14 +1,24 @@
 import {
   type BackupContent,
   type BackupManifest,
+  initializationMiBps,
   loadSnapshot,
+  type SnapshotLoad,
   type SourceVolumes,
+  stageSnapshot,
   withSource,
 } from '@moult/aws';
 import { errorMessage } from '@moult/rolling-upgrade';
-import { type BackupSupport, CommandFailed, requireCapability, type VolumeSource } from '@moult/service';
+import {
+  type BackupSupport,
+  CommandFailed,
+  type OfflineLoader,
+  requireCapability,
+  type VolumeSource,
+} from '@moult/service';
 import { type Member, sourceVolumesOf } from './members.js';
 import type { RestoreNodes } from './restore-nodes.js';
+import { discardCopies } from './staged-copies.js';
 import type { Restorable } from './stored-backups.js';
 
 /** One restore, with its decrypted backup. */
@@ -20,6 +30,9 @@ export interface RestoreJob extends BackupContent, Omit<Restorable, 'read'> {
 
 /** How far (ms) a survivor is assumed to have been behind the lost members, at most. */
 const survivorLagMs = 7 * 86_400_000;
+
+/** How much longer a step may take on a volume that still loads lazily. It allows for 3 MiB/s; users report about 5. */
+const lazyFactor = 3;
 
 /** How a service verifies and loads a snapshot of a data volume, if it can. Pure. */
 export function findVolumeSource(support: BackupSupport): VolumeSource | undefined {
@@ -45,61 +58,113 @@ export class RestoreData {
     this.#sources = sourceVolumesOf(nodes.target);
   }
 
-  /**
-   * Safety rule: if the backup is a volume snapshot, every node verifies it before any data is replaced. Data volumes are not mounted on new
-   * instances, or in a recovery from a survivor.
-   */
+  /** Does everything that needs no stopped member. After a failure, nothing of the backup remains on the nodes. */
   async prepare(): Promise<void> {
-    const [nodes, source, { data }] = [this.#nodes, findVolumeSource(this.#support), this.#job.manifest];
-    if (source === undefined || data.kind !== 'volume') return;
+    const { leased, members } = this.#nodes;
+    const { manifest, survivor } = this.#job;
+    const loader = chooseLoader(this.#support, manifest);
+    if (loader.kind !== 'offline') return;
     try {
-      for (const member of nodes.members) {
-        const volume = await this.#sources.attach(data.snapshot, member.instance);
-        await withSource(nodes.scripts(member), volume, (path) => source.verify(path));
-      }
+      await this.#verify();
+      // In a recovery the members are stopped already, so copying early gains nothing.
+      if (survivor === undefined) await runOnEach(members, (member) => this.#stage(member, loader));
     } catch (error) {
       await this.#sources.removeAll();
-      nodes.leased.signals.leave.throwIfAborted();
+      if (survivor === undefined) await discardCopies(leased, this.#nodes.target, members);
+      leased.signals.leave.throwIfAborted();
       throw CommandFailed.of('backup-incompatible', 4, `No data was replaced. ${errorMessage(error)}`);
     }
-    nodes.leased.session.say(`every node has verified ${data.snapshot}`);
   }
 
   /** Replaces every member's data, if the service loads it offline. */
   async load(): Promise<void> {
     const nodes = this.#nodes;
-    const { restore, snapshot, manifest, survivor } = this.#job;
-    const [loader, { data }] = [chooseLoader(this.#support, manifest), manifest];
+    const { manifest, survivor } = this.#job;
+    const loader = chooseLoader(this.#support, manifest);
     if (loader.kind !== 'offline') return;
-    const { description: cluster, service } = nodes.target;
     const { session, signals } = nodes.leased;
     // Stops all members again, because one may have been started by hand while the restore was interrupted.
-    for (const member of nodes.members) await nodes.stop(member);
-    const ageMs =
-      session.now().getTime() - Date.parse(manifest.at) + (survivor === undefined ? 0 : survivorLagMs);
+    await runOnEach(nodes.members, (member) => nodes.stop(member));
+    const ageMs = this.#measureAge();
     const load = async (member: Member): Promise<void> => {
       await nodes.mount(member);
-      const source =
-        data.kind === 'volume'
-          ? { data: await this.#sources.attach(data.snapshot, member.instance), origin: data.node }
-          : { data: snapshot };
-      await loadSnapshot(nodes.scripts(member), {
-        ...source,
-        cluster,
-        restore,
-        ageMs,
-        service: service.name,
-        loader,
-      });
+      await loadSnapshot(nodes.scripts(member), await this.#openSource(member, loader, ageMs));
       session.say(`${member.name} has loaded the backup`);
     };
     // Safety rule: the survivor's own data is replaced only after all other nodes have loaded its snapshot.
     for (const isSurvivor of [false, true]) {
       const group = nodes.members.filter(({ name }) => (name === survivor) === isSurvivor);
-      const ends = await Promise.allSettled(group.map(load));
-      signals.leave.throwIfAborted();
-      for (const end of ends) if (end.status === 'rejected') throw nodes.createHalt(errorMessage(end.reason));
+      await runOnEach(group, load).catch((error: unknown) => {
+        signals.leave.throwIfAborted();
+        throw nodes.createHalt(errorMessage(error));
+      });
     }
-    if (data.kind === 'volume') await this.#sources.removeAll();
+    if (manifest.data.kind === 'volume') await this.#sources.removeAll();
   }
+
+  /** Safety rule: if the backup is a volume snapshot, every node verifies it before any data is replaced. */
+  async #verify(): Promise<void> {
+    const [nodes, source, { data }] = [this.#nodes, findVolumeSource(this.#support), this.#job.manifest];
+    if (source === undefined || data.kind !== 'volume') return;
+    await runOnEach(nodes.members, async (member) => {
+      const volume = await this.#sources.attach(data.snapshot, member.instance, initializationMiBps);
+      await withSource(nodes.scripts(member), volume, (path) => source.verify(path));
+    });
+    nodes.leased.session.say(`every node has verified ${data.snapshot}`);
+  }
+
+  /** Loads a node's temporary volume, and copies the backup beside its data. */
+  async #stage(member: Member, loader: OfflineLoader): Promise<void> {
+    const { say } = this.#nodes.leased.session;
+    const { data } = this.#job.manifest;
+    const load = await this.#openSource(member, loader, this.#measureAge());
+    const volume = typeof load.data === 'string' ? load.data : null;
+    const isLoaded = volume === null || (await this.#waitUntilLoaded(member, volume));
+    const scripts = this.#nodes.scripts(member);
+    const target = isLoaded ? scripts : { ...scripts, deadlineMs: lazyFactor * scripts.deadlineMs };
+    const staging = await stageSnapshot(target, load, data.kind === 'snapshot' ? data.bytes : 0);
+    if (staging.kind === 'staged') return say(`${member.name} has copied the backup beside its data`);
+    if (staging.kind === 'skipped')
+      say(`${member.name} copies the backup during the downtime, because ${staging.because}`);
+    // Reading a block loads it.
+    if (!isLoaded)
+      await withSource(target, volume, (path) => `find ${path} -type f -exec cat {} + >/dev/null`);
+  }
+
+  async #waitUntilLoaded({ name }: Member, volume: string): Promise<boolean> {
+    const { session, signals } = this.#nodes.leased;
+    let last = '';
+    const tell = (progress: string): void => {
+      if (progress !== last) session.say(`the temporary volume of ${name} is loading: ${progress}`);
+      last = progress;
+    };
+    if ((await this.#sources.waitUntilLoaded(volume, { signal: signals.leave, tell })) === 'loaded')
+      return true;
+    session.say(
+      `${name} reads its temporary volume to load it: ec2:DescribeVolumeStatus is denied, or reports no progress`,
+    );
+    return false;
+  }
+
+  /** An instance that was launched after `prepare` gets a temporary volume here. The staged copy is still on its data volume. */
+  async #openSource({ instance }: Member, loader: OfflineLoader, ageMs: number): Promise<SnapshotLoad> {
+    const { restore, snapshot, stream, manifest } = this.#job;
+    const { description: cluster, service } = this.#nodes.target;
+    const load = { cluster, restore, ageMs, service: service.name, loader };
+    if (manifest.data.kind === 'snapshot') return { ...load, data: stream ?? snapshot };
+    const data = await this.#sources.attach(manifest.data.snapshot, instance, initializationMiBps);
+    return { ...load, data, origin: manifest.data.node };
+  }
+
+  #measureAge(): number {
+    const { manifest, survivor } = this.#job;
+    const ageMs = this.#nodes.leased.session.now().getTime() - Date.parse(manifest.at);
+    return ageMs + (survivor === undefined ? 0 : survivorLagMs);
+  }
+}
+
+/** Works on all members at once. It rejects only after all have ended, so that no script is still running. */
+async function runOnEach(members: readonly Member[], work: (member: Member) => Promise<void>): Promise<void> {
+  for (const end of await Promise.allSettled(members.map(work)))
+    if (end.status === 'rejected') throw end.reason;
 }

@@ -8,9 +8,13 @@ import { allowPromotion, keepArchivingOff, restoredMembers } from './restored-me
 /** The deadline for the checkpoint before a volume snapshot (ms). With a large cache it can take minutes. */
 const flushMs = 600_000;
 
+/** A shell expression for the backup's major version. */
+const readMajor = (source: string): string =>
+  `$(cat ${source}/postgres/major 2>/dev/null || cat ${source}/postgres/[0-9]*/PG_VERSION)`;
+
 /** Shell code that sets `major` to the backup's major version, and `programs` to that version's binary folder in the image. */
 const findMajor = (source: string): string =>
-  `major=$(cat ${source}/postgres/major 2>/dev/null || cat ${source}/postgres/[0-9]*/PG_VERSION)
+  `major=${readMajor(source)}
 programs=/usr/lib/postgresql/$major/bin`;
 
 /** Backups of PostgreSQL as snapshots of the primary's volume. One member starts from the copy, and Patroni clones the others from it. */
@@ -29,7 +33,14 @@ case $control in *WARNING* | *warning*) echo 'the control file of PostgreSQL is 
 [ -s ${source}/etcd/member/snap/db ] || { echo 'the snapshot has no data of Patroni' >&2; exit 1; }`,
   requiresLogin: () => Promise.resolve(true),
   secrets: () => Promise.resolve(new Map()),
-  loader: { kind: 'offline', directory: 'postgres', script: loadScript },
+  loader: {
+    kind: 'offline',
+    directory: 'postgres',
+    clonesLeader: true,
+    selectData: (input) =>
+      isSeed(input) ? `${input.source}/postgres/"${readMajor(input.source)}"` : undefined,
+    script: loadScript,
+  },
   readPosition,
   afterRestore:
     'If WAL archiving was on, it is off now, because the restored data needs a new archive. The PostgreSQL page of the manual says how to turn it on.',
@@ -39,19 +50,23 @@ case $control in *WARNING* | *warning*) echo 'the control file of PostgreSQL is 
   },
 };
 
+/** Whether this node starts from the backup, and the others from it. */
+function isSeed({ node, origin, cluster: { nodes } }: LoadInput): boolean {
+  return node === (nodes.find(({ name }) => name === origin) ?? nodes[0])?.name;
+}
+
 /**
  * The script that loads a backup on one node. It restores Patroni's state too, which holds the cluster's settings and keeps the empty
  * members from creating a new database.
  */
 function loadScript(input: LoadInput): string {
-  const { source, volume, node, origin, cluster } = input;
-  const seed = cluster.nodes.find(({ name }) => name === origin) ?? cluster.nodes[0];
+  const { source, volume } = input;
   return `rm -rf ${volume}/etcd
 ${etcdLoadScript({ ...input, source: `${source}/etcd/member/snap/db` }, '--skip-hash-check')}
 ${findMajor(source)}
 install -d -m 700 ${volume}/postgres
 echo "$major" >${volume}/postgres/major
-${node === seed?.name ? seedScript(input) : ''}
+${isSeed(input) ? seedScript(input) : ''}
 chown -R postgres: ${volume}/postgres`;
 }
 
@@ -60,7 +75,7 @@ chown -R postgres: ${volume}/postgres`;
  * that the backup's are never valid here. Safety rule: it turns WAL archiving off, because the restored WAL files have the same names as
  * the original cluster's.
  */
-function seedScript({ source, volume }: LoadInput): string {
+function seedScript({ volume }: LoadInput): string {
   const { superuser, replication } = passwordNames;
   const settings = [
     'exit_on_error=on',
@@ -74,7 +89,7 @@ function seedScript({ source, volume }: LoadInput): string {
     'log_min_duration_statement=-1',
   ];
   return `copy=${volume}/postgres/restored
-cp -a ${source}/postgres/"$major" $copy
+mv -T ${volume}/postgres.restored $copy
 rm -f $copy/postmaster.pid
 # A standby's data needs archive recovery, because crash recovery would ignore a timeline that its control file does not name yet.
 [ ! -e $copy/standby.signal ] || mv $copy/standby.signal $copy/recovery.signal

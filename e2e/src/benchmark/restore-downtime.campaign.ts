@@ -1,0 +1,101 @@
+import { resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { dataPath } from '@moult/aws';
+import { asService, builtInServices } from '@moult/cli';
+import { imageStore, Laboratory, phrases } from '@moult/laboratory';
+import { secondsText } from '@moult/rolling-upgrade';
+import { expect, test } from 'vitest';
+import { defineSmallCluster } from '../own-cluster/small-cluster.js';
+import { TeamFolder } from '../own-cluster/team-folder.js';
+
+/** Another built checkout, whose `restore` is measured too. */
+const against = process.env['MOULT_AGAINST'];
+
+/** The speed that users report for a volume that loads lazily: https://github.com/github-aws-runners/terraform-aws-github-runner/issues/5163 */
+const lazyLoadMiBps = 5;
+
+const nodes = ['postgres-1', 'postgres-2', 'postgres-3'];
+
+/** Adds 32 MiB. */
+const addRows = `create table if not exists ballast (value text);
+insert into ballast select repeat(md5(random()::text), 30) from generate_series(1, 32768)`;
+const checksum = 'select count(*), sum(hashtext(value)) from ballast';
+
+const query = (lab: Laboratory, node: string, text: string): Promise<string> =>
+  lab.root(node, `cd /; sudo -u postgres psql -h /run/postgres -Atc "${text}"`);
+
+async function findPrimary(lab: Laboratory): Promise<string> {
+  for (const node of nodes) if ((await query(lab, node, 'select pg_is_in_recovery()')) === 'f') return node;
+  throw new Error('no member is the primary');
+}
+
+/** Writes twice a second during `work`, and returns the longest time without an acknowledged write (ms). */
+async function measureDowntime(lab: Laboratory, work: () => Promise<unknown>): Promise<number> {
+  await using opened = await lab.openForObservation();
+  const members = lab.service.members(opened.reach);
+  const times: number[] = [];
+  const write = async (): Promise<void> => {
+    await members.write(new Map([['moult/probe', String(times.length)]]));
+    times.push(performance.now());
+  };
+  await write();
+  const ended = new AbortController();
+  const keepWriting = async (): Promise<void> => {
+    while (!ended.signal.aborted) await Promise.allSettled([write(), sleep(500)]);
+  };
+  await Promise.all([work().finally(() => ended.abort()), keepWriting()]);
+  await write();
+  return Math.max(...times.map((at, index) => at - (times[index - 1] ?? at)));
+}
+
+/** Changes the data, restores the backup, and verifies every member. Returns the command's output. */
+async function measureRestore(
+  lab: Laboratory,
+  team: TeamFolder,
+  label: string,
+  expected: string,
+): Promise<string> {
+  await query(lab, await findPrimary(lab), "insert into ballast values ('after the backup')");
+  const volumes = await lab.volumes();
+  const began = performance.now();
+  let said = '';
+  const downMs = await measureDowntime(lab, async () => (said = await team.moult('restore dev --yes')));
+  process.stdout.write(
+    `${said}\n${label}: down ${secondsText(downMs)} of ${secondsText(performance.now() - began)}\n`,
+  );
+  for (const node of nodes) {
+    expect(await query(lab, node, checksum), node).toBe(expected);
+    expect(await lab.root(node, `ls ${dataPath}`), node).not.toContain('restore');
+  }
+  expect(await lab.volumes()).toEqual(volumes);
+  return said;
+}
+
+test('PostgreSQL is restored from slowly loading snapshots, at one and ten times the size', async () => {
+  const service = await builtInServices.find(({ name }) => name === 'postgres')?.load();
+  if (service === undefined) throw new Error('PostgreSQL is not built in');
+  await using team = await TeamFolder.withCheckout();
+  await using lab = await Laboratory.open(asService(service), 3, [], {
+    imageStore,
+    lazyLoadMiBps,
+    strict: against === undefined,
+  });
+  // The other checkout creates the cluster and its backups, because only the newer program is sure to read the other's records.
+  const other =
+    against === undefined ? team : team.withProgram([resolve(against, 'packages/cli/dist/embedded-main.js')]);
+  await defineSmallCluster(other, lab, service.name);
+  team.variables = other.variables;
+  await team.edit('"sizeGiB":2', '"sizeGiB":3');
+  await other.moult('apply dev --yes');
+  let batches = 0;
+  for (const size of [1, 10]) {
+    const primary = await findPrimary(lab);
+    for (; batches < size; batches += 1) await query(lab, primary, addRows);
+    const expected = await query(lab, primary, checksum);
+    await other.moult('backup dev');
+    const label = `${String(size)} times, ${await lab.root(primary, `du -sm ${dataPath}/postgres | cut -f 1`)} MiB`;
+    const said = await measureRestore(lab, team, `${label}, this checkout`, expected);
+    expect(said).toContain(phrases.backupStaged);
+    if (other !== team) await measureRestore(lab, other, `${label}, other checkout`, expected);
+  }
+}, 2_400_000);

@@ -58,7 +58,7 @@ test.each<[string, (account: BackupAccount) => unknown, string]>([
   ],
   ['if the snapshot fails', (account) => (account.snapshotState = 'error'), '"error"'],
   ['if the snapshot is not encrypted', (account) => (account.encrypted = false), 'is not encrypted'],
-  ['if it is damaged', (account) => (account.onStep = () => false), 'could not use the backup'],
+  ['if it is damaged', (account) => (account.onStep = () => false), 'A script failed'],
 ])('no backup is stored %s', async (_, arrange, message) => {
   const account = new BackupAccount();
   arrange(account);
@@ -75,7 +75,7 @@ test('only a successful backup deletes expired ones, with their keys and the sna
   const [first, second] = await ids(account);
   later(11);
   account.onStep = () => false;
-  await expect(run(account)).rejects.toThrow('could not use the backup');
+  await expect(run(account)).rejects.toThrow('A script failed');
   expect(await ids(account)).toEqual([first, second]);
   later(1);
   account.onStep = () => true;
@@ -117,17 +117,10 @@ test('a restore verifies, stops every member and snapshots its volume before it 
   expect(account.volumes.size).toBe(3);
 });
 
-test.each<[string, (account: BackupAccount) => unknown, string]>([
-  ['a node has no instance', (account) => (account.running = 2), 'instance-not-running'],
-  [
-    'a node cannot use it',
-    (account) => (account.onStep = (step) => step !== 'verify i-3'),
-    'backup-incompatible',
-  ],
-])('a restore stops no member if %s', async (_, arrange, reason) => {
+test('a restore stops no member if a node cannot use it', async () => {
   const account = await withBackup();
-  arrange(account);
-  await expect(restore(account.session, newest)).rejects.toMatchObject({ reasons: [reason] });
+  account.onStep = (step) => step !== 'verify i-3';
+  await expect(restore(account.session, newest)).rejects.toMatchObject({ reasons: ['backup-incompatible'] });
   expect(account.steps.filter((step) => !step.startsWith('verify'))).toEqual([]);
   expect(await unfinishedRestore(account.session)).toBeNull();
   expect(account.volumes.size).toBe(3);

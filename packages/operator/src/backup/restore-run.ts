@@ -22,7 +22,7 @@ export interface RestoreRun extends InstanceRules {
   readonly stack: ClusterDescription;
   /** The service version of that image. */
   readonly serviceVersion: string;
-  /** The size of the volume that is loaded, or 0 for the service's own snapshot. */
+  /** The size of the volume or snapshot that is loaded. */
   readonly sizeGiB: number;
   /** Returns the data to load, once every node has an instance. */
   readonly findJob: (nodes: RestoreNodes) => Promise<RestoreJob & RestoreIdentity>;
@@ -109,6 +109,8 @@ async function runStages(
     await members[stage]().catch(async (error: unknown) => {
       // A failure in `prepare` abandons the restore, because no data has been replaced and there is nothing to resume.
       if (stage === 'prepare' && job.recovery === undefined) await recordStage(session, job, 'abandoned');
+      else if (error instanceof CommandFailed && error.next === undefined)
+        throw nodes.createHalt(error.message);
       throw error;
     });
   }

@@ -4,6 +4,7 @@ import { nodesOf } from '../provisioned/engine/release-of.js';
 import { secretsOf } from '../provisioned/session/cluster-session.js';
 import { accessContext } from '../provisioned/stack/cluster-secrets.js';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
+import { undoRunSettings } from './backup-content.js';
 import { chooseLoader, RestoreData, type RestoreJob } from './restore-data.js';
 import type { RestoreNodes } from './restore-nodes.js';
 
@@ -71,6 +72,9 @@ export class RestoreStages {
     // A resumed restore may have launched an instance, whose member is stopped.
     if (!this.#isStarted) await this.#startMembers();
     await nodes.retry('the members to accept logins', () => this.#support.repairLogins(this.#buildContext()));
+    await nodes.perform('the original settings', (call) =>
+      undoRunSettings(nodes.cluster.ports.driver, this.#job.manifest, call),
+    );
     this.cautions = await nodes.retry('every member to be healthy', async () => {
       const release = { cluster: description.cluster, nodes: nodesOf(description) };
       const { service } = await observeUntilHealthy(nodes.cluster.ports, release);

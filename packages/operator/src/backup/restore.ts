@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { type RestoreEntry, SourceVolumes } from '@moult/aws';
+import type { RestoreEntry } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { CommandFailed, type ExitCode, requireCapability, sayReasons } from '@moult/service';
 import { frontendOf } from '../program/frontend.js';
@@ -7,12 +7,7 @@ import { create } from '../provisioned/commands/create.js';
 import { openObservedCluster } from '../provisioned/rollout/open-run.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { chooseImage } from '../provisioned/session/choose-image.js';
-import {
-  clusterId,
-  clusterLabel,
-  type ClusterSession,
-  secretsOf,
-} from '../provisioned/session/cluster-session.js';
+import { clusterLabel, type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
 import { defaults } from '../provisioned/session/resolve-settings.js';
 import {
   findRestoreBlocker,
@@ -20,13 +15,16 @@ import {
   unfinishedRestore,
 } from '../provisioned/session/unfinished-restore.js';
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
+import { readBackup } from './backup-content.js';
 import { observeMembers, openSsh, settledStack } from './cluster-state.js';
 import { refuseIncompatible } from './compatibility.js';
 import { replaceVolumes } from './discard-volumes.js';
+import { sayDowntime } from './downtime-estimate.js';
 import { chooseLoader, type RestoreJob } from './restore-data.js';
 import { sayApplicationSteps, sayLostWrites, sayServiceSteps, warnOfReload } from './restore-notices.js';
 import { findVolumeLosses, recordStage, recreateVolumes, runRestore } from './restore-run.js';
-import { backupsOf, findBackup, type Restorable } from './stored-backups.js';
+import { removeRestoreLeftovers } from './staged-copies.js';
+import { findBackup, type Restorable } from './stored-backups.js';
 import { recoverFromSurvivor } from './survivor-recovery.js';
 import { upgradeCopies } from './upgrade-copies.js';
 
@@ -83,6 +81,7 @@ async function restoreBackup(
   const stack = creator === null ? await settledStack(session) : null;
   const losses = stack === null ? [] : await findVolumeLosses(session, stack);
   await sayLostWrites(session, chosen);
+  await sayDowntime(session, manifest, stack);
   warnOfReload(session, unfinished, losses);
   if (!(await request.confirm(`${creator?.isNew === true ? 'Create' : 'Stop'} ${label} and restore it?`))) {
     session.say('nothing was changed');
@@ -115,7 +114,7 @@ export async function abandonRestore(session: ClusterSession): Promise<ExitCode>
     const entry = await unfinishedRestore(leased.session);
     if (entry === null) throw CommandFailed.of('no-run', 1, 'There is no unfinished restore.');
     await recordStage(leased.session, entry, 'abandoned');
-    await new SourceVolumes(leased.session.clients.ec2, clusterId(session)).removeAll();
+    await removeRestoreLeftovers(leased, entry);
   });
   const blocker = await findRestoreBlocker(session);
   session.say(
@@ -139,7 +138,7 @@ async function chooseBackup(
   const copy = copies.find(({ manifest }) => manifest.id === wanted.id);
   if (copy !== undefined) return copy;
   const manifest = await findBackup(session, wanted);
-  return { manifest, read: () => backupsOf(session, wanted.environment).read(manifest) };
+  return { manifest, read: () => readBackup(session, manifest) };
 }
 
 /** Refuses a backup that the cluster's image cannot load. Returns null if the cluster exists. */
@@ -221,7 +220,7 @@ async function loadBackup(
   const stage = (await unfinishedRestore(session))?.stage ?? 'create';
   if (stage === 'create' || stage === 'prepare') await requireLoadable(session, stack, job);
   const { data } = job.manifest;
-  const sizeGiB = data.kind === 'volume' ? data.sizeGiB : 0;
+  const sizeGiB = data.kind === 'volume' ? data.sizeGiB : Math.ceil(data.bytes / 2 ** 30);
   return runRestore(leased, {
     restore: job.restore,
     stack,

@@ -33,10 +33,14 @@ export async function snapshotBestSurvivor(
   isNamed: boolean,
 ): Promise<SurvivorSource> {
   const { leased } = nodes;
+  const complete = (snapshot: string): ReturnType<typeof completedSnapshot> =>
+    completedSnapshot(leased, snapshot).catch((error: unknown) =>
+      Promise.reject(nodes.createHalt(errorMessage(error))),
+    );
   const snapshots = await stopAndSnapshot(nodes);
   leased.session.say('waiting for the snapshots to complete');
   // Safety rule: no volume is changed, not even by starting its member, before all snapshots are complete.
-  for (const snapshot of snapshots) await completedSnapshot(leased, snapshot);
+  for (const snapshot of snapshots) await complete(snapshot);
   const readings: Reading[] = [];
   for (const member of nodes.members.filter(({ name }) => candidates.includes(name)))
     readings.push(await readSurvivor(nodes, member));
@@ -47,7 +51,7 @@ export async function snapshotBestSurvivor(
   );
   leased.session.say(`the source is ${best.name}`);
   // The first snapshot does not serve as the source, because a member that had crashed has replayed its log only now.
-  const { id: snapshot, sizeGiB, at } = await completedSnapshot(leased, await nodes.takeSnapshot(best));
+  const { id: snapshot, sizeGiB, at } = await complete(await nodes.takeSnapshot(best));
   return { node: best.name, snapshot, sizeGiB, at: at.toISOString() };
 }
 

@@ -1,4 +1,3 @@
-import { readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { type AcceptedPlan, acceptedPlans, type BackupManifest, volumeSnapshots } from '@moult/aws';
 import { CommandFailed, requireCapability } from '@moult/service';
@@ -7,6 +6,7 @@ import { isOut } from '../provisioned/engine/rebuild-member.js';
 import { clusterId, type ClusterSession } from '../provisioned/session/cluster-session.js';
 import { secretStores } from '../provisioned/session/cluster-stores.js';
 import { keptMs, listLocalSnapshots } from '../rollout/local-snapshots.js';
+import { readSnapshotFile } from './backup-content.js';
 import type { Restorable } from './stored-backups.js';
 
 /** A copy of the data that a run took before it replaced a node. */
@@ -48,8 +48,10 @@ export async function upgradeCopies(
       const because = `${operators.path}/${changed} has changed since this copy was taken, so Moult could not authenticate to the restored cluster.`;
       throw CommandFailed.of('backup-incompatible', 4, because, session.typed.other('backup', 'list'));
     }
-    const snapshot = path === undefined ? new Uint8Array() : await readFile(path);
-    return { snapshot, saved: await support.secrets({ secrets, operators }) };
+    return {
+      ...(await readSnapshotFile(support, path)),
+      saved: await support.secrets({ secrets, operators }),
+    };
   };
   return copies
     .toSorted((one, other) => one.at - other.at)

@@ -54,7 +54,7 @@ export class BackupAccount {
         return [VolumeId, { VolumeId, AvailabilityZone: zone, Attachments, Tags }];
       }),
     );
-    const { session } = recordedSession({ ...this.#ec2(), ...this.#ssm() });
+    const { session } = recordedSession({ ...this.answerEc2(), ...this.#ssm() });
     const base = session.release.service;
     const observer = { look: () => Promise.resolve(this.#seen()) };
     const service = {
@@ -92,7 +92,7 @@ export class BackupAccount {
     const { leader } = this;
     const known = { healthy: true, version: '1.8.7', term: 2, leader, voters, appliedIndex: 1 };
     const answer = { kind: 'answered', ...known, sentinel: 'unread', digest: 'same' } as const;
-    const members = voters.map((node): MemberSeen => ({ node, at: Date.now(), answer }));
+    const members = voters.map((node): MemberSeen => this.observeMember({ node, at: Date.now(), answer }));
     return { members, guard: { kind: 'not-needed' }, unsafe: [] };
   }
 
@@ -102,34 +102,55 @@ export class BackupAccount {
       const step =
         /#(verify|load)|systemctl (stop) \S+ moult-await|systemctl (start) --no-block "\$service/.exec(text);
       const isOk = step === null || this.#step(`${step.slice(1).join('')} ${instance}`);
-      const status = {
-        imageTest: 'passed',
-        service: 'running',
-        volume: { kind: 'unmounted' },
-        addresses: [],
-      };
-      const stdout = JSON.stringify(text.includes('imageTest') ? status : { kind: 'done' });
+      const stdout = JSON.stringify(isOk ? this.runScript(instance, text, step?.slice(1).join('')) : {});
       return { ended: { kind: 'exited', code: isOk ? 0 : 1 }, stdout, stderr: '' };
     };
     const open = (instance: string): Promise<object> =>
-      Promise.resolve({
-        target: { name: instance },
-        exec: (command: string, { input }: { readonly input?: unknown }) =>
-          Promise.resolve(exec(instance, command, input)),
-      });
+      !this.isReachable(instance)
+        ? Promise.reject(new Error('no response'))
+        : Promise.resolve({
+            target: { name: instance },
+            exec: (command: string, { input }: { readonly input?: unknown }) =>
+              Promise.resolve(exec(instance, command, input)),
+          });
     return { open, keepOnly: () => undefined, drop: () => undefined } as unknown as SshPool;
   }
 
-  #ec2(): AwsAnswers {
+  protected listInstances(): typeof instances {
+    return instances.slice(0, this.running);
+  }
+
+  protected isReachable(_instance: string): boolean {
+    return true;
+  }
+
+  protected observeMember(seen: MemberSeen): MemberSeen {
+    return seen;
+  }
+
+  /** Returns the JSON output of a script that succeeds. */
+  protected runScript(_instance: string, text: string, _step: string | undefined): object {
+    const status = { imageTest: 'passed', service: 'running', volume: { kind: 'unmounted' }, addresses: [] };
+    return text.includes('imageTest') ? status : { kind: 'done' };
+  }
+
+  protected answerEc2(): AwsAnswers {
     const attach = ({ VolumeId, InstanceId }: { VolumeId: string; InstanceId?: string }): object =>
       Object.assign(this.volumes.get(VolumeId) ?? {}, {
         Attachments: InstanceId === undefined ? [] : [{ InstanceId, State: 'attached' }],
       });
     let count = 0;
     return {
-      DescribeInstancesCommand: ({ InstanceIds }: Filtered) => {
-        const Instances = instances
-          .slice(0, this.running)
+      DescribeInstancesCommand: ({ InstanceIds, Filters = [] }: Filtered) => {
+        const matches = (name: string, value = ''): boolean =>
+          Filters.every(({ Name, Values }) => Name !== name || Values.includes(value));
+        const Instances = this.listInstances()
+          .filter(
+            ({ State, Tags }) =>
+              matches('instance-state-name', State.Name) &&
+              matches('tag:moult:node', Tags[0]?.Value) &&
+              matches('tag:moult:token'),
+          )
           .map((one) => ({ ...one, Tags: [...one.Tags, ...clusterTags()] }))
           .filter(({ InstanceId }) => InstanceIds?.includes(InstanceId) ?? true);
         return { Reservations: [{ Instances }] };

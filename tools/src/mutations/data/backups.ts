@@ -85,15 +85,9 @@ export const backupInvariants: readonly DataInvariant[] = [
     id: 'whole-restore',
     rules: [
       without(
-        'every node takes part',
-        'restore-stages.ts',
-        ['out === undefined', 'true'],
-        'a node has no instance',
-      ),
-      without(
         'every node verifies first',
-        'restore-stages.ts',
-        ['support.verify(path)', 'path'],
+        'restore-data.ts',
+        ['source.verify(path)', 'path'],
         'a node cannot use it',
       ),
       without(
@@ -110,7 +104,7 @@ export const backupInvariants: readonly DataInvariant[] = [
       ),
       without(
         'a failed load halts',
-        'restore-stages.ts',
+        'restore-data.ts',
         ["end.status === 'rejected'", 'false'],
         'a failed load',
       ),
@@ -129,7 +123,12 @@ export const backupInvariants: readonly DataInvariant[] = [
       },
     ],
     callSites: [
-      without('the old data is snapshotted', 'restore.ts', ["'prepare', 'stop', ", "'prepare', "], ordered),
+      without(
+        'the old data is snapshotted',
+        'restore-run.ts',
+        ["'prepare', 'stop', ", "'prepare', "],
+        ordered,
+      ),
       without(
         'a restore is confirmed',
         'restore.ts',

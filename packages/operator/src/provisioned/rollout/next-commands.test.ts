@@ -39,17 +39,19 @@ async function nextOfRefusal(scenario: Scenario, planned: Planned, intent: strin
 /** Runs a printed command, and expects it to succeed. */
 async function type(scenario: Scenario, line: string): Promise<void> {
   const words = line.split(' ');
-  if (line.startsWith('aws ec2 stop-instances')) {
-    for (const instance of words.slice(words.indexOf('--instance-ids') + 1))
-      scenario.world.cloud.stop({ kind: 'stop-instance', instance });
-    return;
-  }
   expect(words[2], line).toBe('replace');
   const nodes = words.slice(3);
   recreateVolumes(scenario, nodes);
   const planned = await scenario.plan('heal', scenario.release('1'), { nodes, rebuild: false });
   if (planned.kind !== 'planned') throw new Error(`${line}: ${JSON.stringify(planned)}`);
   expect(await scenario.runToEnd(planned.plan), line).toMatchObject({ kind: 'finished', outcome: 'done' });
+}
+
+/** Acts as the operator who is asked to decide whether instances hang, and finds that they do. */
+function stopHungInstances({ world }: Scenario, statement: string): void {
+  const instances = /^Decide whether (.+) in r hang/.exec(statement)?.[1];
+  expect(instances, statement).toBeDefined();
+  for (const instance of instances?.split(', ') ?? []) world.cloud.stop({ kind: 'stop-instance', instance });
 }
 
 async function follow(faults: readonly Breakage[], seed: number): Promise<void> {
@@ -73,7 +75,8 @@ async function follow(faults: readonly Breakage[], seed: number): Promise<void> 
       expect([next, problems.at(-1)]).toEqual([typed.other('backup', 'list'), `  ${typed.other('restore')}`]);
       return;
     }
-    await type(scenario, next ?? '');
+    if (next === undefined) stopHungInstances(scenario, problems.at(-1) ?? '');
+    else await type(scenario, next);
   }
   throw new Error('the printed commands go round in circles');
 }
@@ -98,7 +101,7 @@ const recreate = ['destroy', 'restore'];
 
 test.each([
   ['in place', withLoader('offline'), 'directory-emptied', ['restore']],
-  ['after destroy if a volume is gone', withLoader('offline'), 'volume-deleted', recreate],
+  ['in place if a volume is gone', withLoader('offline'), 'volume-deleted', ['restore']],
   ['after destroy if the loader needs healthy members', withLoader('online'), 'directory-emptied', recreate],
   ['by hand if the service has no backups', { service: {} }, 'directory-emptied', []],
 ] as const)('the lost data of a quorum is restored %s', async (_, release, how, commands) => {

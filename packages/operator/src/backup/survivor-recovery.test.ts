@@ -1,0 +1,251 @@
+import { S3RestoreJournal } from '@moult/aws';
+import { CommandFailed } from '@moult/service';
+import { expect, test } from 'vitest';
+import { onAbort } from '../program/interrupts.js';
+import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
+import { type ClusterSession, recordsLocation } from '../provisioned/session/cluster-session.js';
+import { refuseDuringRestore, unfinishedRestore } from '../provisioned/session/unfinished-restore.js';
+import { clusterStatus } from '../rollout/status.js';
+import { FailingAccount } from '../testing/failing-account.js';
+import { backup } from './backup.js';
+import { abandonRestore, restore } from './restore.js';
+
+const nodes = ['consul-1', 'consul-2', 'consul-3'];
+const confirm = () => Promise.resolve(true);
+const newest = { id: undefined, from: undefined, confirm };
+const recover = ({ session }: { session: ClusterSession }, id?: string) =>
+  restore(session, { ...newest, id, fromSurvivor: true });
+const positions = ({ contents }: FailingAccount) => nodes.map((node) => contents.get(node)?.position);
+const takeBackup = ({ session }: FailingAccount) =>
+  backup(session, { operands: [], keepDays: undefined, confirm, answer: () => undefined });
+
+/** A cluster with a backup at position 5, whose members are now at these positions, or have lost their data. */
+async function createAccount(...now: (number | null)[]) {
+  const account = new FailingAccount();
+  account.contents.set('consul-2', { history: 'original', position: 5 });
+  await takeBackup(account);
+  for (const [at, node] of nodes.entries()) {
+    const position = now[at] ?? null;
+    if (position === null) account.loseData(node);
+    else account.contents.set(node, { history: 'original', position });
+  }
+  account.steps.length = 0;
+  return account;
+}
+
+function record({ session }: FailingAccount, entry: object) {
+  const usual = {
+    restore: 'restore-1',
+    backup: { environment: 'prod', id: 'survivor' },
+    stage: 'prepare',
+    by: 'ada',
+    at: '',
+  } as const;
+  return new S3RestoreJournal(session.clients.s3, recordsLocation(session)).record({ ...usual, ...entry });
+}
+
+/** A recovery that has begun with the survivors consul-1 and consul-3, as one of five nodes can. */
+async function beginWithTwo(first: number, third: number) {
+  const account = await createAccount(first, null, third);
+  await record(account, { recovery: { survivors: ['consul-1', 'consul-3'] } });
+  return account;
+}
+
+async function readNext({ session }: FailingAccount) {
+  const said: string[] = [];
+  await clusterStatus(
+    await readProvisioned({ ...session, say: (line) => void said.push(line) }),
+    () => undefined,
+  );
+  return said.find((line) => line.startsWith('next: '))?.replace('next: npx infra-v1 ', '');
+}
+
+test('status offers the survivor first, and its own data is replaced last', async () => {
+  const account = await createAccount(9, null, null);
+  expect(await readNext(account)).toBe('restore --from-survivor');
+  expect(await recover(account)).toBe(0);
+  expect(positions(account)).toEqual([9, 9, 9]);
+  expect(account.steps.findLast((step) => step.startsWith('load'))).toBe('load i-1');
+  expect(await readNext(account)).toBeUndefined();
+});
+
+test.each([
+  [9, 10],
+  [10, 9],
+])('the more advanced survivor wins, and survivors run one at a time: %i and %i', async (first, third) => {
+  const account = await beginWithTwo(first, third);
+  await recover(account);
+  expect(positions(account)).toEqual([10, 10, 10]);
+  expect(account.steps.slice(6, 10)).toEqual(['start i-1', 'stop i-1', 'start i-3', 'stop i-3']);
+});
+
+test('no volume is changed before every snapshot is complete', async () => {
+  const account = await createAccount(9, null, null);
+  account.snapshotState = 'error';
+  await expect(recover(account)).rejects.toThrow('"error"');
+  expect(account.steps).toEqual(['stop i-1', 'stop i-2', 'stop i-3', 'snapshot', 'snapshot', 'snapshot']);
+});
+
+test('an unreadable survivor is named, and only the operator can pass it over', async () => {
+  const account = await beginWithTwo(9, 10);
+  account.unreadable.add('consul-3');
+  await expect(recover(account)).rejects.toThrow(/consul-3 could not be read[^]*--from-survivor consul-1/);
+  expect(positions(account)).toEqual([9, undefined, 10]);
+  account.unreadable.clear();
+  await recover(account, 'CONSUL-1');
+  expect(positions(account)).toEqual([9, 9, 9]);
+});
+
+test('a backup that is ahead of the survivor is proposed instead', async () => {
+  const account = await createAccount(4, null, null);
+  await expect(recover(account)).rejects.toThrow(/Backup \S+ loses fewer writes/);
+  await abandonRestore(account.session);
+  await restore(account.session, newest);
+  expect(positions(account)).toEqual([5, 5, 5]);
+});
+
+test('a backup from before the last restore is not compared', async () => {
+  const account = await createAccount(4, null, null);
+  for (const stage of ['start', 'done']) await record(account, { stage, at: '2100-01-01T00:00:00Z' });
+  await recover(account);
+  expect(positions(account)).toEqual([4, 4, 4]);
+});
+
+test('an unreachable survivor is named before the confirmation, and read on a new instance', async () => {
+  const account = await createAccount(9, null, null);
+  account.findMachine('consul-1').isReachable = false;
+  const said: string[] = [];
+  const session = { ...account.session, say: (line: string) => void said.push(line) };
+  expect(
+    await restore(session, { ...newest, fromSurvivor: true, confirm: () => Promise.resolve(false) }),
+  ).toBe(1);
+  expect(said.join('\n')).toContain('i-1 of consul-1 is unreachable');
+  expect([account.steps, account.machines.length]).toEqual([[], 3]);
+  await recover(account);
+  expect([positions(account), account.findMachine('i-1').state]).toEqual([[9, 9, 9], 'terminated']);
+});
+
+test.each<[string, (account: FailingAccount) => unknown, string | undefined, string]>([
+  ['the cluster has a quorum', () => undefined, 'consul-1', 'recovery-refused'],
+  [
+    'a repair would lose nothing',
+    (account) => account.shutDown('consul-2', 'terminated'),
+    undefined,
+    'recovery-refused',
+  ],
+  [
+    'no instance is reachable',
+    ({ machines }) => machines.map((one) => (one.isReachable = false)),
+    'consul-1',
+    'member-unhealthy',
+  ],
+  [
+    'a restore is unfinished',
+    (account) => record(account, { stage: 'load' }),
+    undefined,
+    'restore-unfinished',
+  ],
+])('a recovery is refused if %s', async (_, arrange, node, reason) => {
+  const account = await createAccount(9, 9, null);
+  await arrange(account);
+  await expect(recover(account, node)).rejects.toMatchObject({ reasons: [reason], exitCode: 4 });
+  expect(account.steps).toEqual([]);
+});
+
+test('the source cannot change once loading has begun', async () => {
+  const account = await beginWithTwo(9, 10);
+  account.onStep = (step) => step !== 'load i-2';
+  await expect(recover(account)).rejects.toMatchObject({ exitCode: 3, next: undefined });
+  expect(account.contents.get('consul-3')?.history).toBe('original');
+  await expect(recover(account, 'consul-1')).rejects.toMatchObject({ exitCode: 4 });
+});
+
+test('a restore does not replace an instance that is merely unreachable', async () => {
+  const account = await createAccount(9, 9, 9);
+  account.findMachine('consul-3').isReachable = false;
+  await expect(restore(account.session, newest)).rejects.toMatchObject({
+    reasons: ['member-unhealthy'],
+    next: undefined,
+  });
+  expect([account.steps, account.machines.length]).toEqual([[], 3]);
+});
+
+test('a restore that was abandoned while loading blocks repairs, backups and recoveries until another has loaded', async () => {
+  const account = await createAccount(9, 9, 9);
+  const { session } = account;
+  account.onStep = (step) => step !== 'load i-3';
+  const refusal = { reasons: ['restore-unfinished'] };
+  await expect(restore(session, newest)).rejects.toMatchObject(refusal);
+  await abandonRestore(session);
+  account.onStep = (step) => !step.startsWith('verify');
+  await expect(restore(session, newest)).rejects.toMatchObject({ reasons: ['backup-incompatible'] });
+  await expect(refuseDuringRestore(session, 'replace')).rejects.toMatchObject(refusal);
+  await expect(takeBackup(account)).rejects.toMatchObject(refusal);
+  await expect(recover(account)).rejects.toMatchObject(refusal);
+  expect(await readNext(account)).toBe('backup list');
+  account.onStep = () => true;
+  await restore(session, newest);
+  await refuseDuringRestore(session, 'replace');
+});
+
+test('a new instance does not start its member on the old data', async () => {
+  const account = await createAccount(9, 9, 9);
+  account.shutDown('consul-3', 'terminated');
+  account.onStep = (step) => !step.startsWith('verify');
+  await expect(restore(account.session, newest)).rejects.toMatchObject({ reasons: ['backup-incompatible'] });
+  expect(account.findMachine('consul-3')).toMatchObject({ id: 'i-4', isServing: false });
+});
+
+test('if a volume is deleted after the members have started, the restore returns to their stop', async () => {
+  const account = await createAccount(9, 9, 9);
+  await record(account, { stage: 'finish', recovery: { survivors: nodes } });
+  account.volumes.delete('vol-0c');
+  await expect(recover(account)).rejects.toThrow('Terraform is not started here');
+  expect(await unfinishedRestore(account.session)).toMatchObject({ stage: 'stop' });
+});
+
+const faults: Record<string, (account: FailingAccount, interrupt: () => void) => void> = {
+  'an interrupt': (_, interrupt) => interrupt(),
+  'a terminated instance': (account) => account.shutDown('consul-1', 'terminated'),
+  'a stopped instance and an interrupt': (account, interrupt) => {
+    account.shutDown('consul-3', 'stopped');
+    interrupt();
+  },
+  'a reboot of every instance': (account) => {
+    for (const node of nodes) account.reboot(node);
+  },
+};
+
+/** Runs a command with a fault at one step, and then only what `next:` says. Returns false if the command has no such step. */
+async function followAdvice(command: string, fault: string, point: number): Promise<boolean> {
+  const account = await (command === 'restore' ? createAccount(9, 9, 9) : createAccount(9, null, null));
+  let next: string | undefined = command;
+  for (let count = 0; next !== undefined; count += 1) {
+    const where = `step ${String(point)}: ${account.steps.join(', ')}`;
+    expect(count, where).toBeLessThan(2);
+    expect(next, where).toMatch(/^restore/);
+    const stopping = new AbortController();
+    account.onStep = () => account.steps.length !== point || faults[fault]?.(account, () => stopping.abort());
+    const session = { ...account.session, interrupts: onAbort(stopping.signal) };
+    await restore(session, { ...newest, fromSurvivor: next.endsWith('survivor') }).catch((error: unknown) => {
+      if (!stopping.signal.aborted || error instanceof CommandFailed) throw error;
+    });
+    next = await readNext(account);
+  }
+  const running = account.machines.filter(({ state }) => state !== 'terminated');
+  expect(account.hadTwoClusters).toBe(false);
+  expect(running.map(({ isServing, startsAtBoot }) => isServing && startsAtBoot)).toEqual([true, true, true]);
+  expect(positions(account), `step ${String(point)}`).toEqual(command === 'restore' ? [5, 5, 5] : [9, 9, 9]);
+  return account.steps.length >= point;
+}
+
+test.each(
+  ['restore', 'restore --from-survivor'].flatMap((command) =>
+    Object.keys(faults).map((fault) => [command, fault]),
+  ),
+)('the advice finishes %s after %s at any step, and never leaves two clusters', async (command, fault) => {
+  // The first three steps of a restore only verify the backup, and an interrupt there cancels it.
+  let point = command === 'restore' && fault.includes('interrupt') ? 4 : 1;
+  while (await followAdvice(command, fault, point)) point += 1;
+  expect(point).toBeGreaterThan(18);
+});

@@ -46,7 +46,7 @@ export async function replaceExpired(session: ClusterSession): Promise<ExitCode 
     const leased = { ...held, session: { ...held.session, sshPools } };
     if ((await findStep(leased.session)) === 'reissue') await reissue(leased.session, stack, support);
     await updateOutputs(leased.session, stack);
-    return restartMembers(leased, stack, support);
+    return await restartMembers(leased, stack, support);
   });
   say(
     release.service.access === undefined

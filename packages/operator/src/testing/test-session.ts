@@ -2,12 +2,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EC2Client } from '@aws-sdk/client-ec2';
-import { newClients } from '@moult/aws';
 import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack';
 import { onTestFinished } from 'vitest';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { commandHints } from '../render/command-hints.js';
 import { consulLoopback } from '@moult/consul-probe/service';
+import { awsClients } from './aws-clients.js';
 import { MemoryObjects } from './memory-objects.js';
 
 /** The description of a three-node cluster that Terraform has created. */
@@ -120,7 +120,7 @@ export function testSession(ec2: EC2Client): {
       },
     },
     cloud: { kind: 'local', client: {}, env: {}, backend: [] },
-    clients: { ...newClients({ region: 'us-east-1' }), ec2, ec2Reads: ec2, s3: store.client() },
+    clients: { ...awsClients({ GetParametersByPathCommand: {} }), ec2, ec2Reads: ec2, s3: store.client() },
     stateBucket: 'moult-state',
     lifetime: { kind: 'lasting' },
     login: () => Promise.resolve({ kind: 'agent', socket: '/nowhere' }),

@@ -33,6 +33,8 @@ export interface GuestStatus {
         readonly data?: 'of-another-user';
         /** Present if the service is not running and its data directory has no file. */
         readonly empty?: true;
+        /** Present if reading the volume fails. Its identity and content are then unknown. */
+        readonly unreadable?: true;
       };
   /** The addresses that are both in the instance metadata (`local-ipv4s`) and configured on its interface. */
   readonly addresses: readonly string[];
@@ -64,6 +66,7 @@ export const guestStatusSchema: z.ZodType<GuestStatus> = z.object({
       cluster: z.string(),
       node: z.string(),
       data: z.literal('of-another-user').exactOptional(),
+      unreadable: z.literal(true).exactOptional(),
       empty: z.literal(true).exactOptional(),
     }),
   ]),

@@ -8,7 +8,7 @@ import type { Active, BoundStep } from './active.js';
 import type { Decided, Decision, Watch } from './decision.js';
 import { isOverdue } from './deadline.js';
 import { replacementLives } from './gates/replacement.js';
-import { haltFor } from './halt-for.js';
+import { haltFor, haltForTerminated } from './halt-for.js';
 import { keyOf, nodeSite, ownerOf, type Situation } from './site.js';
 import { advanceStreak, isSteady } from './streak.js';
 
@@ -108,6 +108,8 @@ function stay(
       kind: 'halt',
       halt: haltFor(situation, { subject, step: step.name, because: never.says, evidence: open }),
     };
+  const halt = haltForTerminated(situation, { subject, step: step.name, evidence: open });
+  if (halt !== null) return { kind: 'halt', halt };
   if (!isOverdue(situation, step.name, state))
     return { kind: 'wait', waits: [{ subject, step: step.name, for: open }] };
   const late = step.late();

@@ -5,6 +5,7 @@ import type { Verdict } from '../journal/verdict.js';
 import type { StepName, Subject } from '../model/step-name.js';
 import { halfConverted } from './data-site.js';
 import { nodesOut, type Situation } from './site.js';
+import { findTerminatedPeers } from './terminated-peers.js';
 import { whatIsSafe } from './what-is-safe.js';
 
 /** The step at which a run halts, and the cause. */
@@ -18,6 +19,19 @@ interface Stuck {
 /** Builds a halt for the operator, with the evidence, the current state of the data, and the commands to run next. */
 export function haltFor(situation: Situation, stuck: Stuck): Halt {
   return { ...stuck, safe: whatIsSafe(situation, stuck.subject), next: nextCommands(situation, stuck) };
+}
+
+/** The halt of a step that waits for another node whose instance is terminated, which resuming cannot cure. Null if it waits for none. */
+export function haltForTerminated(situation: Situation, stuck: Omit<Stuck, 'because'>): Halt | null {
+  for (const verdict of stuck.evidence) {
+    const nodes = findTerminatedPeers(situation, stuck.subject, verdict).join(', ');
+    if (nodes === '') continue;
+    const because = `the instance of ${nodes} was terminated`;
+    const evidence = [{ kind: 'no', on: verdict.on, says: because, evidence: verdict.evidence }] as const;
+    const when = `to end the run here, so that ${nodes} can get a new instance${guardAfterAbort(situation, stuck.step)}`;
+    return { ...haltFor(situation, { ...stuck, because, evidence }), next: [{ command: 'abort', when }] };
+  }
+  return null;
 }
 
 /** The steps that test the image. If the first node halts in one of them, the image is probably bad. */

@@ -127,16 +127,17 @@ const shownAhead = 2;
 /**
  * The nodes whose instances and volumes an observation must cover: those in progress and those that may start next. This keeps the cost of
  * an observation independent of the cluster size. Undefined means all nodes: either a step may concern any of them, or none is left (an
- * observer may treat an empty list as no filter).
+ * observer may treat an empty list as no filter). Members that did not answer in `last` are covered too, to notice a terminated instance.
  */
-export function nodesToShow(progress: Progress): readonly string[] | undefined {
+export function nodesToShow(progress: Progress, last?: Observation): readonly string[] | undefined {
   const { plan, subjects } = progress;
   if (plan === null || plan.forms === 'yes' || plan.conversion !== undefined) return undefined;
   const nodes = plan.moves.map(({ node }) => node);
   const inHand = nodesInHand(progress);
   const waiting = nodes.filter((node) => subjects[node] === undefined);
   const shown = [...nodes.filter((node) => inHand.has(node)), ...waiting.slice(0, shownAhead)];
-  return shown.length === 0 ? undefined : shown;
+  const silent = last?.service.members.filter(({ answer }) => answer.kind === 'silent') ?? [];
+  return shown.length === 0 ? undefined : [...new Set([...shown, ...silent.map(({ node }) => node)])];
 }
 
 /** The id of the instance that was launched for a node, or null. */

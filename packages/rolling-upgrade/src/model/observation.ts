@@ -103,6 +103,8 @@ export interface GuestSeen {
               readonly data?: 'of-another-user';
               /** Present if the service is not running and its data directory has no file. */
               readonly empty?: true;
+              /** Present if reading the volume fails. Its identity and content are then unknown. */
+              readonly unreadable?: true;
             };
         /** The IP addresses in the instance's metadata. A moved address counts as arrived once it is listed here. */
         readonly addresses: readonly string[];

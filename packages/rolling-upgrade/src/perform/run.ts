@@ -102,6 +102,7 @@ class Run {
 
   async *#loop(): AsyncGenerator<RunEvent, RunEnd> {
     let blind = 0;
+    let observation: Observation | undefined;
     for (;;) {
       if (this.#request.stop.wish() === 'now') return { kind: 'interrupted', at: 'now' };
       let end: RunEnd | 'again';
@@ -109,9 +110,9 @@ class Run {
         const overtaken = await this.#checkOwnership();
         if (overtaken !== null) return overtaken;
         const { progress } = this.#recorder;
-        const observation = await gather(this.#ports, this.#plan(), nodesInHand(progress), {
+        observation = await gather(this.#ports, this.#plan(), nodesInHand(progress), {
           ...rootsInProgress(progress),
-          nodes: nodesToShow(progress),
+          nodes: nodesToShow(progress, observation),
         });
         this.#observingMs = this.#ports.clock.now() - observation.at;
         yield { kind: 'looked', at: observation.at, service: observation.service };

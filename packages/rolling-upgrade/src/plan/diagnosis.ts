@@ -1,3 +1,4 @@
+import { byInstance, byNode } from '../model/index-of.js';
 import type { Observation } from '../model/observation.js';
 import { quorumOf } from '../model/quorum.js';
 import type { Release } from '../model/release.js';
@@ -8,7 +9,7 @@ import { type NodeState, nodeStates } from './situation.js';
 export type NextRepair =
   /** Give these nodes a new instance; rebuild those that have lost their data. */
   | { readonly kind: 'replace'; readonly nodes: readonly string[] }
-  /** Too many instances are unreachable. Their members may still serve clients, so only a person may stop them. */
+  /** The members on these instances do not answer. They may still serve clients, so only a person may stop them. */
   | { readonly kind: 'stop'; readonly instances: readonly string[] }
   /** Too few members have their data to form a quorum. */
   | { readonly kind: 'restore' };
@@ -29,31 +30,67 @@ export interface Diagnosis {
 export function diagnose(release: Pick<Release, 'nodes' | 'settings'>, observation: Observation): Diagnosis {
   const states = nodeStates(release, observation);
   const out = states.filter(({ health }) => health !== 'healthy');
+  const unreadable = out.filter((state) => isUnreadable(state, observation));
+  const unknown = out.filter((state) => !unreadable.includes(state) && mayBeServing(state, observation));
   // An unfinished creation needs no repair: running `create` again completes it.
-  const next = isFounding(release.nodes, observation) ? null : nextRepair(states, out);
-  const verdict = next === null || next.kind === 'replace' ? [] : [obstacles[next.kind]];
-  const lost = namesOf(out.filter((state) => state.lost !== null));
-  return { out: namesOf(out), lost, problems: [...out.flatMap(problemOf), ...verdict], next };
+  const next = isFounding(release.nodes, observation) ? null : nextRepair(states, out, unknown);
+  const isCutOff = unknown.length > 0 && states.every(({ spec }) => isSilent(spec.name, observation));
+  const problems = [
+    ...(isCutOff ? [cutOff] : []),
+    ...unreadable.map(({ spec }) => `The data volume of ${spec.name} is unreadable. Its data may be intact.`),
+    ...out.flatMap(problemOf),
+    ...(next === null || next.kind === 'replace' ? [] : [obstacles[next.kind]]),
+  ];
+  return { out: namesOf(out), lost: namesOf(out.filter((state) => state.lost !== null)), problems, next };
 }
 
+const cutOff =
+  'No member answers, so the cause is probably on this machine: check its load, its network and its SSH access.';
+
 const obstacles = {
-  stop: 'Too many instances are unreachable to replace them safely, because their members may still serve clients. Check your SSH access first. If they hang, stop them.',
+  stop: 'A member that does not answer this machine may still serve clients. Once its instance is stopped, it counts as down and can be replaced.',
   restore: 'Too few members have their data to form a quorum, so none can be rebuilt from the others.',
 } as const;
 
-function nextRepair(states: readonly NodeState[], out: readonly NodeState[]): NextRepair | null {
+/** Safety rule: a timeout or a failed connection alone does not show that a member has failed. */
+function mayBeServing({ spec, instance, isDown, lost }: NodeState, observation: Observation): boolean {
+  return instance !== null && !isDown && lost === null && isSilent(spec.name, observation);
+}
+
+function isSilent(node: string, { service }: Observation): boolean {
+  const answer = byNode(service.members).get(node)?.answer;
+  return answer?.kind !== 'answered' && answer?.heard === undefined;
+}
+
+/** After a forced detach, the broken mount is on an instance that no longer has the volume. */
+function isUnreadable({ instance, surplus }: NodeState, { guests }: Observation): boolean {
+  return (instance === null ? surplus : [instance]).some(({ id }) => {
+    const guest = byInstance(guests).get(id)?.answer;
+    return guest?.kind === 'answered' && guest.volume.kind === 'mounted' && guest.volume.unreadable === true;
+  });
+}
+
+function nextRepair(
+  states: readonly NodeState[],
+  out: readonly NodeState[],
+  unknown: readonly NodeState[],
+): NextRepair | null {
   const quorum = quorumOf(states.length);
   const lost = out.filter((state) => state.lost !== null);
   if (states.length - lost.length < quorum) return { kind: 'restore' };
   const unreachable = out.filter((state) => state.lost === null && state.isUnreachable);
-  if (states.length - lost.length - unreachable.length < quorum)
-    return { kind: 'stop', instances: unreachable.flatMap(({ instance }) => instance?.id ?? []) };
+  if (states.length - lost.length - unreachable.length < quorum) return leaveToPerson(unreachable);
   const down = out.filter((state) => state.lost === null && state.isDown && state.history !== 'blank');
   if (down.length > 0) return { kind: 'replace', nodes: namesOf(down) };
   // Without a quorum, running members are unhealthy whatever the state of their instances, so replacing them would not help.
   if (states.length - out.length < quorum) return null;
+  if (unknown.length > 0) return leaveToPerson(unknown);
   const [first] = [...out.filter((state) => state.lost === null), ...lost];
   return first === undefined ? null : { kind: 'replace', nodes: [first.spec.name] };
+}
+
+function leaveToPerson(states: readonly NodeState[]): NextRepair {
+  return { kind: 'stop', instances: states.flatMap(({ instance }) => instance?.id ?? []) };
 }
 
 function problemOf({ spec, lost, instance, isDown, isUnreachable }: NodeState): readonly string[] {

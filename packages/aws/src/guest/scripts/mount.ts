@@ -28,6 +28,13 @@ mounted() {
 mounting=$(state_of moult-data)
 if mountpoint -q "$data"; then
   if belongs; then mounted; fi
+  # A mount keeps returning I/O errors after its volume is attached again, so it is replaced.
+  if read_fails cat "$data/identity"; then
+    is_stopped "$service" || answer refused "$data is unreadable while $service runs: $said"
+    timeout 5 systemctl stop moult-data.service 2>/dev/null || :
+    ! mountpoint -q "$data" || timeout 5 umount "$data" 2>/dev/null || :
+    answer again "$data is unreadable, and has to be mounted again: $said"
+  fi
   whose=$(sed -n 's/^node=//p' "$data/identity" 2>/dev/null | head -n 1)
   [ "$mounting" = activating ] || answer refused "what is mounted at $data belongs to \${whose:-an unknown owner}"
 fi

@@ -1,9 +1,19 @@
 import { dataPath } from '../protocol.js';
 
+/**
+ * A shell function that runs a reading command, and keeps its output in `said`. It succeeds if the command fails for any reason other than a
+ * missing file. Safety rule: an I/O error does not show that data is absent.
+ */
+export const readFails: string = `read_fails() {
+  ! said=$(LC_ALL=C "$@" 2>&1) || return 1
+  case $said in *'No such file or directory') said=; return 1 ;; esac
+}
+`.trimStart();
+
 /** Shell functions shared by all mutating scripts: JSON output, and queries about systemd units. */
 export const preamble: string = `set -u
 data=${dataPath}
-answer() { # kind, because
+${readFails}answer() { # kind, because
   jq -cn --arg kind "$1" --arg because "\${2:-}" '{kind: $kind} + (if $because == "" then {} else {because: $because} end)'
   exit 0
 }

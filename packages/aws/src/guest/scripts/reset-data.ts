@@ -34,7 +34,8 @@ export const readFilesScript: string = `${preamble}
 mountpoint -q "$data" || answer again "nothing is mounted at $data"
 words=
 for name in "$@"; do
-  [ ! -f "$data/$name" ] || words="$words,write,$name,$(base64 -w 0 "$data/$name")"
+  if read_fails base64 -w 0 "$data/$name"; then answer again "$data/$name is unreadable"; fi
+  [ ! -f "$data/$name" ] || words="$words,write,$name,$said"
 done
 answer done "\${words#,}"
 `.trimStart();

@@ -115,6 +115,25 @@ test('a data directory without a file is reported, unless the service runs', () 
   expect(status('', undefined, well.replace('inactive', 'active')).volume).not.toHaveProperty('empty');
 });
 
+test('a missing data directory is empty', () => {
+  writeFileSync(join(folder, 'data/identity'), 'node=kv-1\n');
+  rmSync(join(folder, 'data/demo'), { recursive: true });
+  expect(status('').volume).toMatchObject({ empty: true });
+});
+
+test.each([
+  ['find', 'node=kv-1\n'],
+  ['cat', ''],
+])('a volume that returns I/O errors is unreadable, not empty: %s', (program, identity) => {
+  writeFileSync(join(folder, 'data/identity'), identity);
+  rmSync(join(folder, 'data/demo/raft.db'));
+  const failing = `case $1 in */data/*) echo 'Input/output error' >&2; exit 1 ;; esac; exec /bin/cat "$@"`;
+  writeFileSync(join(folder, program), `#!/bin/sh\n${failing}\n`, { mode: 0o755 });
+  const { volume } = status('');
+  expect(volume).toMatchObject({ unreadable: true });
+  expect(volume).not.toHaveProperty('empty');
+});
+
 const released = join(import.meta.dirname, '../../../../../tools/testdata/released');
 
 test.each(readdirSync(released))('the identity that an image of %s wrote is read', (commit) => {

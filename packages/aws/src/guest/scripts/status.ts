@@ -1,5 +1,5 @@
 import { dataPath } from '../protocol.js';
-import { metadata } from './preamble.js';
+import { metadata, readFails } from './preamble.js';
 
 /**
  * A script that prints a `GuestStatus`. The first query starts the image's self-test, which runs once per boot after the system is up; an
@@ -11,7 +11,7 @@ import { metadata } from './preamble.js';
 export const statusScript: string = `set -u
 service=$1
 data=${dataPath}
-${metadata}
+${metadata}${readFails}
 unit=moult-boot-test
 of=test load= active= sub= changed=0 service_active= service_sub= restarts=0 user= result=
 while IFS='=' read -r key value; do
@@ -73,8 +73,14 @@ if mountpoint -q "$data"; then
   if [ -n "$user" ] && [ -n "$(find "$data/$service" ! -user "$user" -print -quit 2>/dev/null)" ]; then
     data_of=',"data":"of-another-user"'
   fi
-  if [ "$service_active" != active ] && [ -z "$(find "$data/$service" -type f -print -quit 2>/dev/null)" ]; then
-    data_of=$data_of',"empty":true'
+  if [ -z "$node" ] && read_fails cat "$data/identity"; then
+    data_of=',"unreadable":true'
+  elif [ "$service_active" != active ]; then
+    if read_fails find "$data/$service" -type f -print -quit; then
+      data_of=',"unreadable":true'
+    elif [ -z "$said" ]; then
+      data_of=$data_of',"empty":true'
+    fi
   fi
 fi
 told=

@@ -12,7 +12,8 @@ timeout 10 systemctl stop \${2:-} moult-await.service "$service.service" 2>/dev/
 is_stopped "$service" || answer again "$service is still $(state_of "$service")"
 mountpoint -q "$data" || answer done
 # The snapshot starts right after the answer. Unmounting does not flush a file system that another mount namespace still holds.
-timeout 2 sync -f "$data" || answer again "$data is not flushed yet"
+# Wait only for a slow flush (124). One that fails has met an I/O error and never succeeds, so the volume is released as after a crash.
+timeout 2 sync -f "$data" 2>/dev/null || [ $? != 124 ] || answer again "$data is not flushed yet"
 timeout 2 systemctl stop moult-data.service 2>/dev/null || :
 # systemd treats a unit whose unmount failed as stopped and does not retry, so unmount directly.
 if mountpoint -q "$data" && is_stopped moult-data; then umount "$data" 2>/dev/null || :; fi

@@ -13,6 +13,7 @@ import type { ObservedCluster } from '../engine/open-cluster.js';
 import { accessContext, allowedOperatorSecrets } from '../stack/cluster-secrets.js';
 import { nodesOf } from '../engine/release-of.js';
 import { adviseExpiry } from './expired-certificates.js';
+import { readImageCautions } from './image-cautions.js';
 import { observeCluster } from './observe-cluster.js';
 import { repairAdvice } from './repair-advice.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';
@@ -121,10 +122,11 @@ export async function describeCluster(
     network,
   });
   session.onSeen?.({ kind: 'nodes', seen });
-  const [instances, cautions] = await Promise.all([
+  const [instances, ofSecrets] = await Promise.all([
     clusterInstances(clients.ec2Reads, clusterId(session)),
     readCautions(session),
   ]);
+  const cautions = [...ofSecrets, ...(await readImageCautions(session, instances))];
   const user = requireProvisioning(release).loginUser;
   const route = sshRoute({ ...config, cloud, user, auth: await session.login() });
   const summary = summarise(description, { seen, instances, cautions }, route, config);

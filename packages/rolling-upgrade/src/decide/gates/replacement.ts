@@ -64,6 +64,7 @@ export function identityMatches(here: NodeSite): Verdict {
   const on = 'identity-matches';
   const volume = guestOf(here)?.volume;
   if (volume === undefined || volume.kind === 'unmounted') return notYet(on, 'the volume is not mounted yet');
+  if (volume.unreadable === true) return notYet(on, 'the volume is unreadable');
   const { cluster, node, data } = volume;
   // A new volume is mounted before its identity file is written. If the file never appears, the mount itself fails.
   if (node === '') return notYet(on, 'the volume has no identity file yet');

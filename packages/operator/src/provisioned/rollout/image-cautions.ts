@@ -1,0 +1,27 @@
+import type { ClusterInstance } from '@moult/aws';
+import { listImages } from '@moult/image-builder';
+import { errorMessage } from '@moult/rolling-upgrade';
+import { isDefined } from '../release/desired-deployment.js';
+import type { ClusterSession } from '../session/cluster-session.js';
+
+/** Warns about each image that nodes run and a repair can no longer launch. */
+export async function readImageCautions(
+  { clients, release, typed }: Pick<ClusterSession, 'clients' | 'release' | 'typed'>,
+  instances: readonly Pick<ClusterInstance, 'image' | 'node'>[],
+): Promise<readonly string[]> {
+  // Without --refresh, a definition's build insists on the pinned image.
+  const build = isDefined(release) ? typed.other('build', '--refresh') : typed.build?.(release.image);
+  const remedy = `A failed node can be replaced only with another build of it${build === undefined ? '.' : `: ${build}`}`;
+  const cautions = [...new Set(instances.map(({ image }) => image))].map(async (imageId) => {
+    const nodes = instances.flatMap(({ image, node }) => (image === imageId ? (node ?? []) : []));
+    const subject = `The image ${imageId} of ${nodes.sort().join(', ')}`;
+    try {
+      const [found] = await listImages(clients.ec2Reads, { imageId });
+      if (found === undefined) return [`${subject} no longer exists. ${remedy}`];
+      return found.status === 'revoked' ? [`${subject} is revoked. ${remedy}`] : [];
+    } catch (error) {
+      return [`${subject} could not be checked: ${errorMessage(error)}`];
+    }
+  });
+  return (await Promise.all(cautions)).flat();
+}

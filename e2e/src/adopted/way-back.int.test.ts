@@ -24,9 +24,7 @@ beforeAll(async () => {
     unsafe: await owner.derive(owner.images.v2, 'mounted-late', unsafe),
   };
   await owner.onNodes('until etcdctl endpoint health; do sleep 1; done');
-  const adopt = ['adopt', 'kv', '--tag', 'Role=etcd', '--reached-at', 'private'];
-  const adopted = await owner.moult([...adopt, '--terraform', 'ignores-ami', '--yes']);
-  expect(adopted.code, adopted.said).toBe(0);
+  await adopt();
   firstRoots = await roots();
   // Simulates the IAM policy of earlier Moult versions, which does not allow launching a trial instance.
   const operations = ['RunInstances', 'CreateSecurityGroup'];
@@ -36,6 +34,12 @@ beforeAll(async () => {
 afterAll(async () => {
   await owner[Symbol.asyncDispose]();
 });
+
+async function adopt(): Promise<void> {
+  const command = ['adopt', 'kv', '--tag', 'Role=etcd', '--reached-at', 'private'];
+  const adopted = await owner.moult([...command, '--terraform', 'ignores-ami', '--yes']);
+  expect(adopted.code, adopted.said).toBe(0);
+}
 
 async function roots(): Promise<readonly string[]> {
   const InstanceIds = Object.values(await owner.nodes()).map(({ instance }) => instance);
@@ -85,6 +89,14 @@ test('a unit in a restart loop halts the upgrade with its log, and rollback reat
   expect(halted.said).toMatch(/halted at .*missing\.yml/);
   expect(await timeRollback()).toBeLessThan(120);
   await expectOldRoots();
+});
+
+test('after release and adopt, the node that was rolled back is known by its old image and host key', async () => {
+  expect((await owner.moult(['cluster', 'release', 'kv'])).code).toBe(0);
+  await adopt();
+  const { data } = await owner.moult(['cluster', 'plan', 'kv', '--image', images.crashing, '--json']);
+  const move = { was: { image: owner.images.v1 } };
+  expect(JSON.parse(data)).toMatchObject({ roll: { moves: [move, move, move] } });
 });
 
 test('after kill -9 status reports that the runner is gone, and rollback needs no pause', async () => {

@@ -9,6 +9,7 @@ import { GetParameterCommand } from '@aws-sdk/client-ssm';
 import type { Image } from '@moult/rolling-upgrade';
 import type { Clients } from '../calls/clients.js';
 import { describeInstances } from '../ec2/instance.js';
+import { tagKeys, tagOf } from '../ec2/tags.js';
 import {
   featureMismatches,
   type ImageFeatures,
@@ -127,11 +128,12 @@ export async function instancesFit(
 function fitOf(found: Ec2Image & { readonly ImageId: string }): ImageFit {
   const { ImageId: id, Name = id, CreationDate = '', RootDeviceName, BlockDeviceMappings = [] } = found;
   const root = BlockDeviceMappings.find(({ DeviceName }) => DeviceName === RootDeviceName)?.Ebs;
+  const status = tagOf(found.Tags, tagKeys.status) === 'revoked' ? 'revoked' : 'released';
   return {
     kind: 'found',
-    // A user's own image is treated as tested, because testing it is the user's responsibility. If it is broken, the first upgraded node
+    // Unless it was revoked, a user's own image is treated as tested, because testing it is the user's responsibility. If it is broken, the first upgraded node
     // (the canary) reveals that.
-    image: { id, name: Name, version: CreationDate.slice(0, 10) || 'undated', status: 'released' },
+    image: { id, name: Name, version: CreationDate.slice(0, 10) || 'undated', status },
     architecture: found.Architecture ?? 'x86_64',
     virtualization: found.VirtualizationType ?? 'hvm',
     rootGiB: root?.VolumeSize ?? null,

@@ -1,9 +1,7 @@
-import { S3Pins } from '@moult/aws';
 import { describeRefusal, toleranceOf } from '@moult/rolling-upgrade';
 import type { Account } from './cluster/account.js';
 import {
   type AdoptedCluster,
-  adoptedPlace,
   adoptedSchema,
   clusterName,
   listAdopted,
@@ -12,6 +10,7 @@ import {
 } from './cluster/record.js';
 import { saveRoute } from './cluster/saved-route.js';
 import { dropInLines, ofAllNodes } from './image-requirements.js';
+import { inheritRoots, openPins } from './remembered-roots.js';
 import { type Finding, findingLines, obstacleReasons } from './survey/finding.js';
 import type { ClusterSurvey } from './survey/survey-cluster.js';
 import { surveyLines, withMemberNames } from './survey/survey-lines.js';
@@ -272,17 +271,17 @@ function newVolumeLines(
 /** Writes the adoption record. The SSH host keys are pinned first, because the cluster can be upgraded as soon as the record exists. */
 async function write(account: Account, cluster: AdoptedCluster, survey: ClusterSurvey): Promise<void> {
   await pinHostKeys(account, cluster.name, survey);
+  await inheritRoots(account, cluster, survey);
   await writeAdopted(account.clients.s3, account.stateBucket, cluster);
   await saveRoute(account, cluster.name);
 }
 
 /** Stores the verified SSH host keys of an adopted cluster in the state bucket. */
 export async function pinHostKeys(
-  { clients, stateBucket }: Account,
+  account: Account,
   name: string,
   { hostKeys }: Pick<ClusterSurvey, 'hostKeys'>,
 ): Promise<void> {
-  const place = adoptedPlace(stateBucket, name);
-  const pins = new S3Pins(clients.s3, { ...place, prefix: `${place.prefix}pins/` });
+  const pins = openPins(account, name);
   for (const [root, keys] of hostKeys) await pins.pin(root, keys);
 }

@@ -10,11 +10,12 @@ import { neededMs, observeUntilHealthy } from '../rollout/observe-until-healthy.
 import { refuseWithoutOldRoot, type RolloutTarget } from './choose-image.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
-import { findObstacles, refusingChangedUserData } from './find-obstacles.js';
+import { findObstacles, findRevokedImage, refusingChangedUserData } from './find-obstacles.js';
 import { findGroupBlockers } from './group-blockers.js';
 import { pruneAdopted } from './old-snapshots.js';
 import type { SeenAdopted } from './open-adopted.js';
 import { refuseUnsavedFiles } from './refuse-unsaved-files.js';
+import { loadKnownRoots } from './remembered-roots.js';
 import { restoreLines, rollbackCautions } from './rollback-limits.js';
 import { findingLines, obstacleReasons } from './survey/finding.js';
 import { areAllNodesBack, suspendingBeforeStop, withGroupsSuspended } from './suspended-groups.js';
@@ -60,7 +61,8 @@ export function adoptedTarget(
         settings,
       });
       const observation = { ...seen, service, cloud: { ...seen.cloud, credentialsEnd } };
-      return { release, observation, rules, roots: knownRoots(last.progress) };
+      const roots = await loadKnownRoots(account, cluster.name, last.progress);
+      return { release, observation, rules, roots };
     },
     checkPlan: (planned) => {
       if (planned.kind === 'planned' && planned.plan.intent === 'rollback')
@@ -90,6 +92,7 @@ export function adoptedDeployment(session: AdoptedSession): Deployment {
       const ports = opened.ports(run, rulesForRun(opened, plan), plan.settings.memberMs);
       const obstacles = async (of: Pick<AdoptedCluster, 'name' | 'nodes'>) => [
         ...(await findObstacles(account, of)),
+        ...(await findRevokedImage(account, plan.image.id, ports.journal, of)),
         ...(await findGroupBlockers(account, cluster)),
       ];
       const checked = refusingChangedUserData(ports.guests, { intent: plan.intent, obstacles, cluster });

@@ -25,6 +25,8 @@ export async function checkImage(
   image: Image,
   snapshot?: string,
 ): Promise<ExitCode> {
+  if (image.status === 'revoked')
+    throw CommandFailed.of('image-not-releasable', 4, `The image ${image.id} is revoked.`);
   const candidate = { cluster, image };
   return withTrialLease(account, cluster, async (leased) => {
     const owner = snapshot === undefined ? cluster : await startingWithOwnerOf(leased, cluster, snapshot);

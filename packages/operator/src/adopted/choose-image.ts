@@ -63,6 +63,11 @@ export function previousTarget({ plan }: Progress): Required<RolloutTarget> {
       `Before the last upgrade the nodes ran different images: ${images.join(', ')}. Choose one for all nodes with upgrade --image.`,
     );
   }
+  return toRollbackTarget(image, serviceVersion);
+}
+
+/** The target of a rollback. It restores root volumes, so the image itself may have been removed or revoked. */
+export function toRollbackTarget(image: string, serviceVersion: string): Required<RolloutTarget> {
   return { image: { id: image, name: image, version: 'before', status: 'released' }, serviceVersion };
 }
 

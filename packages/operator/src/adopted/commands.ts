@@ -1,12 +1,15 @@
 import { rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { removeObjects } from '@moult/aws';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { currentRun, runUnderWay } from '../rollout/current-run.js';
 import { describeRun } from '../rollout/next-action.js';
 import type { Account } from './cluster/account.js';
-import { type AdoptedCluster, forgetAdopted, listAdopted, readAdopted } from './cluster/record.js';
+import { type AdoptedCluster, listAdopted, readAdopted } from './cluster/record.js';
+import { rootHistoryKey } from './cluster/root-history.js';
 import { runRecordsOf } from './managed-adopted.js';
 import { leaveSnapshots } from './old-snapshots.js';
+import { rememberRoots } from './remembered-roots.js';
 import { removeSentinels } from './sentinels.js';
 import { resumeGroups } from './suspended-groups.js';
 
@@ -25,7 +28,7 @@ export async function adoptedCluster(account: Account, name: string): Promise<Ad
 }
 
 /**
- * Deletes a cluster's adoption record. Its instances, volumes and tags are not changed.
+ * Deletes a cluster's adoption record, and keeps the history of its root volumes. Its instances, volumes and tags are not changed.
  * @throws {CommandFailed} (4) while a run is in progress.
  */
 export async function releaseAdopted(
@@ -33,7 +36,9 @@ export async function releaseAdopted(
   cluster: AdoptedCluster,
   snapshots: 'keep' | 'remove',
 ): Promise<ExitCode> {
-  const run = runUnderWay(await currentRun(runRecordsOf(account, cluster)));
+  const records = runRecordsOf(account, cluster);
+  const last = await currentRun(records);
+  const run = runUnderWay(last);
   if (run !== null)
     throw CommandFailed.of(
       'under-way',
@@ -49,7 +54,8 @@ export async function releaseAdopted(
   if (snapshots === 'remove') await rm(own, { recursive: true, force: true });
   else if (await isThere(own))
     account.say(`the service's own snapshots stay in ${own}, with all its data: remove them`);
-  await forgetAdopted(account.clients.s3, account.stateBucket, cluster.name);
+  await rememberRoots(account, cluster, last.progress);
+  await removeObjects(records.s3, records.place, rootHistoryKey(account, cluster.name));
   account.say(
     `${cluster.name} is no longer adopted: its record was deleted, and the cluster was not changed`,
   );

@@ -1,5 +1,13 @@
-import { surveyInstances } from '@moult/aws';
-import { errorMessage, type Guests, type Intent } from '@moult/rolling-upgrade';
+import { imageNamed, surveyInstances } from '@moult/aws';
+import {
+  describeRefusal,
+  errorMessage,
+  type Guests,
+  type Intent,
+  type Journal,
+  nothingYet,
+  replay,
+} from '@moult/rolling-upgrade';
 import type { Account } from './cluster/account.js';
 import { recheckInstances } from './recheck-instances.js';
 import type { AdoptedCluster } from './cluster/record.js';
@@ -14,6 +22,22 @@ export async function findObstacles(
   const ids = cluster.nodes.map(({ instance }) => instance);
   const instances = await surveyInstances(clients.ec2Reads, { by: 'id', ids });
   return recheckInstances(cluster, instances, await adoptableServices(services));
+}
+
+/** Blocks nodes from getting an image that was revoked during the run. A node that is returning to its old root volume is exempt. */
+export async function findRevokedImage(
+  { clients }: Pick<Account, 'clients'>,
+  image: string,
+  journal: Pick<Journal, 'read'>,
+  { nodes }: Pick<AdoptedCluster, 'nodes'>,
+): Promise<readonly Finding[]> {
+  const found = await imageNamed(clients, image);
+  if (found.kind === 'none' || found.image.status !== 'revoked') return [];
+  const { phase, subjects } = replay(nothingYet, await journal.read(0));
+  if (phase.kind === 'aborting' || nodes.some(({ name }) => subjects[name]?.root?.course === 'back'))
+    return [];
+  const kind = 'image-not-releasable';
+  return [{ kind: 'refused', reason: kind, says: describeRefusal({ kind, image, status: 'revoked' }) }];
 }
 
 /**

@@ -14,7 +14,7 @@ import { rollBackCluster } from '../rollout/rollback.js';
 import { runSituation } from '../rollout/situation.js';
 import { adoptedDeployment, type AdoptedSession, adoptedTarget, observeAdopted } from './adopted-target.js';
 import { checkReplacement } from './check-replacement.js';
-import { imageFor, previousTarget, type RolloutTarget } from './choose-image.js';
+import { imageFor, type RolloutTarget } from './choose-image.js';
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
 import { adoptableService } from './cluster/services.js';
@@ -22,6 +22,7 @@ import { describeMembers } from './describe-members.js';
 import type { SeenAdopted } from './open-adopted.js';
 import { requireDowngradable } from './refuse-downgrade.js';
 import { refuseStranded } from './refuse-stranded.js';
+import { loadRollbackTarget } from './remembered-roots.js';
 import { previewImageCheck, requireSafeImage } from './require-safe-image.js';
 import { suspensionLines, resumeGroups } from './suspended-groups.js';
 
@@ -103,12 +104,9 @@ export async function readManagedAdopted(
     }),
     check: async () => adoptedTarget(await connect(), await wanted()),
     prepare: (checked) => prepare({ account, cluster }, checked),
-    previous: () => {
-      const target = previousTarget(last.progress);
-      return Promise.resolve({
-        ...managed,
-        check: async (request) => checkRollback(await connect(), target, request),
-      });
+    previous: async () => {
+      const target = await loadRollbackTarget(account, cluster.name, last.progress);
+      return { ...managed, check: async (request) => checkRollback(await connect(), target, request) };
     },
     rollBack: async () =>
       rollBackCluster(

@@ -5,7 +5,10 @@ import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
 
 /** The volume snapshots that upgrades of an adopted cluster took for rollback. */
-function snapshotsOf({ clients }: Account, { name }: AdoptedCluster): Promise<readonly KeptSnapshot[]> {
+export function snapshotsOf(
+  { clients }: Account,
+  { name }: AdoptedCluster,
+): Promise<readonly KeptSnapshot[]> {
   return keptSnapshots(clients.ec2Reads, { environment: adoptedEnvironment, cluster: name });
 }
 

@@ -18,7 +18,7 @@ export async function requireDowngradable(
   progress: Progress,
   to: string,
 ): Promise<void> {
-  const isOver = progress.phase.kind === 'finished';
+  const isOver = progress.plan === null || progress.phase.kind === 'finished';
   const written = await writtenVersions(opened.look, progress);
   if (isOver && written.size === 0) return;
   const seen = await opened.look.driver.look(cluster.nodes.map(({ name }) => name));

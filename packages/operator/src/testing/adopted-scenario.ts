@@ -5,6 +5,7 @@ import { type AdoptedOptions, readManagedAdopted, runRecordsOf } from '../adopte
 import { journalOf } from '../rollout/current-run.js';
 import type { ManagedCluster } from '../rollout/managed-cluster.js';
 import { adoptedAccount } from './adopted-account.js';
+import type { AwsAnswers } from './aws-clients.js';
 import { recordedSession } from './recorded-session.js';
 import { instances } from './test-session.js';
 
@@ -19,7 +20,7 @@ export interface AdoptedScenario {
 }
 
 /** Three simulated nodes with this user data, whose runs are recorded in a state bucket in memory. */
-export async function adoptedScenario(userData: string): Promise<AdoptedScenario> {
+export async function adoptedScenario(userData: string, answers: AwsAnswers = {}): Promise<AdoptedScenario> {
   const scenario = new Scenario({ seed: 1, nodes: 3, strategy: 'replace-root-volume' });
   const { cloud } = await scenario.observe();
   const nodes = (await scenario.mustPlan('upgrade', '2')).nodes.map((node) => ({
@@ -33,6 +34,7 @@ export async function adoptedScenario(userData: string): Promise<AdoptedScenario
     DescribeInstancesCommand: { Reservations: [{ Instances }] },
     DescribeInstanceAttributeCommand: { UserData: { Value: btoa(userData) } },
     DescribeImagesCommand: {},
+    ...answers,
   }).session;
   const account = { ...adoptedAccount(), clients, folder };
   const { ports } = scenario.hands();

@@ -1,5 +1,5 @@
 import { GetObjectCommand, PutObjectCommand, type S3Client } from '@aws-sdk/client-s3';
-import { adoptedEnvironment, type AdoptedNode, listRuns, objectText, removeObjects } from '@moult/aws';
+import { adoptedEnvironment, type AdoptedNode, listObjects, listRuns, objectText } from '@moult/aws';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { z } from 'zod';
 import { CommandFailed, type MemberApi } from '@moult/service';
@@ -137,12 +137,17 @@ export async function writeAdopted(s3: S3Client, bucket: string, cluster: Adopte
   }
 }
 
-/** The names of all adopted clusters. */
-export function listAdopted(s3: S3Client, bucket: string): Promise<readonly string[]> {
+/** The names that have objects in the state bucket: adopted clusters, and released ones whose root volumes are remembered. */
+export function listEverAdopted(s3: S3Client, bucket: string): Promise<readonly string[]> {
   return listRuns(s3, { bucket, prefix: adoptedPrefix });
 }
 
-/** Deletes a cluster's objects from the state bucket. */
-export function forgetAdopted(s3: S3Client, bucket: string, name: string): Promise<unknown> {
-  return removeObjects(s3, adoptedPlace(bucket, name));
+/** The names of all adopted clusters. */
+export async function listAdopted(s3: S3Client, bucket: string): Promise<readonly string[]> {
+  const found = (await listEverAdopted(s3, bucket)).map(async (name) =>
+    (await listObjects(s3, { bucket, prefix: `${adoptedPrefix}${name}/${file}` }))
+      .map(() => name)
+      .slice(0, 1),
+  );
+  return (await Promise.all(found)).flat();
 }

@@ -3,6 +3,7 @@ import { sshRoute } from '../../account/ssh-route.js';
 import { hostOf } from '../../account/host-of.js';
 import type { Account } from '../cluster/account.js';
 import type { AdoptedCluster } from '../cluster/record.js';
+import { readAllRoots, type RememberedRoot } from '../cluster/root-history.js';
 import { confirmHostKeys, type KeysAsked, type UnknownMachine } from './confirm-host-keys.js';
 import { enterMachine, type KeySource, loginFailure, type Target } from './enter-machine.js';
 import type { Finding } from './finding.js';
@@ -35,7 +36,7 @@ export interface Opened {
 }
 
 /**
- * Logs in to machines for the first time. Host keys come from the operator's `known_hosts`, else from the EC2 console, else from the machine itself
+ * Logs in to machines for the first time. Host keys come from the operator's `known_hosts`, an earlier adoption or the EC2 console, else from the machine itself
  * after the operator confirms the fingerprint. No login uses an unverified key.
  */
 export async function openMachines(
@@ -44,7 +45,9 @@ export async function openMachines(
   asked: LoginAsked,
 ): Promise<Opened> {
   const targets = await targetsOf(account, instances, asked);
-  const sources = new Map(instances.map((one) => [one.id, sourcesFor(account, one)]));
+  // A survey also works without access to the state bucket. The keys then need another source.
+  const roots = await readAllRoots(account).catch(() => []);
+  const sources = new Map(instances.map((one) => [one.id, sourcesFor(account, one, roots)]));
   const signal = account.interrupts.first;
   const unknown: UnknownMachine[] = [];
   const results: Opened[] = [];
@@ -90,12 +93,17 @@ async function targetsOf(
 }
 
 /** The sources of a machine's host keys, the operator's `known_hosts` first. */
-function sourcesFor({ environment, clients }: Account, instance: InstanceSurvey): readonly KeySource[] {
+function sourcesFor(
+  { environment, clients }: Account,
+  instance: InstanceSurvey,
+  roots: readonly RememberedRoot[],
+): readonly KeySource[] {
   const { id, privateAddress, publicAddress } = instance;
   const hosts = [publicAddress, privateAddress].flatMap((one) => one ?? []);
   // Starts reading the console output now, so that the consoles of all instances are read concurrently.
   const console = hostKeysShown(clients.ec2Reads, id, { deadlineMs: consoleMs }).catch(() => []);
-  return [() => knownHostKeys(hosts, environment), () => console];
+  const pinned = roots.flatMap(({ volume, hostKeys }) => (volume === instance.root ? hostKeys : []));
+  return [() => knownHostKeys(hosts, environment), () => Promise.resolve(pinned), () => console];
 }
 
 function opened(account: Account, instance: InstanceSurvey, entered: Error | SshSession): Opened {

@@ -1,0 +1,74 @@
+import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
+import { type HostKey, objectText, removeObject } from '@moult/aws';
+import { errorMessage, type KnownRoot } from '@moult/rolling-upgrade';
+import { z } from 'zod';
+import type { Account } from './account.js';
+import { adoptedPlace, listEverAdopted } from './record.js';
+
+/** A current or previous root volume of an instance. */
+export interface RememberedRoot extends Omit<KnownRoot, 'member'> {
+  readonly instance: string;
+  /** The data volume that this root volume mounts. */
+  readonly dataVolume: string;
+  readonly hostKeys: readonly HostKey[];
+}
+
+/**
+ * The root volumes of a cluster at its last release. EC2 cannot supply this record: it still reports the new image after a rollback, and a
+ * reattached volume prints no host keys.
+ */
+export interface RootHistory {
+  readonly version: 1;
+  readonly roots: readonly RememberedRoot[];
+  /** The target of `rollback`, if the last run can be rolled back. */
+  readonly previous?: { readonly image: string; readonly serviceVersion: string } | undefined;
+}
+
+const schema: z.ZodType<RootHistory> = z.object({
+  version: z.literal(1),
+  roots: z.array(
+    z.object({
+      node: z.string(),
+      instance: z.string(),
+      dataVolume: z.string(),
+      volume: z.string(),
+      image: z.string().nullable(),
+      snapshot: z.string().exactOptional(),
+      hostKeys: z.array(z.object({ type: z.string(), blob: z.string() })),
+    }),
+  ),
+  previous: z.object({ image: z.string(), serviceVersion: z.string() }).optional(),
+});
+
+type Store = Pick<Account, 'clients' | 'stateBucket'>;
+
+/** The key of a cluster's history in the state bucket. */
+export function rootHistoryKey({ stateBucket }: Store, name: string): string {
+  return `${adoptedPlace(stateBucket, name).prefix}roots.json`;
+}
+
+/** Reads a cluster's history, which is empty if none is stored. Throws an Error that names the object if it is unreadable. */
+export async function readRootHistory(store: Store, name: string): Promise<RootHistory> {
+  const [Bucket, Key] = [store.stateBucket, rootHistoryKey(store, name)];
+  try {
+    const body = await objectText(await store.clients.s3.send(new GetObjectCommand({ Bucket, Key })), Key);
+    return schema.parse(JSON.parse(body ?? ''));
+  } catch (error) {
+    if (error instanceof Error && error.name === 'NoSuchKey') return { version: 1, roots: [] };
+    throw new Error(`s3://${Bucket}/${Key} cannot be read: ${errorMessage(error)}`, { cause: error });
+  }
+}
+
+/** Reads the root volumes of all clusters, because instances may be adopted again under another name. */
+export async function readAllRoots(store: Store): Promise<readonly RememberedRoot[]> {
+  const names = await listEverAdopted(store.clients.s3, store.stateBucket);
+  return (await Promise.all(names.map((name) => readRootHistory(store, name)))).flatMap(({ roots }) => roots);
+}
+
+/** Stores a cluster's history, or deletes an empty one. */
+export async function writeRootHistory(store: Store, name: string, history: RootHistory): Promise<void> {
+  const [Bucket, Key] = [store.stateBucket, rootHistoryKey(store, name)];
+  if (history.roots.length === 0) return removeObject(store.clients.s3, { bucket: Bucket, key: Key });
+  const Body = `${JSON.stringify(schema.parse(history), null, 2)}\n`;
+  await store.clients.s3.send(new PutObjectCommand({ Bucket, Key, Body, ContentType: 'application/json' }));
+}

@@ -1,0 +1,129 @@
+import { knownRoots } from '@moult/rolling-upgrade';
+import { expect, test } from 'vitest';
+import { planRollout } from '../rollout/plan-rollout.js';
+import { rollBackCluster } from '../rollout/rollback.js';
+import { startRun } from '../rollout/run-rollout.js';
+import { adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
+import { clusterTags } from '../testing/recorded-session.js';
+import { instanceSurvey } from '../testing/surveys.js';
+import { adopt } from './adopt.js';
+import { adoptedTarget } from './adopted-target.js';
+import { checkImage } from './check-image.js';
+import { imageFor } from './choose-image.js';
+import { listAdopted, type MemberNode } from './cluster/record.js';
+import { readRootHistory } from './cluster/root-history.js';
+import { releaseAdopted } from './commands.js';
+import { openPins } from './remembered-roots.js';
+
+const blob = Buffer.concat([Buffer.from([0, 0, 0, 11]), Buffer.from('ssh-ed25519'), Buffer.alloc(36)]);
+const hostKeys = [{ type: 'ssh-ed25519', blob: blob.toString('base64') }];
+const revoked = { ImageId: 'ami-2', State: 'available', Tags: [{ Key: 'moult:status', Value: 'revoked' }] };
+
+async function createWorld() {
+  const ec2 = { Snapshots: [] as object[], Images: [] as object[] };
+  const world = await adoptedScenario('', {
+    DescribeSnapshotsCommand: () => ec2,
+    DescribeImagesCommand: () => ec2,
+  });
+  const { scenario, session } = world;
+  scenario.rules.wayBack = () => ({ kind: 'allowed' });
+  const upgrade = async (image = scenario.release('2').image): Promise<number> => {
+    const cluster = await managedOf(session);
+    const { last } = cluster;
+    const target = adoptedTarget(session, { image, serviceVersion: '2' });
+    const planned = await planRollout(target, { intent: 'upgrade', last });
+    if (planned.kind !== 'planned') throw new Error('nothing was planned');
+    return startRun(cluster, { target, planned, last });
+  };
+  const release = async (): Promise<void> => {
+    const Tags = clusterTags({ plan: 'hash', node: 'kv' });
+    for (const { volume, snapshot } of knownRoots((await managedOf(session)).last.progress)) {
+      await openPins(session.account, 'kv').pin(volume, hostKeys);
+      if (snapshot !== undefined) ec2.Snapshots.push({ SnapshotId: snapshot, Tags });
+    }
+    await releaseAdopted(session.account, session.cluster, 'keep');
+  };
+  return { ...world, ec2, upgrade, release, rollBack: async () => rollBackCluster(await managedOf(session)) };
+}
+
+async function adoptAgain(
+  { scenario, session }: Awaited<ReturnType<typeof createWorld>>,
+  { name = 'kv', root, ...changed }: Partial<MemberNode> & { readonly root?: string } = {},
+) {
+  const { attached = [] } = (await scenario.observe()).cloud.roots ?? {};
+  const instances = attached.map(({ instance, volume }) =>
+    instanceSurvey({ id: instance, root: root ?? volume ?? '' }),
+  );
+  const mount = { at: '/srv/kv', uuid: 'u', type: 'ext4', options: 'defaults' };
+  const api = { scheme: 'http', host: 'localhost', port: 2379 } as const;
+  const nodes = session.cluster.nodes.map((node) => ({ ...node, mount, api, ...changed }));
+  const login = { user: 'admin', keyPair: null, reachedAt: 'private' } as const;
+  const found = { service: 'etcd', unit: 'etcd', login, nodes };
+  const survey = () => Promise.resolve({ found, instances, findings: [], members: [], hostKeys: new Map() });
+  const confirm = () => Promise.resolve(true);
+  const request = { name, survey, confirm, terraform: 'none', state: null, ask: null } as const;
+  expect(await adopt(session.account, request, () => undefined)).toBe(0);
+  return (await readRootHistory(session.account, name)).roots;
+}
+
+test('a node that was rolled back keeps its image across release and adopt', async () => {
+  const world = await createWorld();
+  const { crashingImages } = world.scenario.world.cloud;
+  crashingImages.add('ami-2');
+  expect([await world.upgrade(), await world.rollBack()]).toEqual([3, 0]);
+  await world.release();
+  await adoptAgain(world);
+  crashingImages.clear();
+  expect([await world.upgrade(), await world.rollBack()]).toEqual([0, 0]);
+});
+
+test('an upgrade can be rolled back after release and adopt, with the old host keys', async () => {
+  const world = await createWorld();
+  const { account } = world.session;
+  await world.upgrade();
+  await world.release();
+  expect(await listAdopted(account.clients.s3, account.stateBucket)).toEqual([]);
+  await adoptAgain(world);
+  await world.release();
+  const old = (await adoptAgain(world)).find(({ image }) => image === 'ami-1');
+  expect(await openPins(account, 'kv').keysOf(old?.volume ?? '')).toEqual(hostKeys);
+  expect(await world.rollBack()).toBe(0);
+  const { members } = (await world.scenario.observe()).service;
+  expect(members).toMatchObject(Array(3).fill({ answer: { version: '1' } }));
+});
+
+test.each([
+  ['another name', { name: 'other' }, 3],
+  ['another data volume', { volume: 'vol-9' }, 3],
+  ['deleted snapshots', {}, 3],
+  ['an unknown root volume', { root: 'vol-9' }, 0],
+])('an old root volume is not inherited with %s', async (change, options, known) => {
+  const world = await createWorld();
+  await world.upgrade();
+  await world.release();
+  if (change === 'deleted snapshots') world.ec2.Snapshots = [];
+  expect((await adoptAgain(world, options)).map(({ image }) => image)).toEqual(Array(known).fill('ami-2'));
+});
+
+test('a revoked image is neither planned nor checked', async () => {
+  const { ec2, session, upgrade } = await createWorld();
+  ec2.Images = [revoked];
+  const image = await imageFor(session.account, session.cluster, 'ami-2');
+  const refusal = { exitCode: 4, reasons: ['image-not-releasable'] };
+  await expect(upgrade(image)).rejects.toMatchObject(refusal);
+  await expect(checkImage(session.account, session.cluster, image)).rejects.toMatchObject(refusal);
+});
+
+test('an image that was revoked after the plan stops no member', async () => {
+  const { ec2, stopped, upgrade } = await createWorld();
+  ec2.Images = [revoked];
+  expect([await upgrade(), stopped]).toEqual([3, []]);
+});
+
+test('revoking an image does not block the rollback from it', async () => {
+  const { ec2, scenario, upgrade, rollBack } = await createWorld();
+  scenario.world.cloud.crashingImages.add('ami-2');
+  expect(await upgrade()).toBe(3);
+  ec2.Images = [revoked];
+  expect(await rollBack()).toBe(0);
+});

@@ -57,6 +57,7 @@ export type { GateName } from './model/gate-name.js';
 export type { Evidence, Verdict } from './journal/verdict.js';
 export { advance, replay } from './journal/advance.js';
 export { guardFound, guardLeft } from './journal/guard-left.js';
+export { rootOf } from './plan/root-volumes.js';
 export { knownRoots } from './journal/known-roots.js';
 export { IllegalFact } from './journal/illegal-fact.js';
 export type { RootProgress } from './journal/root-progress.js';

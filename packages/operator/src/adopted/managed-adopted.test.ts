@@ -1,6 +1,6 @@
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { parseReport, type RunReport } from '@moult/report';
+import { parseReport, renderHtml, type RunReport } from '@moult/report';
 import { expect, test } from 'vitest';
 import { controlRun } from '../rollout/control-run.js';
 import { journalOf } from '../rollout/current-run.js';
@@ -82,6 +82,36 @@ test('a resumed run is verified too, and its report keeps the state from before 
   expect(finalCheck(report)).toBe('yes');
   expect(report.changed.image.from).toMatchObject({ id: 'ami-1' });
 });
+
+test.each([
+  ['kept', 2],
+  ['lost', 1],
+])(
+  'an interrupted run reports the images and test writes that were observed: first report %s',
+  async (first, parts) => {
+    const world = await adoptedScenario('');
+    const writer = () => Promise.resolve({ write: () => Promise.resolve(), delete: () => Promise.resolve() });
+    const session = { ...world.session, opened: { ...world.session.opened, writer } };
+    const wish = () => (world.stopped.length > 0 ? 'safe-point' : 'none');
+    const account = { ...session.account, interrupts: { ...session.account.interrupts, wish } } as const;
+    await upgrade({ ...world, session: { ...session, account } });
+    expect((await reportOf(world)).observed?.images.map(({ after }) => after)).toEqual([
+      'ami-2',
+      'ami-1',
+      'ami-1',
+    ]);
+    if (first === 'lost') await rm(join(account.folder, 'kv/reports'), { recursive: true });
+
+    await controlRun(await managedOf(session), { kind: 'resume', because: 'test' });
+    const report = await reportOf(world);
+    expect(report.changed.image.from?.id).toBe('ami-1');
+    expect(report.observed).toMatchObject({
+      images: Array(3).fill({ before: 'ami-1', after: 'ami-2' }),
+      testWrites: Array(parts).fill({ failed: 0 }),
+    });
+    expect(renderHtml(report)).toMatch(/Longest gap in test writes.*Test writes/s);
+  },
+);
 
 /** From now on, every node reports a full data disk. */
 function fillDisks({ session: { opened } }: AdoptedScenario): void {

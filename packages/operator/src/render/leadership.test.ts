@@ -53,3 +53,9 @@ test('a minority cannot elect a leader, so a lost quorum is not shown as an elec
   const alone = leadershipOf(seen(unhealthy('a', null), { ...silent, node: 'b' }, silent));
   expect(leadershipLine(null, alone)).toBe('0 of 3 are healthy voters, no leader, term 4');
 });
+
+test('members that do not answer are not called unhealthy, and their return is no new term', () => {
+  const [healthy, unknown] = [leadershipOf(seen(member('c', 4, 'c'))), leadershipOf(seen(silent))];
+  expect(leadershipLine(healthy, unknown)).toBe('no member answers this machine');
+  expect(leadershipLine(unknown, healthy)).toMatch(/term 4$/);
+});

@@ -10,6 +10,8 @@ export interface Leadership {
   readonly isElecting?: true;
   /** Set if the service has no leader. `voters` then counts the healthy members. */
   readonly isLeaderless?: true;
+  /** Set if no member answered, which says nothing about their health. */
+  readonly isUnknown?: true;
 }
 
 /** Summarizes the members' own reports. Pure. */
@@ -17,6 +19,8 @@ export function leadershipOf({ members, groups }: ServiceSeen): Leadership {
   const answers = members.flatMap(({ node, answer }) =>
     answer.kind === 'answered' ? [{ node, answer }] : [],
   );
+  if (answers.length === 0)
+    return { isUnknown: true, leader: null, term: 0, voters: 0, members: members.length };
   const latest = Math.max(0, ...answers.map(({ answer }) => answer.term ?? 0));
   const leaders = answers
     .filter(({ answer }) => (answer.term ?? 0) === latest)
@@ -40,6 +44,7 @@ export function leadershipOf({ members, groups }: ServiceSeen): Leadership {
 /** Describes a change in leadership; null if there is nothing new to show. */
 export function leadershipLine(before: Leadership | null, now: Leadership): string | null {
   if (JSON.stringify(before) === JSON.stringify(now)) return null;
+  if (now.isUnknown === true) return before === null ? null : 'no member answers this machine';
   if ((now.isLeaderless ?? before?.isLeaderless) === true)
     return `${String(now.voters)} of ${String(now.members)} members are healthy`;
   return now.term === 0 && before === null ? null : electionLine(before, now);
@@ -47,7 +52,7 @@ export function leadershipLine(before: Leadership | null, now: Leadership): stri
 
 function electionLine(before: Leadership | null, now: Leadership): string | null {
   const leader = now.leader === null ? 'no leader' : `leader ${now.leader}`;
-  const rise = before === null ? 0 : now.term - before.term;
+  const rise = before === null || before.isUnknown === true ? 0 : now.term - before.term;
   const term = now.term === 0 ? '' : `, term ${String(now.term)}${rise > 0 ? ` (+${String(rise)})` : ''}`;
   if (now.isElecting === true) {
     const isRepeated = before?.isElecting === true && rise === 0;

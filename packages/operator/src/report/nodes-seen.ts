@@ -1,5 +1,5 @@
 import type { NodeSeen } from '@moult/report';
-import type { NodeSpec, Observation, Plan } from '@moult/rolling-upgrade';
+import { type KnownRoot, type NodeSpec, type Observation, type Plan, rootOf } from '@moult/rolling-upgrade';
 
 /** Observed nodes by name. A missing node was not observed. */
 export type NodesSeen = ReadonlyMap<string, NodeSeen>;
@@ -34,6 +34,23 @@ function nodeSeen(node: NodeSpec, nodes: readonly NodeSpec[], seen: Observation)
     ),
     version: member?.kind === 'answered' ? member.version : null,
   };
+}
+
+/** The image that each node runs; null if it is unknown. `roots` overrides EC2 for root volumes that Moult has replaced. Pure. */
+export function imagesSeen(
+  nodes: readonly NodeSpec[],
+  seen: Observation,
+  roots: readonly KnownRoot[] = [],
+): ReadonlyMap<string, string | null> {
+  return new Map(
+    nodes.map(({ name, volume }) => {
+      const attachment = seen.cloud.volumes.find(({ id }) => id === volume)?.attachment;
+      const instance = seen.cloud.instances.find(
+        ({ id }) => attachment?.kind === 'attached' && attachment.instance === id,
+      );
+      return [name, instance === undefined ? null : (rootOf(seen, instance, roots) ?? instance).image];
+    }),
+  );
 }
 
 function ownFirst(own: string, there: readonly string[]): string | null {

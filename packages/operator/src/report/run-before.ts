@@ -1,4 +1,10 @@
-import { type ImageFacts, parseReport, type RunReport, type TerraformChange } from '@moult/report';
+import {
+  type ImageFacts,
+  parseReport,
+  type RunReport,
+  type TerraformChange,
+  type TestWrites,
+} from '@moult/report';
 import type { NodesSeen } from './nodes-seen.js';
 import { reportText } from './report-text.js';
 
@@ -10,6 +16,10 @@ export interface RunBefore {
   readonly nodes: NodesSeen | null;
   /** The changes that earlier commands of this run applied; null if they were not recorded. */
   readonly terraform: readonly TerraformChange[] | null;
+  /** The image that each node ran. */
+  readonly images: ReadonlyMap<string, string | null>;
+  /** The test writes of this run's earlier commands. */
+  readonly testWrites: readonly TestWrites[];
 }
 
 /** Reads the initial state from the report of an earlier part of the run; null if that report is missing or unreadable. */
@@ -19,7 +29,7 @@ export async function writtenBefore(file: string): Promise<RunBefore | null> {
 }
 
 /** Extracts the state before the run from a report. Pure. */
-export function beforeIn({ changed, nodes }: RunReport): RunBefore {
+export function beforeIn({ changed, nodes, observed }: RunReport): RunBefore {
   const { release, terraform, image } = changed;
   const rows = nodes.map(({ node, instance, volume, address, nodeId, version }) => {
     const seen = {
@@ -31,5 +41,7 @@ export function beforeIn({ changed, nodes }: RunReport): RunBefore {
     };
     return [node, seen] as const;
   });
-  return { release: release.from, image: image.from, nodes: new Map(rows), terraform };
+  const images = new Map(observed?.images.map(({ node, before }) => [node, before]));
+  const testWrites = observed?.testWrites ?? [];
+  return { release: release.from, image: image.from, nodes: new Map(rows), terraform, images, testWrites };
 }

@@ -1,6 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { EC2Client } from '@aws-sdk/client-ec2';
+import type { RunRecord } from '@moult/aws';
 import {
   type Environment,
   type ImageFacts,
@@ -8,11 +9,20 @@ import {
   renderHtml,
   type RunReport,
   type TerraformChange,
+  type TestWrites,
 } from '@moult/report';
-import { errorMessage, type Journal, type Observation, type Plan } from '@moult/rolling-upgrade';
+import {
+  errorMessage,
+  type Journal,
+  knownRoots,
+  nothingYet,
+  type Observation,
+  type Plan,
+  replay,
+} from '@moult/rolling-upgrade';
 import { withAppliedChanges } from './applied-changes.js';
 import { imageFacts } from './image-facts.js';
-import { nodesSeen } from './nodes-seen.js';
+import { imagesSeen, nodesSeen } from './nodes-seen.js';
 import { type RunBefore, writtenBefore } from './run-before.js';
 import { type CommandEnd, runReport } from './run-report.js';
 
@@ -23,7 +33,7 @@ export interface ReportSource {
   readonly ec2: EC2Client;
   /** The Terraform changes that this command applied. */
   readonly applied: readonly TerraformChange[];
-  /** The release and the image that a new run starts from. */
+  /** The release and the image that were deployed before this command. The nodes may not have run them. */
   from(plan: Plan): { readonly release: string | null; readonly imageId: string | null };
   environment(): Promise<Environment>;
   observe(): Promise<Observation>;
@@ -39,6 +49,9 @@ export interface ReportedRun {
   /** The nodes after the run; null if they were not observed since it ended. */
   readonly after: Observation | null;
   readonly ended: CommandEnd;
+  readonly record: Pick<RunRecord, 'from' | 'keepsImage'>;
+  /** The test writes of this command. */
+  readonly testWrites: readonly TestWrites[];
 }
 
 /**
@@ -53,9 +66,8 @@ export async function writeReport(
   const folder = join(source.folder, 'reports', run.run);
   const [file, page] = [join(folder, 'report.json'), join(folder, 'report.html')];
   try {
-    const start =
-      run.before === null ? await writtenBefore(file) : await readRunBefore(source, run.plan, run.before);
-    const report = await buildReport(source, run, start);
+    const earlier = run.before === null ? await writtenBefore(file) : null;
+    const report = await buildReport(source, run, earlier ?? (await readRunBefore(source, run)));
     await mkdir(folder, { recursive: true });
     await writeFile(file, printReport(report));
     await writeFile(page, renderHtml(report));
@@ -66,32 +78,72 @@ export async function writeReport(
   }
 }
 
-async function readRunBefore(source: ReportSource, plan: Plan, seen: Observation): Promise<RunBefore> {
-  const { release, imageId } = source.from(plan);
-  const image =
-    imageId === null ? null : await describeImage(source.ec2, { id: imageId, name: imageId, version: '' });
-  return { release, image, nodes: nodesSeen(plan.nodes, seen), terraform: [] };
+/** The state before a run, from its first observation, or from its plan and record if an earlier command left no report here. */
+async function readRunBefore(source: ReportSource, run: ReportedRun): Promise<RunBefore> {
+  const { plan, before: seen } = run;
+  const images =
+    seen === null
+      ? new Map(plan.moves.map(({ node, was }) => [node, was?.image ?? null]))
+      : imagesSeen(plan.nodes, seen, plan.roots);
+  const id = chooseImageBefore(
+    run,
+    [...images.values()].filter((one) => one !== null),
+  );
+  const named = [run.record.from, source.from(plan), { release: plan.release, imageId: plan.image.id }];
+  return {
+    release: id === null ? null : (named.find((one) => one?.imageId === id)?.release ?? id),
+    image: id === null ? null : await describeImage(source.ec2, { id, name: id, version: '' }),
+    nodes: seen === null ? null : nodesSeen(plan.nodes, seen),
+    terraform: seen === null || wasAppliedEarlier(source, plan, seen) ? null : [],
+    images,
+    testWrites: [],
+  };
+}
+
+/** The image that most nodes ran, not counting those that had the target already. */
+function chooseImageBefore({ plan, record }: ReportedRun, ran: readonly string[]): string | null {
+  const count = (image: string): number => ran.filter((one) => one === image && one !== plan.image.id).length;
+  const [commonest] = ran.toSorted((one, other) => count(other) - count(one));
+  if (commonest !== undefined) return commonest;
+  if (record.keepsImage === true) return plan.image.id;
+  return plan.intent === 'upgrade' ? (record.from?.imageId ?? null) : null;
+}
+
+/** Whether the run rolls out a launch template that an earlier command applied, for example one that was then refused. */
+function wasAppliedEarlier({ applied }: ReportSource, plan: Plan, { cloud }: Observation): boolean {
+  if (plan.strategy === 'replace-root-volume' || plan.intent === 'heal') return false;
+  if (applied.some(({ address }) => address.startsWith('aws_launch_template.'))) return false;
+  const replaced = cloud.instances.filter(({ id }) => plan.moves.some(({ from }) => from === id));
+  return replaced.some(({ templateVersion }) => templateVersion !== plan.template.version);
 }
 
 async function buildReport(
   source: ReportSource,
-  { run, plan, journal, after, ended }: ReportedRun,
-  start: RunBefore | null,
+  { run, plan, journal, after, ended, testWrites }: ReportedRun,
+  start: RunBefore,
 ): Promise<RunReport> {
   const seen = after ?? (await source.observe().catch(() => null));
-  return runReport({
+  const entries = await journal.read(0);
+  const running =
+    seen === null ? null : imagesSeen(plan.nodes, seen, knownRoots(replay(nothingYet, entries)));
+  const images = plan.nodes.map(({ name: node }) => ({
+    node,
+    before: start.images.get(node) ?? null,
+    after: running?.get(node) ?? null,
+  }));
+  const report = runReport({
     run,
     plan,
     ended,
-    entries: await journal.read(0),
-    nodesBefore: start?.nodes ?? null,
-    releaseBefore: start?.release ?? null,
-    // A resumed run's Terraform changes are unknown if the report of its first part is missing.
-    terraform: start?.terraform == null ? null : withAppliedChanges(start.terraform, source.applied),
+    entries,
+    nodesBefore: start.nodes,
+    releaseBefore: start.release,
+    terraform: start.terraform === null ? null : withAppliedChanges(start.terraform, source.applied),
     nodesAfter: seen === null ? null : nodesSeen(plan.nodes, seen),
-    images: { from: start?.image ?? null, to: await describeImage(source.ec2, plan.image) },
+    images: { from: start.image, to: await describeImage(source.ec2, plan.image) },
     environment: await source.environment(),
   });
+  return { ...report, observed: { images, testWrites: [...start.testWrites, ...testWrites] } };
 }
 
 /** Describes an image for the report. Its digest and sources are known only if Moult built it, because they come from its tags. */

@@ -1,3 +1,4 @@
+import type { TestWrites } from '@moult/report';
 import {
   type Check,
   errorMessage,
@@ -38,11 +39,12 @@ export function rulesForRun(
   return { ...service.rules(noMembersSeen, plan.serviceVersion), traits: plan.service };
 }
 
-/** Executes a run until it ends or is stopped, and prints its progress. */
+/** Executes a run until it ends or is stopped, and prints its progress. `onWrites` receives the result of the test writes. */
 export function executeRun(
   runner: Runner,
   deployment: Pick<Deployment, 'execute'>,
   what: RunToExecute,
+  onWrites?: (writes: TestWrites) => void,
 ): Promise<RunEnd> {
   const { plan } = what;
   return deployment.execute(what.run, plan, ({ ports, writer, initialize }) => {
@@ -55,7 +57,7 @@ export function executeRun(
     if (plan.forms === 'yes' || runner.writeProbe === 'off' || writer === undefined) return work();
     const roundTripMs = (): number => ports.eyes.roundTripMs?.() ?? 0;
     return withWriteProbe(
-      { nodes: plan.nodes.map(({ name }) => name), writer, say: runner.say, roundTripMs },
+      { nodes: plan.nodes.map(({ name }) => name), writer, say: runner.say, roundTripMs, onWrites },
       work,
     );
   });

@@ -1,4 +1,5 @@
 import type { RunRecord } from '@moult/aws';
+import type { TestWrites } from '@moult/report';
 import { errorMessage, type Observation, type RunEnd } from '@moult/rolling-upgrade';
 import type { ExitCode } from '@moult/service';
 import { frontendOf } from '../program/frontend.js';
@@ -64,7 +65,7 @@ export function finishAbort(
 }
 
 interface CurrentRollout extends RunToExecute {
-  readonly record: Pick<RunRecord, 'from' | 'intent' | 'release'>;
+  readonly record: Pick<RunRecord, 'from' | 'intent' | 'keepsImage' | 'release'>;
   /** The nodes before a new run; null for a resumed one. */
   readonly before: Observation | null;
 }
@@ -79,7 +80,8 @@ async function runToEnd(
   rollout: CurrentRollout,
 ): Promise<ExitCode> {
   const { runner, records } = cluster;
-  const { run, plan, before } = rollout;
+  const { run, plan } = rollout;
+  const testWrites: TestWrites[] = [];
   const { onResult } = frontendOf(runner);
   const progress = { isMade: false };
   const onEvent: typeof runner.onEvent = (event) => {
@@ -89,10 +91,16 @@ async function runToEnd(
   const report = async (ended: CommandEnd, after: Observation | null = null): Promise<void> => {
     if (runner.report === 'off' || !progress.isMade) return;
     const journal = { read: async (from: number) => (await entriesOf(records, run)).slice(from) };
-    runner.say(await writeReport(deployment.report, { run, plan, journal, before, after, ended }, onResult));
+    const reported = { ...rollout, journal, after, ended, testWrites };
+    runner.say(await writeReport(deployment.report, reported, onResult));
   };
   try {
-    const end = await executeRun({ ...runner, onEvent }, deployment, rollout);
+    const end = await executeRun(
+      { ...runner, onEvent },
+      deployment,
+      rollout,
+      (writes) => void testWrites.push(writes),
+    );
     onResult({ runs: [{ id: run, intent: plan.intent, release: plan.release, end }] });
     if (isRollbackDue(cluster, end)) {
       await report({ kind: 'code', code: 3 });

@@ -19,7 +19,9 @@ test("a write that takes eleven round trips is accepted, and the operator's dist
   const writer = () => Promise.resolve({ write, delete: () => Promise.resolve() });
   const say = (line: string): void => void lines.push(line);
   await withWriteProbe({ nodes: ['kv-1'], writer, say, roundTripMs: () => 300 }, () => written);
-  expect(lines).toEqual([expect.stringMatching(/1 accepted, 0 failed, .*round trips of 300 ms/)]);
+  expect(lines.filter((line) => line.trim() !== 'writes are accepted')).toEqual([
+    expect.stringMatching(/1 accepted, 0 failed, .*round trips of 300 ms/),
+  ]);
 }, 20_000);
 
 /** The lines of a probe that ends after the fourth write. Each of its three members needs five seconds to connect, on a fake clock. */
@@ -50,4 +52,30 @@ test('the search for the member that accepts writes is not reported as a gap', a
 
 test('a gap is reported once every member has refused a write', async () => {
   expect(await linesAfterSlowConnections((attempt) => attempt >= 4)).toMatch(/3 failed, longest gap 5\.0 s/);
+});
+
+test('a stall of this machine is not reported as a write outage', async () => {
+  let [now, attempt] = [0, 0];
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => now);
+  onTestFinished(() => clock.mockRestore());
+  let finish = (): void => undefined;
+  const written = new Promise<void>((resolve) => (finish = resolve));
+  const write = () => {
+    attempt += 1;
+    if (attempt === 3) setTimeout(finish);
+    if (attempt !== 2) return Promise.resolve();
+    now += 8_000;
+    return Promise.reject(new Error('no answer within 1000 ms'));
+  };
+  const lines: string[] = [];
+  const writer = () => Promise.resolve({ write, delete: () => Promise.resolve() });
+  await withWriteProbe(
+    { nodes: ['kv-1'], writer, say: (line) => void lines.push(line.trim()) },
+    () => written,
+  );
+  expect(lines).toEqual([
+    'writes are accepted',
+    expect.stringContaining('longest gap 8.0 s'),
+    expect.stringContaining('for 7.9 s of that gap, this machine'),
+  ]);
 });

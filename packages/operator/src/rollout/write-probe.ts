@@ -1,12 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { travelMs, WriteTrial, type WritingClient } from '@moult/member-probe';
+import type { TestWrites } from '@moult/report';
 import type { KeyValueClient, MemberTiming } from '@moult/service';
-import { lineOnChange, writesSummaryLine, type WritesSaid } from './writes-line.js';
+import { OwnDelay } from './own-delay.js';
+import { lineOnChange, ownDelayLine, writesSummaryLine, type WritesSaid } from './writes-line.js';
 
 /** The interval between test writes (ms). Two writes per second detect a gap of half a second, and add negligible load. */
 const everyMs = 500;
 /** The timeout of a test write (ms), without its round trips. A slower one counts as failed. */
 const deadlineMs = 1_000;
+/** The most time (ms) that a write's timeout grows by while this machine is slow. More would hide the end of a pause. */
+const maxExtraMs = 4_000;
 const key = 'moult/watch/upgrade';
 
 /**
@@ -19,45 +23,70 @@ export async function withWriteProbe<Value>(
     /** A client of the node's current member. */
     readonly writer: (node: string) => Promise<Pick<KeyValueClient, 'delete' | 'write'>>;
     readonly say: (line: string) => void;
+    readonly onWrites?: ((writes: TestWrites) => void) | undefined;
   },
   work: () => Promise<Value>,
 ): Promise<Value> {
   const { nodes, writer, say } = watched;
-  const members = nodes.map((node) => retryingWriter(node, () => writer(node)));
+  using own = new OwnDelay();
+  const members = nodes.map((node) => retryingWriter(node, () => own.measure(() => writer(node))));
   const trial = new WriteTrial(members, key, () => performance.now(), { warmUp: true });
   const over = new AbortController();
-  const writing = writeUntil(over.signal, trial, watched);
+  const writing = writeUntil(over.signal, trial, own, watched);
   try {
     return await work();
   } finally {
     over.abort();
-    await writing;
-    const line = writesSummaryLine(trial.seen(), watched.roundTripMs?.());
-    if (line !== null) say(line);
+    const ownDelayMs = await writing;
+    const writes = trial.seen();
+    const summary = writesSummaryLine(writes, watched.roundTripMs?.());
+    if (summary !== null && writes.kind === 'tried') {
+      for (const line of [summary, ownDelayLine(ownDelayMs)]) if (line !== null) say(line);
+      const { acknowledged, failed, longestGapMs } = writes;
+      watched.onWrites?.({ acknowledged, failed, longestGapMs: Math.round(longestGapMs), ownDelayMs });
+    }
     await trial.cleanUp(deadlineMs + travelMs(watched));
   }
 }
 
+/** Writes until `over` aborts. Returns this machine's delay (ms) within the longest gap. */
 async function writeUntil(
   over: AbortSignal,
   trial: WriteTrial,
+  own: OwnDelay,
   watched: MemberTiming & { readonly say: (line: string) => void },
-): Promise<void> {
-  const { say } = watched;
+): Promise<number> {
   let said: WritesSaid = 'nothing';
-  // Write outages are printed from a separate timer, because the write loop may block on a connection for as long as the outage lasts.
-  const telling = setInterval(() => {
-    const told = lineOnChange(said, trial.seen(), travelMs(watched));
+  let longest = { gapMs: 0, ownMs: 0 };
+  let previous = { acknowledged: 0, gapStart: performance.now() };
+  const review = (): void => {
+    const [writes, ownMs, now] = [trial.seen(), own.read(), performance.now()];
+    if (writes.kind === 'not-tried') return;
+    const { acknowledged, longestGapMs: gapMs, sinceMs } = writes;
+    if (gapMs > longest.gapMs) longest = { gapMs, ownMs: Math.min(ownMs, gapMs) };
+    const told = lineOnChange(said, writes, {
+      travelMs: travelMs(watched),
+      ownMs,
+      gapMs: now - previous.gapStart,
+    });
     said = told.said;
-    if (told.line !== null) say(told.line);
-  }, everyMs);
+    if (told.line !== null && !over.aborted) watched.say(told.line);
+    if (acknowledged > previous.acknowledged) own.reset();
+    previous = { acknowledged, gapStart: now - sinceMs };
+  };
+  // Write outages are also printed from a timer, because the write loop may block on a connection for as long as the outage lasts.
+  const telling = setInterval(review, everyMs);
   try {
     while (!over.aborted) {
       const next = performance.now() + everyMs;
+      const extraMs = Math.min(Math.round(own.read()), maxExtraMs);
       // `once` rejects only when it is aborted because the work has ended. It counts failed writes instead of throwing.
-      await trial.once(deadlineMs + travelMs(watched), over).catch(() => undefined);
+      await trial.once(deadlineMs + travelMs(watched) + extraMs, over).catch(() => undefined);
+      review();
       await sleep(Math.max(0, next - performance.now()), undefined, { signal: over }).catch(() => undefined);
     }
+    review();
+    return Math.round(longest.ownMs);
   } finally {
     clearInterval(telling);
   }

@@ -15,8 +15,8 @@ const writes = (acknowledged: number, sinceMs: number, longestGapMs = sinceMs): 
 test('a gap in the writes is reported once when it grows long, and again when it ends', () => {
   const seen = [writes(0, 400), writes(1, 10), writes(2, 20), writes(2, 2_600), writes(2, 3_100)];
   let said: WritesSaid = 'nothing';
-  const lines = [...seen, writes(3, 5, 3_400), writes(4, 5, 3_400)].map((one) => {
-    const told = lineOnChange(said, one);
+  const lines = [...seen, writes(3, 5, 11_500), writes(4, 5, 11_500)].map((one) => {
+    const told = lineOnChange(said, one, { gapMs: 3_400 });
     said = told.said;
     return told.line?.trim() ?? null;
   });
@@ -27,7 +27,9 @@ test('a gap in the writes is reported once when it grows long, and again when it
 });
 
 test('a cluster that never accepted a write is reported', () => {
-  expect(lineOnChange('nothing', writes(0, 2_600)).line?.trim()).toBe('no write was accepted for 2.6 s');
+  expect(lineOnChange('nothing', writes(0, 2_600), { gapMs: 2_600 }).line?.trim()).toBe(
+    'no write was accepted for 2.6 s',
+  );
 });
 
 test('the summary has the longest time without a write', () => {

@@ -4,6 +4,7 @@ import { type Environment, environmentSchema } from './environment.js';
 import { type Gate, gateSchema } from './gate.js';
 import { stretch, type Stretch } from './instants.js';
 import { type NodeRow, nodeRowSchema } from './node-row.js';
+import { type Observed, observedSchema } from './observed.js';
 import { type PlanShape, planShapeSchema } from './plan-shape.js';
 import { type QuorumSeen, quorumSchema } from './quorum.js';
 import { type RunCheck, runCheckSchema } from './run-check.js';
@@ -33,6 +34,8 @@ export interface RunReport {
   readonly checks: readonly Check[];
   /** The checks between nodes. Omitted if the run had none. */
   readonly runChecks?: readonly RunCheck[];
+  /** Omitted in a rehearsal's report. */
+  readonly observed?: Observed;
   /** Null if there was no client traffic, as in most upgrades outside a rehearsal. */
   readonly traffic: TrafficSeen | null;
   /** Null if the members were not sampled. */
@@ -54,6 +57,7 @@ export const runReportSchema: z.ZodType<RunReport> = z.strictObject({
   nodes: z.array(nodeRowSchema),
   checks: z.array(checkSchema),
   runChecks: z.array(runCheckSchema).exactOptional(),
+  observed: observedSchema.exactOptional(),
   traffic: trafficSchema.nullable(),
   quorum: quorumSchema.nullable(),
   environment: environmentSchema,

@@ -18,6 +18,11 @@ export function changedSection(report: RunReport): Section {
         rows: [
           ['Release', changed.release.from ?? 'nothing', changed.release.to],
           ...imageRows(changed),
+          ...(report.observed?.images ?? []).map(({ node, before, after }) => [
+            `Image on ${node}`,
+            before ?? unknown,
+            after ?? unknown,
+          ]),
           ['Version reported by the members', versions(report, 'before'), versions(report, 'after')],
         ],
       }),

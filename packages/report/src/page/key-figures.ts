@@ -17,6 +17,7 @@ export function keyFigures(report: RunReport): Markup {
   const tiles: readonly Tile[] = [
     lostWrites(headline),
     ...writePause(report, headline),
+    ...testWriteGap(report),
     ...(nodeOut === null
       ? []
       : [{ name: 'Longest time a node was out', ...nodeOut, tone: 'plain' } as const]),
@@ -48,6 +49,13 @@ function writePause({ traffic, verdict }: RunReport, { writePause: pause }: Head
   const isBad = kind === 'exceeded' && verdict.kind === 'failed';
   const tone = kind === 'within' ? 'good' : isBad ? 'bad' : 'plain';
   return [{ name: 'Longest write pause', ...pause, tone }];
+}
+
+function testWriteGap({ observed }: RunReport): readonly Tile[] {
+  const [longest] = [...(observed?.testWrites ?? [])].sort((a, b) => b.longestGapMs - a.longestGapMs);
+  if (longest === undefined) return [];
+  const note = `includes ${duration(longest.ownDelayMs)} of the operator’s delay`;
+  return [{ name: 'Longest gap in test writes', value: duration(longest.longestGapMs), note, tone: 'plain' }];
 }
 
 function latency({ traffic }: RunReport): readonly Tile[] {

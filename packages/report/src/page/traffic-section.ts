@@ -13,7 +13,7 @@ export function trafficSection(report: RunReport): Section {
     title: 'Traffic',
     content:
       traffic === null
-        ? html`<p>There was no client traffic during this run.</p>`
+        ? testWrites(report)
         : [
             schedule(traffic),
             counts(traffic),
@@ -22,6 +22,23 @@ export function trafficSection(report: RunReport): Section {
             gaps(report, traffic.gaps),
           ],
   };
+}
+
+function testWrites({ observed }: RunReport): Markup {
+  const rows = (observed?.testWrites ?? []).map(({ acknowledged, failed, longestGapMs, ownDelayMs }, at) => [
+    String(at + 1),
+    grouped(acknowledged),
+    grouped(failed),
+    duration(longestGapMs),
+    duration(ownDelayMs),
+  ]);
+  if (rows.length === 0) return html`<p>No client traffic was measured during this run.</p>`;
+  const head = ['Command', 'Accepted', 'Failed', 'Longest gap', 'Operator’s delay in it'];
+  return html`<p>
+      Moult sent test writes from the operator’s machine, so clients may have seen shorter pauses. Commands
+      that were killed or ran on another machine are not listed.
+    </p>
+    ${table({ caption: 'Test writes', head, rows, figures: [1, 2, 3, 4] })}`;
 }
 
 function schedule({ due, everyMs, minimumPerSecond, maxGapMs, perSecond }: TrafficSeen): Markup {

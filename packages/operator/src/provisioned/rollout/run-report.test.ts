@@ -12,7 +12,7 @@ import { readProvisioned } from './provisioned-cluster.js';
 import { createStackDeployment } from './stack-target.js';
 
 /** Upgrades simulated nodes with the report of a provisioned cluster, whose own account shows no nodes. */
-async function upgrade(changePorts: (ports: Ports) => Ports) {
+async function upgrade(changePorts: (ports: Ports) => Ports, terraform: 'now' | 'earlier' = 'now') {
   const { session: plain } = recordedSession();
   const said: string[] = [];
   const release = { ...plain.release, package: { name: '@moult/infra-v1', version: '0.1.0' } };
@@ -32,11 +32,13 @@ async function upgrade(changePorts: (ports: Ports) => Ports) {
     observe: async () => ({ release: plan, observation: await scenario.observe(), rules: scenario.rules }),
     checkPlan: () => Promise.resolve(),
     advise: () => Promise.resolve({ sentences: [], next: undefined }),
+    origin: () => Promise.resolve({ from: { release: 'infra-v0', imageId: 'ami-1' } }),
     deployment: {
       ...createStackDeployment(session, {
         description,
-        before: { ...description, release: 'infra-v0' },
-        changes,
+        ...(terraform === 'now'
+          ? { before: { ...description, release: 'infra-v0', imageId: 'ami-1' }, changes }
+          : { before: { ...description, release: plan.release, imageId: plan.image.id } }),
       }),
       execute: (_run, _plan, work) => work({ ports: changePorts(scenario.hands().ports), writer: undefined }),
       recheck: () => Promise.resolve({ target, pending: [] }),
@@ -48,13 +50,27 @@ async function upgrade(changePorts: (ports: Ports) => Ports) {
   return { code, said, reports: join(session.folder, 'reports') };
 }
 
-test('a report has the applied changes, and the nodes as the plan and the final check saw them', async () => {
-  const { code, said, reports } = await upgrade((ports) => ports);
-  expect([code, said.at(-1)]).toEqual([0, expect.stringMatching(/^report: /)]);
+async function readReport(reports: string) {
   const [run = ''] = await readdir(reports);
   const parsed = parseReport(await readFile(join(reports, run, 'report.json'), 'utf8'));
   if (parsed.kind !== 'report') throw new Error(parsed.because);
-  const { changed, nodes } = parsed.report;
+  return parsed.report;
+}
+
+test('after a command that applied Terraform and was refused, the report starts from the image that the nodes ran', async () => {
+  const { changed, observed } = await readReport((await upgrade((ports) => ports, 'earlier')).reports);
+  expect(changed).toMatchObject({
+    release: { from: 'infra-v0' },
+    image: { from: { id: 'ami-1' } },
+    terraform: null,
+  });
+  expect(observed?.images).toMatchObject(Array(3).fill({ before: 'ami-1', after: 'ami-2' }));
+});
+
+test('a report has the applied changes, and the nodes as the plan and the final check saw them', async () => {
+  const { code, said, reports } = await upgrade((ports) => ports);
+  expect([code, said.at(-1)]).toEqual([0, expect.stringMatching(/^report: /)]);
+  const { changed, nodes } = await readReport(reports);
   expect(changed.terraform).toEqual([{ address: 'aws_launch_template.machine', action: 'update' }]);
   expect(changed.release.from).toBe('infra-v0');
   const ids = nodes.flatMap(({ instance }) => [instance.before, instance.after]);

@@ -8,6 +8,7 @@ import { definitionInvariants } from './data/definitions.js';
 import { carriedFileInvariants } from './data/carried-files.js';
 import { distanceInvariants } from './data/distance.js';
 import { emptyStartInvariants } from './data/empty-start.js';
+import { evidenceInvariants } from './data/evidence.js';
 import { formattingInvariants } from './data/formatting.js';
 import { leaseInvariants } from './data/leases.js';
 import { mongodbInvariants } from './data/mongodb.js';
@@ -72,6 +73,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...remedyInvariants,
   ...backupInvariants,
   ...survivorInvariants,
+  ...evidenceInvariants,
   ...distanceInvariants,
 ];
 

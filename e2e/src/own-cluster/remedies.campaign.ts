@@ -34,7 +34,12 @@ async function outgrowQuota(place: Place): Promise<string> {
     { length: 200 },
     (_, at) => [`moult/large/${String(at)}`, 'x'.repeat(200_000)] as const,
   );
-  await expect(write(place, new Map(large))).rejects.toThrow('space exceeded');
+  await using opened = await lab.openForObservation('dev');
+  const member = await requireCapability(place.service, 'keyValue')(opened.reach, 'etcd-1');
+  const fill = async () => {
+    for (const [key, value] of large) await member.write(key, value, { deadlineMs: 30_000 });
+  };
+  await expect(fill()).rejects.toThrow('space exceeded');
   const taken = await team.moult('backup dev');
   expect(taken).toContain('NOSPACE');
   expectReason({ said: await team.moult('restore dev --yes', 4) }, 'backup-incompatible');

@@ -1,4 +1,4 @@
-import { clockText, type Halt, haltCause, type RunEnd } from '@moult/rolling-upgrade';
+import { clockText, type Entry, type Halt, haltCause, type RunEnd } from '@moult/rolling-upgrade';
 import { approvalName } from '../checks/approval.js';
 import { reasonPlaceholder, type CommandHints } from './command-hints.js';
 import { type Reason, reasonLines } from '@moult/service';
@@ -15,8 +15,9 @@ export function reportRunEnd(
   { say, hints }: { readonly say: (line: string) => void; readonly hints: CommandHints },
   end: RunEnd,
   recoveryHint: string,
+  entries: readonly Entry[] = [],
 ): RunEnding['exitCode'] {
-  const { lines, exitCode } = describeRunEnd(end, hints, recoveryHint);
+  const { lines, exitCode } = describeRunEnd(end, hints, recoveryHint, entries);
   for (const line of lines) say(line);
   return exitCode;
 }
@@ -26,13 +27,26 @@ export function isDone(end: RunEnd): boolean {
   return end.kind === 'finished' && end.outcome === 'done';
 }
 
-/** Describes how a run ended. `hints` formats the next command; `recoveryHint` is the command that recovers nodes that an abort left out of service. Pure. */
-export function describeRunEnd(end: RunEnd, hints: CommandHints, recoveryHint: string): RunEnding {
+/**
+ * Describes how a run ended. `hints` formats the next command; `recoveryHint` is the command that recovers nodes that an abort left out of
+ * service; `entries` is the run's journal. Pure.
+ */
+export function describeRunEnd(end: RunEnd, hints: CommandHints, recoveryHint: string, entries: readonly Entry[] = []): RunEnding {
+  const isStuck = end.kind === 'halted' && isResumedInVain(end.halt, entries);
   const steps = suggestCommands(end, hints, recoveryHint).map(
-    (line, at) => `${at === 0 ? 'next' : 'also'}: ${line}`,
+    (line, at) => `${at === 0 && !isStuck ? 'next' : 'also'}: ${line}`,
   );
   const exitCode = isDone(end) ? 0 : end.kind === 'interrupted' ? 130 : 3;
-  return { lines: [...describeInWords(end), ...reasonLines(...listReasons(end)), ...steps], exitCode };
+  return { lines: [...describeInWords(end), ...(isStuck ? [decision] : []), ...reasonLines(...listReasons(end)), ...steps], exitCode };
+}
+
+const decision =
+  'The run has halted in this step before, so resuming alone does not help. Decide whether you can remove the cause; a node can be replaced only after the run has ended.';
+
+/** Whether advising `resume` would form a cycle, because the previous halt was in the same step. */
+function isResumedInVain({ subject, step, next }: Halt, entries: readonly Entry[]): boolean {
+  const previous = entries.flatMap(({ fact }) => (fact.kind === 'halted' ? [fact.halt] : [])).at(-2);
+  return next[0]?.command === 'resume' && previous?.subject === subject && previous.step === step;
 }
 
 function listReasons(end: RunEnd): readonly Reason[] {

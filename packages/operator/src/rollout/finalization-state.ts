@@ -3,7 +3,7 @@ import type { ServiceSeen } from '@moult/rolling-upgrade';
 import { CommandFailed, type Finalization, type PendingFinalization } from '@moult/service';
 import type { CommandHints } from '../render/command-hints.js';
 import { type RunRecords, runUnderWay } from './current-run.js';
-import type { ManagedCluster, PlannedRollout } from './managed-cluster.js';
+import type { ManagedCluster, PlannedRollout, RepairAdvice } from './managed-cluster.js';
 
 /** The field `finalization` of `status --json`. */
 export type FinalizationStatus =
@@ -55,9 +55,10 @@ export function refuseVersionChange(
   throw CommandFailed.of('finalization-unfinished', 4, because, hints.other('finalize'));
 }
 
-/** Prints whether finalization is pending or unfinished. Returns undefined if the service has no such step. */
+/** Prints whether finalization is pending or unfinished. Returns undefined if the service has no such step. A repair comes first. */
 export async function reportFinalization(
   cluster: Pick<ManagedCluster, 'finalizer' | 'last' | 'records' | 'runner'>,
+  repair?: RepairAdvice,
 ): Promise<FinalizationStatus | undefined> {
   const { say, hints } = cluster.runner;
   const finalizer = await cluster.finalizer();
@@ -66,7 +67,8 @@ export async function reportFinalization(
   const begun = unfinishedFinalization(await readFinalizations(cluster.records));
   if (begun !== null) {
     say(describeUnfinished(begun));
-    say(`to finish it: ${next}`);
+    const isReady = runUnderWay(cluster.last) === null && repair?.out.length === 0 && repair.next === undefined;
+    say(`${isReady ? 'next' : 'to finish it'}: ${next}`);
     return { state: 'unfinished', target: begun.target, by: begun.by, since: begun.at, next };
   }
   if (runUnderWay(cluster.last) !== null) return { state: 'none' };

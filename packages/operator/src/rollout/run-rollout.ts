@@ -121,7 +121,7 @@ async function runToEnd(
 async function conclude(
   cluster: ManagedCluster,
   deployment: Deployment,
-  { end, plan, record, precedesRollback }: CurrentRollout & { readonly end: RunEnd },
+  { end, run, plan, record, precedesRollback }: CurrentRollout & { readonly end: RunEnd },
 ): Promise<{ readonly code: ExitCode; readonly after?: Observation }> {
   const { runner, records, context } = cluster;
   if (precedesRollback === true && end.kind === 'finished') {
@@ -129,7 +129,11 @@ async function conclude(
     runner.say(`the ${record.intent} is aborted${out}`);
     return { code: 0 };
   }
-  if (!isDone(end)) return { code: reportRunEnd(runner, end, recoveryCommand(record, context)) };
+  if (!isDone(end)) {
+    // The journal only improves the advice, so the halt is printed even if it cannot be read.
+    const entries = end.kind === 'halted' ? await entriesOf(records, run).catch(() => []) : [];
+    return { code: reportRunEnd(runner, end, recoveryCommand(record, context), entries) };
+  }
   const last = await currentRun(records);
   if (plan.intent !== 'create' && plan.intent !== 'heal') {
     const after = await verifyConverged(runner, deployment, { plan, last });

@@ -14,6 +14,9 @@ const against = process.env['MOULT_AGAINST'];
 /** The speed that users report for a volume that loads lazily: https://github.com/github-aws-runners/terraform-aws-github-runner/issues/5163 */
 const lazyLoadMiBps = 5;
 
+/** The sizes of the table, ascending, in multiples of 32 MiB. */
+const sizes = (process.env['MOULT_SIZES'] ?? '1,10').split(',').map(Number);
+
 const nodes = ['postgres-1', 'postgres-2', 'postgres-3'];
 
 /** Adds 32 MiB. */
@@ -88,10 +91,15 @@ test('PostgreSQL is restored from slowly loading snapshots, at one and ten times
   await team.edit('"sizeGiB":2', '"sizeGiB":3');
   await other.moult('apply dev --yes');
   let batches = 0;
-  for (const size of [1, 10]) {
+  for (const size of sizes) {
     const primary = await findPrimary(lab);
     for (; batches < size; batches += 1) await query(lab, primary, addRows);
     const expected = await query(lab, primary, checksum);
+    // The local cloud flushes and copies a volume within CreateSnapshot, which times out while the host's disk is busy.
+    for (const node of [primary, ...nodes]) {
+      await query(lab, node, 'checkpoint');
+      await lab.root(node, `sync -f ${dataPath}`);
+    }
     await other.moult('backup dev');
     const label = `${String(size)} times, ${await lab.root(primary, `du -sm ${dataPath}/postgres | cut -f 1`)} MiB`;
     const said = await measureRestore(lab, team, `${label}, this checkout`, expected);

@@ -1,0 +1,29 @@
+import type { Diagnosis, Observation } from '@moult/rolling-upgrade';
+import type { CommandHints } from '../../render/command-hints.js';
+import type { RepairAdvice } from '../../rollout/managed-cluster.js';
+
+/**
+ * The advice if no new instance would help. A member that is being rebuilt has no vote yet, so a second failure can cost the quorum although
+ * most members run. Every rollout is refused then. Pure.
+ */
+export function adviseWithoutRepair(
+  { out, lost, problems }: Omit<Diagnosis, 'next'>,
+  { cloud, service }: Observation,
+  recovery: Pick<CommandHints, 'other'> | null,
+): RepairAdvice {
+  const lacksVoters = service.members.some(
+    ({ answer }) =>
+      answer.kind === 'answered' &&
+      answer.leader === null &&
+      answer.voters.length > 0 &&
+      answer.voters.length < service.members.length,
+  );
+  const isFounding = cloud.volumes.every(({ founding }) => founding === true);
+  if (isFounding || (lost.length === 0 && !lacksVoters)) return { out, problems };
+  const remedy =
+    recovery === null
+      ? 'restore a backup.'
+      : `rebuild the cluster: ${recovery.other('restore', '--from-survivor')}`;
+  const decision = `The running members have no quorum. Decide whether they can regain it: wait for an election, and stop any instance that hangs. If they cannot, ${remedy}`;
+  return { out, problems: [...problems, decision], comesFirst: true };
+}

@@ -1,6 +1,7 @@
 import { addressInvariants } from './data/addresses.js';
 import { adoptionInvariants } from './data/adoption.js';
 import { backupInvariants } from './data/backups.js';
+import { stagedCopyInvariants } from './data/staged-copies.js';
 import { survivorInvariants } from './data/survivors.js';
 import { clusterNameInvariants } from './data/cluster-names.js';
 import { cassandraInvariants } from './data/cassandra.js';
@@ -72,6 +73,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...clusterNameInvariants,
   ...remedyInvariants,
   ...backupInvariants,
+  ...stagedCopyInvariants,
   ...survivorInvariants,
   ...evidenceInvariants,
   ...distanceInvariants,

@@ -31,17 +31,30 @@ export function isDone(end: RunEnd): boolean {
  * Describes how a run ended. `hints` formats the next command; `recoveryHint` is the command that recovers nodes that an abort left out of
  * service; `entries` is the run's journal. Pure.
  */
-export function describeRunEnd(end: RunEnd, hints: CommandHints, recoveryHint: string, entries: readonly Entry[] = []): RunEnding {
+export function describeRunEnd(
+  end: RunEnd,
+  hints: CommandHints,
+  recoveryHint: string,
+  entries: readonly Entry[] = [],
+): RunEnding {
   const isStuck = end.kind === 'halted' && isResumedInVain(end.halt, entries);
   const steps = suggestCommands(end, hints, recoveryHint).map(
     (line, at) => `${at === 0 && !isStuck ? 'next' : 'also'}: ${line}`,
   );
   const exitCode = isDone(end) ? 0 : end.kind === 'interrupted' ? 130 : 3;
-  return { lines: [...describeInWords(end), ...(isStuck ? [decision] : []), ...reasonLines(...listReasons(end)), ...steps], exitCode };
+  return {
+    lines: [
+      ...describeInWords(end),
+      ...(isStuck ? [decision] : []),
+      ...reasonLines(...listReasons(end)),
+      ...steps,
+    ],
+    exitCode,
+  };
 }
 
 const decision =
-  'The run has halted in this step before, so resuming alone does not help. Decide whether you can remove the cause; a node can be replaced only after the run has ended.';
+  'The run has halted in this step before. Decide whether to resume: only if the step needs more time, or the cause is removed. A node can be replaced only after the run has ended.';
 
 /** Whether advising `resume` would form a cycle, because the previous halt was in the same step. */
 function isResumedInVain({ subject, step, next }: Halt, entries: readonly Entry[]): boolean {

@@ -195,6 +195,23 @@ test('the snapshot of a node that was out is not offered as a copy', async () =>
   expect((await ids(account)).slice(1)).toEqual([expect.stringMatching(/-kv-1$/)]);
 });
 
+test.each([
+  ['in place', 'done', 1, false],
+  ['into a new cluster that has kept its secrets', 'create', -1, false],
+  ['into a cluster with new secrets', 'create', 1, true],
+] as const)('a restore %s says whether applications need a new CA', async (_, stage, days, isNeeded) => {
+  const account = await withBackup();
+  const said: string[] = [];
+  const session = { ...account.session, say: (line: string) => void said.push(line) };
+  const [id = ''] = await ids(account);
+  const entry = { restore: 'restore-1', backup: { environment: 'prod', id }, by: 'ada', at: '', stage };
+  await new S3RestoreJournal(session.clients.s3, recordsLocation(session)).record(entry);
+  const LastModifiedDate = new Date(account.now.getTime() + days * dayMs);
+  account.parameters.set('/moult/prod/consul/ca', { Value: 'x', LastModifiedDate });
+  await restore(session, newest);
+  expect(said.some((line) => line.endsWith('outputs --json'))).toBe(isNeeded);
+});
+
 test('a declined restore does nothing', async () => {
   const account = await withBackup();
   expect(await restore(account.session, { ...newest, confirm: () => Promise.resolve(false) })).toBe(1);

@@ -1,3 +1,4 @@
+import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { S3RestoreJournal } from '@moult/aws';
 import { CommandFailed } from '@moult/service';
 import { expect, test } from 'vitest';
@@ -7,6 +8,7 @@ import { type ClusterSession, recordsLocation } from '../provisioned/session/clu
 import { refuseDuringRestore, unfinishedRestore } from '../provisioned/session/unfinished-restore.js';
 import { clusterStatus } from '../rollout/status.js';
 import { FailingAccount } from '../testing/failing-account.js';
+import { stateKey } from '../testing/recorded-session.js';
 import { backup } from './backup.js';
 import { abandonRestore, restore } from './restore.js';
 
@@ -204,6 +206,16 @@ test('if a volume is deleted after the members have started, the restore returns
   expect(await unfinishedRestore(account.session)).toMatchObject({ stage: 'stop' });
 });
 
+test('the recovery of a destroyed cluster is abandoned instead of resumed', async () => {
+  const account = await beginWithTwo(9, 10);
+  const { session } = account;
+  for (const node of nodes) account.shutDown(node, 'terminated');
+  const Body = JSON.stringify({ version: 4, outputs: {}, resources: [] });
+  await session.clients.s3.send(new PutObjectCommand({ Bucket: session.stateBucket, Key: stateKey, Body }));
+  await expect(restore(session, newest)).rejects.toMatchObject({ next: 'npx infra-v1 restore --abandon' });
+  expect(await abandonRestore(session)).toBe(0);
+});
+
 const faults: Record<string, (account: FailingAccount, interrupt: () => void) => void> = {
   'an interrupt': (_, interrupt) => interrupt(),
   'a terminated instance': (account) => account.shutDown('consul-1', 'terminated'),
@@ -216,8 +228,8 @@ const faults: Record<string, (account: FailingAccount, interrupt: () => void) =>
   },
 };
 
-/** Runs a command with a fault at one step, and then only what `next:` says. Returns false if the command has no such step. */
-async function followAdvice(command: string, fault: string, point: number): Promise<boolean> {
+/** Runs a command with a fault at one step, and then only what `next:` says. */
+async function followAdvice(command: string, fault: string, point: number): Promise<void> {
   const account = await (command === 'restore' ? createAccount(9, 9, 9) : createAccount(9, null, null));
   let next: string | undefined = command;
   for (let count = 0; next !== undefined; count += 1) {
@@ -236,16 +248,21 @@ async function followAdvice(command: string, fault: string, point: number): Prom
   expect(account.hadTwoClusters).toBe(false);
   expect(running.map(({ isServing, startsAtBoot }) => isServing && startsAtBoot)).toEqual([true, true, true]);
   expect(positions(account), `step ${String(point)}`).toEqual(command === 'restore' ? [5, 5, 5] : [9, 9, 9]);
-  return account.steps.length >= point;
+  expect(account.steps.length).toBeGreaterThanOrEqual(point);
 }
 
-test.each(
-  ['restore', 'restore --from-survivor'].flatMap((command) =>
-    Object.keys(faults).map((fault) => [command, fault]),
+const stepCounts = { restore: 19, 'restore --from-survivor': 22 };
+const cases = Object.entries(stepCounts).flatMap(([command, length]) =>
+  Object.keys(faults).flatMap((fault) =>
+    Array.from({ length }, (_, at) => [command, fault, at + 1] as const),
   ),
-)('the advice finishes %s after %s at any step, and never leaves two clusters', async (command, fault) => {
-  // The first three steps of a restore only verify the backup, and an interrupt there cancels it.
-  let point = command === 'restore' && fault.includes('interrupt') ? 4 : 1;
-  while (await followAdvice(command, fault, point)) point += 1;
-  expect(point).toBeGreaterThan(18);
-});
+);
+
+// The first three steps of a restore only verify the backup, and an interrupt there cancels it.
+test.each(
+  cases.filter(
+    ([command, fault, point]) => command !== 'restore' || !fault.includes('interrupt') || point > 3,
+  ),
+)('the advice finishes %s after %s at step %i, and never leaves two clusters', (command, fault, point) =>
+  followAdvice(command, fault, point),
+);

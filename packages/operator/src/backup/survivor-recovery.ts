@@ -1,13 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import type { BackupManifest, RestoreEntry, SurvivorRecovery, SurvivorSource } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { defaultSettings, diagnose, type Observation } from '@moult/rolling-upgrade';
+import type { Observation } from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
 import { frontendOf } from '../program/frontend.js';
 import { knownNodes } from '../provisioned/commands/replace.js';
-import { nodesOf } from '../provisioned/engine/release-of.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
-import { canRecover } from '../provisioned/rollout/repair-advice.js';
+import { canRecover, diagnoseStack } from '../provisioned/rollout/repair-advice.js';
 import { chooseRepairDeployment } from '../provisioned/rollout/repair-target.js';
 import { observeStack } from '../provisioned/rollout/stack-target.js';
 import { clusterLabel, type ClusterSession } from '../provisioned/session/cluster-session.js';
@@ -85,6 +84,11 @@ export async function recoverFromSurvivor(
 /** Unlike the restore of a backup, a recovery keeps the volumes of a cluster without instances. */
 async function requireStack(session: ClusterSession): Promise<ClusterDescription> {
   const { situation, stack } = await readProvisioned(session);
+  if (stack === null && (await unfinishedRestore(session)) !== null) {
+    const because =
+      'The cluster was destroyed during its recovery. Abandon that, and then restore a backup or a copy.';
+    throw CommandFailed.of('no-cluster', 4, because, session.typed.other('restore', '--abandon'));
+  }
   return stack !== null && situation.kind === 'no-machines' ? stack : settledStack(session);
 }
 
@@ -100,18 +104,18 @@ function findUnreachable({ cloud, guests }: Observation): Observation['cloud']['
   throw CommandFailed.of('member-unhealthy', 4, because);
 }
 
-/** Safety rule: a recovery is refused while the cluster has a quorum, and does not choose a source while a repair would lose nothing. Pure. */
+/** Safety rule: a recovery is refused while a quorum can repair the cluster, and does not choose a source while a repair would lose nothing. Pure. */
 function beginRecovery(
-  { typed }: ClusterSession,
+  { typed, release }: ClusterSession,
   stack: ClusterDescription,
   seen: Observation,
   node: string | undefined,
 ): SurvivorRecovery {
-  const { out, lost, next } = diagnose({ nodes: nodesOf(stack), settings: defaultSettings }, seen);
+  const { out, lost, next } = diagnoseStack(release.service, stack, seen);
   const refuse = (because: string): CommandFailed =>
     CommandFailed.of('recovery-refused', 4, because, typed.other('status'));
   const survivors = stack.nodes.map(({ name }) => name).filter((name) => !lost.includes(name));
-  if (out.length < stack.nodes.length / 2)
+  if (out.length < stack.nodes.length / 2 && next?.kind !== 'restore')
     throw refuse('The cluster has a quorum, so it needs no recovery from a survivor.');
   if (survivors.length === 0) throw refuse('No member has its data any more.');
   if (node !== undefined) return { survivors, named: node };
@@ -162,22 +166,28 @@ async function sayConsequences(
     say(`Backup ${newest.id} is the better source if that member was out since before ${newest.at}.`);
 }
 
+/** Reads the stage to resume at. Call it under the lease, because another command may have run since the confirmation prompt. */
+async function readConfirmedStage(
+  session: ClusterSession,
+  confirmed: RestoreEntry | null,
+): Promise<RestoreEntry['stage']> {
+  const identify = (entry: RestoreEntry | null): string => JSON.stringify([entry?.restore, entry?.recovery]);
+  const current = await unfinishedRestore(session);
+  if (identify(current) === identify(confirmed)) return current?.stage ?? 'prepare';
+  throw CommandFailed.of(
+    'under-way',
+    4,
+    'Another restore has run since the confirmation.',
+    session.typed.other('status'),
+  );
+}
+
 async function runRecovery(
   leased: LeasedSession,
   { entry, recovery, unreachable }: Confirmed,
 ): Promise<void> {
   const { session } = leased;
-  const current = await unfinishedRestore(session);
-  if (
-    current?.restore !== entry?.restore ||
-    current?.recovery?.source?.snapshot !== entry?.recovery?.source?.snapshot
-  )
-    throw CommandFailed.of(
-      'under-way',
-      4,
-      'Another restore has run since the confirmation.',
-      session.typed.other('status'),
-    );
+  const stage = await readConfirmedStage(session, entry);
   const candidates = recovery.named === undefined ? recovery.survivors : [recovery.named];
   // After an aborted upgrade, the nodes run different images. All get the newest that a candidate has run, which reads every candidate's data.
   const {
@@ -192,7 +202,7 @@ async function runRecovery(
   );
   const backup = { environment: stack.environment, id: 'survivor' };
   const identity = { restore: entry?.restore ?? `restore-${randomUUID()}`, backup, recovery };
-  await recordStage(session, identity, current?.stage ?? 'prepare');
+  await recordStage(session, identity, stage);
   let { source } = recovery;
   const findJob: RestoreRun['findJob'] = async (nodes) => {
     source ??= await snapshotBestSurvivor(nodes, candidates, recovery.named !== undefined);

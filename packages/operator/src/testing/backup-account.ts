@@ -65,7 +65,7 @@ export class BackupAccount {
       provisioning: { ...requireCapability(base, 'provisioning'), operatorSecrets: [] },
     };
     const release = { ...session.release, service };
-    this.session = { ...session, release, now: () => this.now };
+    this.session = { ...session, release, sshPools: new SshPools(), now: () => this.now };
     const pools = vi.spyOn(SshPools.prototype, 'to').mockReturnValue(this.#ssh());
     onTestFinished(() => pools.mockRestore());
   }
@@ -101,7 +101,8 @@ export class BackupAccount {
       const text = `${command} ${typeof input === 'string' ? input : ''}`;
       const step =
         /#(verify|load)|systemctl (stop) \S+ moult-await|systemctl (start) --no-block "\$service/.exec(text);
-      const isOk = step === null || this.#step(`${step.slice(1).join('')} ${instance}`);
+      const isOk =
+        step === null || (this.#step(`${step.slice(1).join('')} ${instance}`) && this.isReachable(instance));
       const stdout = JSON.stringify(isOk ? this.runScript(instance, text, step?.slice(1).join('')) : {});
       return { ended: { kind: 'exited', code: isOk ? 0 : 1 }, stdout, stderr: '' };
     };

@@ -176,9 +176,10 @@ export class FailingAccount extends BackupAccount {
   }
 }
 
+const sleep = timers.setTimeout;
+
 /** Skips the pauses of polling loops until the end of the test. Longer ones, such as the lease's, stay. */
 function skipPauses(): void {
-  const sleep = timers.setTimeout;
   const spy = vi
     .spyOn(timers, 'setTimeout')
     .mockImplementation((ms = 0, ...rest) => sleep(ms <= 1_100 ? 0 : ms, ...rest));

@@ -46,7 +46,12 @@ export const survivorInvariants: readonly DataInvariant[] = [
         ['out.length < stack.nodes.length / 2', 'false'],
         'the cluster has a quorum',
       ),
-      mutate('a repair comes first', recovery, ["next.kind !== 'restore'", 'false'], 'would lose nothing'),
+      mutate(
+        'a repair comes first',
+        recovery,
+        ["next !== null && next.kind !== 'restore'", 'false'],
+        'would lose nothing',
+      ),
       mutate(
         'one instance must respond',
         recovery,

@@ -106,7 +106,7 @@ export async function confirmRebuild(
   const { excused = [], moves } = planned.plan;
   const out = moves.flatMap(({ node, place }) => (place === 'unhealthy' && node !== nodes[0] ? [node] : []));
   if (needs === 'all' && excused.length + out.length > 0) {
-    const because = `${service.name} accepts a new member only while all others are healthy. Repair the unhealthy nodes first: ${[...excused, ...out].join(', ')}. If their data is lost too, take a backup and restore it.`;
+    const because = `${service.name} accepts a new member only while all others are healthy. Repair the unhealthy nodes first: ${[...excused, ...out].join(', ')}.`;
     throw CommandFailed.of('other-node-out', 4, because, typed.other('status'));
   }
   const question = `Discard the data of ${nodes.join(', ')}, and copy it from the other members? A snapshot of the volume is kept.`;

@@ -97,6 +97,17 @@ test.each([...ofThree, ...ofFive].map((faults, seed) => ({ faults, seed, name: f
   ({ faults, seed }) => follow(faults, seed),
 );
 
+test.each([
+  ['all', typed.other('restore', '--from-survivor')],
+  ['quorum', typed.other('replace', 'kv-1')],
+])('if two of five have lost their data and a rebuild needs %s, the advice is %s', async (needs, command) => {
+  const scenario = new Scenario({ seed: 1, nodes: 5 });
+  for (const node of ['kv-1', 'kv-2']) breakNode(scenario, node, 'directory-emptied');
+  scenario.world.time.pass(2 * scenario.world.profile.staleMs);
+  const service = { rebuild: { needs }, backup: { method: 'volume', readPosition: () => [] } };
+  expect(advice(scenario, await scenario.observe(), { service }).next).toBe(command);
+});
+
 const recreate = ['destroy', 'restore'];
 
 test.each([

@@ -1,5 +1,5 @@
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { defaultSettings, diagnose, type Observation } from '@moult/rolling-upgrade';
+import { defaultSettings, diagnose, type Diagnosis, type Observation } from '@moult/rolling-upgrade';
 import type { ServiceDefinition } from '@moult/service';
 import type { CommandHints } from '../../render/command-hints.js';
 import type { RepairAdvice } from '../../rollout/managed-cluster.js';
@@ -18,7 +18,7 @@ const copyFirst = 'Copy the remaining data if it is newer than your last backup.
 
 /** Names the broken nodes of a stack, and the command for the next repair. Pure. */
 export function repairAdvice(advised: Advised, stack: Stack, seen: Observation): RepairAdvice {
-  const { out, lost, problems, next } = diagnose({ nodes: nodesOf(stack), settings: defaultSettings }, seen);
+  const { out, lost, problems, next } = diagnoseStack(advised.release.service, stack, seen);
   if (next === null) return { out, problems };
   const comesFirst = lost.length > 0 || out.length > stack.nodes.length / 2;
   if (next.kind === 'replace')
@@ -31,6 +31,20 @@ export function repairAdvice(advised: Advised, stack: Stack, seen: Observation):
   const survivors = stack.nodes.map(({ name }) => name).filter((name) => !lost.includes(name));
   const advice = adviseRestore(advised, survivors);
   return { ...advice, out, problems: [...problems, ...advice.problems], comesFirst };
+}
+
+/** Diagnoses the nodes. Unlike the engine, it knows that some services cannot rebuild a member while another has lost its data too. Pure. */
+export function diagnoseStack(
+  { name, rebuild }: ServiceDefinition,
+  stack: Pick<Stack, 'nodes'>,
+  seen: Observation,
+): Diagnosis {
+  const diagnosis = diagnose({ nodes: nodesOf(stack), settings: defaultSettings }, seen);
+  const { lost, next, problems } = diagnosis;
+  const isRebuild = next?.kind === 'replace' && next.nodes.some((node) => lost.includes(node));
+  if (!isRebuild || rebuild?.needs !== 'all' || lost.length < 2) return diagnosis;
+  const obstacle = `${name} rebuilds a member only while all others are healthy, so this repair needs downtime.`;
+  return { ...diagnosis, problems: [...problems, obstacle], next: { kind: 'restore' } };
 }
 
 /** Whether a service's cluster can be rebuilt from one member's volume. Pure. */

@@ -19,9 +19,7 @@ test("a write that takes eleven round trips is accepted, and the operator's dist
   const writer = () => Promise.resolve({ write, delete: () => Promise.resolve() });
   const say = (line: string): void => void lines.push(line);
   await withWriteProbe({ nodes: ['kv-1'], writer, say, roundTripMs: () => 300 }, () => written);
-  expect(lines.filter((line) => line.trim() !== 'writes are accepted')).toEqual([
-    expect.stringMatching(/1 accepted, 0 failed, .*round trips of 300 ms/),
-  ]);
+  expect(lines).toEqual([expect.stringMatching(/1 accepted, 0 failed, .*round trips of 300 ms/)]);
 }, 20_000);
 
 /** The lines of a probe that ends after the fourth write. Each of its three members needs five seconds to connect, on a fake clock. */

@@ -27,6 +27,8 @@ export interface LoadInput {
   readonly source: string;
   /** For a volume snapshot: the node that it was taken from, which may not exist in this cluster. */
   readonly origin?: string;
+  /** In a recovery: the node whose own data is the source. It loads last, so another node should prove that the data is usable. */
+  readonly survivor?: string | undefined;
 }
 
 /** A restore method in which every member is stopped and loads its own copy of the backup. */

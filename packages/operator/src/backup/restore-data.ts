@@ -123,7 +123,10 @@ export class RestoreData {
     const scripts = this.#nodes.scripts(member);
     const target = isLoaded ? scripts : { ...scripts, deadlineMs: lazyFactor * scripts.deadlineMs };
     const staging = await stageSnapshot(target, load, data.kind === 'snapshot' ? data.bytes : 0);
-    if (staging.kind === 'staged') return say(`${member.name} has copied the backup beside its data`);
+    if (staging.kind === 'staged') {
+      say(`${member.name} has copied the backup beside its data`);
+      return;
+    }
     if (staging.kind === 'skipped')
       say(`${member.name} copies the backup during the downtime, because ${staging.because}`);
     // Reading a block loads it.
@@ -148,12 +151,12 @@ export class RestoreData {
 
   /** An instance that was launched after `prepare` gets a temporary volume here. The staged copy is still on its data volume. */
   async #openSource({ instance }: Member, loader: OfflineLoader, ageMs: number): Promise<SnapshotLoad> {
-    const { restore, snapshot, stream, manifest } = this.#job;
+    const { restore, snapshot, stream, manifest, survivor } = this.#job;
     const { description: cluster, service } = this.#nodes.target;
     const load = { cluster, restore, ageMs, service: service.name, loader };
     if (manifest.data.kind === 'snapshot') return { ...load, data: stream ?? snapshot };
     const data = await this.#sources.attach(manifest.data.snapshot, instance, initializationMiBps);
-    return { ...load, data, origin: manifest.data.node };
+    return { ...load, data, origin: manifest.data.node, survivor };
   }
 
   #measureAge(): number {

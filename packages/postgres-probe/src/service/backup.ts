@@ -50,8 +50,9 @@ case $control in *WARNING* | *warning*) echo 'the control file of PostgreSQL is 
   },
 };
 
-/** Whether this node starts from the backup, and the others from it. */
-function isSeed({ node, origin, cluster: { nodes } }: LoadInput): boolean {
+/** Whether this node starts from the backup, and the others from it. A survivor keeps its data until another node has recovered a copy. */
+function isSeed({ node, origin, survivor, cluster }: LoadInput): boolean {
+  const nodes = cluster.nodes.filter(({ name }) => name !== survivor);
   return node === (nodes.find(({ name }) => name === origin) ?? nodes[0])?.name;
 }
 

@@ -1,0 +1,25 @@
+import type { LoadInput, OfflineLoader } from '@moult/service';
+import { expect, test } from 'vitest';
+import { postgresBackup } from './backup.js';
+
+const names = ['db-1', 'db-2', 'db-3'];
+const cluster = { nodes: names.map((name) => ({ name, serviceAddress: '10.0.0.1' })) } as never;
+const loader = postgresBackup.loader as OfflineLoader;
+
+test.each([
+  ['the origin of a backup', { origin: 'db-2' }, 'db-2'],
+  ['the first node of another cluster', { origin: 'other-2' }, 'db-1'],
+  ['a node other than the survivor', { origin: 'db-1', survivor: 'db-1' }, 'db-2'],
+])('only %s copies and recovers the database', (_, from, seed) => {
+  const buildInput = (node: string): LoadInput => ({
+    ...from,
+    cluster,
+    node,
+    restore: 'r',
+    ageMs: 0,
+    volume: '/v',
+    source: '/s',
+  });
+  expect(names.filter((node) => loader.selectData?.(buildInput(node)) !== undefined)).toEqual([seed]);
+  expect(names.filter((node) => loader.script(buildInput(node)).includes('--single'))).toEqual([seed]);
+});

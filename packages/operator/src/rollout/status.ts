@@ -30,7 +30,7 @@ export async function clusterStatus<Details extends Described>(
   for (const line of [...runLines(last, runner.hints), ...early]) runner.say(line);
   const details = await cluster.describe();
   for (const line of repairLines(situation, context, details.repair)) runner.say(line);
-  const finalization = await reportFinalization(cluster);
+  const finalization = await reportFinalization(cluster, details.repair);
   answer({
     situation: situation.kind,
     run: pointer.record,
@@ -129,7 +129,7 @@ export function runLines(seen: RunSeen, hints: CommandHints): readonly string[] 
   }
   const { phase, runner } = progress;
   if (phase.kind === 'halted' || phase.kind === 'paused')
-    return [what, ...describeRunEnd(phase, hints, hints.other('status')).lines];
+    return [what, ...describeRunEnd(phase, hints, hints.other('status'), seen.entries).lines];
   const nodes = progress.plan.moves.map(({ node }) => {
     const subject = progress.subjects[node];
     const under = Object.entries(subject?.steps ?? {}).find(([, step]) => step.kind !== 'passed');

@@ -1,11 +1,12 @@
+import { posix } from 'node:path';
 import { dataPath } from '../guest/protocol.js';
 import { quoted } from '../ssh/upload.js';
 
 /** The folder on a data volume that holds a backup while the member still runs. A complete copy has the name of its restore. */
-export const stagingPath: string = `${dataPath}/restore.staged`;
+export const stagingPath: string = posix.join(dataPath, 'restore.staged');
 
 /** The copy while it is being written. */
-export const partialPath: string = `${stagingPath}/partial`;
+export const partialPath: string = posix.join(stagingPath, 'partial');
 
 /**
  * Safety rule: a copy never fills a live volume. It begins only if the percentage `before` of the volume would remain free, and is given up
@@ -35,9 +36,10 @@ mkdir ${stagingPath} || skip 'the copy failed'`;
 }
 
 /** A script that appends its input to the copy. It prints nothing if the copy can continue. */
-export const appendScript: string = `${functions}
+export const appendScript: string = `
+${functions}
 cat >>${partialPath} || skip 'the copy failed'
-${stillHasRoom} || skip 'there is no room'`;
+${stillHasRoom} || skip 'there is no room'`.trimStart();
 
 /** Safety rule: the copy gets its final name only once it is on the disk, so that a partial one is never loaded. */
 export function buildEndScript(restore: string): string {
@@ -58,4 +60,6 @@ ${buildEndScript(restore)}`;
 }
 
 /** A script that removes the copy. A stopped member's volume has to be mounted for that. */
-export const discardScript: string = `mountpoint -q ${dataPath} || systemctl start moult-data.service\nrm -rf ${stagingPath}`;
+export const discardScript: string = `
+mountpoint -q ${dataPath} || systemctl start moult-data.service
+rm -rf ${stagingPath}`.trimStart();

@@ -1,0 +1,156 @@
+import { defaultSettings, done, type RunEvent, type StrategyName } from '@moult/rolling-upgrade';
+import { Scenario } from '@moult/rolling-upgrade/simulator';
+import { CommandFailed, type ExitCode, type Finalization, requireCapability } from '@moult/service';
+import { create } from '../provisioned/commands/create.js';
+import { plan, rollback, status, upgrade } from '../provisioned/commands/operate.js';
+import { replace } from '../provisioned/commands/replace.js';
+import type { DesiredDeployment } from '../provisioned/release/desired-deployment.js';
+import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
+import type { ClusterSession } from '../provisioned/session/cluster-session.js';
+import { commandHints } from '../render/command-hints.js';
+import { controlRun } from '../rollout/control-run.js';
+import { finalizeCluster } from '../rollout/finalize.js';
+import { SimulatedAccount } from './simulated-account.js';
+
+const yes = (): Promise<boolean> => Promise.resolve(true);
+const ignore = (): void => undefined;
+
+const commands: Readonly<Record<string, (session: ClusterSession, args: string[]) => Promise<ExitCode>>> = {
+  create: (session) => create(session),
+  upgrade,
+  plan: (session) => plan(session, ignore),
+  status: (session) => status(session, ignore),
+  rollback: (session) => rollback(session, yes),
+  replace: (session, args) =>
+    replace(
+      session,
+      { nodes: args.filter((one) => one !== '--rebuild'), rebuild: args.includes('--rebuild') },
+      yes,
+    ),
+  finalize: async (session) => finalizeCluster(await readProvisioned(session), yes),
+  resume: async (session) =>
+    controlRun(await readProvisioned(session), { kind: 'resume', because: 'advice' }),
+  abort: async (session) => controlRun(await readProvisioned(session), { kind: 'abort', because: 'advice' }),
+};
+
+/** Short deadlines, because a step that waits in vain polls until its deadline. */
+const deadlinesMs = Object.fromEntries(
+  [...Object.keys(defaultSettings.deadlinesMs), 'rebuild-member'].map((step) => [step, 30_000]),
+);
+
+/** Several times the calls of the longest command. Vitest's timeout cannot stop a simulation, which never yields to a timer. */
+const maxCalls = 4_000;
+
+/** The cluster and its service. */
+export interface SimulatedSetup {
+  readonly seed: number;
+  readonly nodes: number;
+  readonly strategy: StrategyName;
+  /** The members that must be healthy for a rebuild. */
+  readonly needs: 'all' | 'quorum';
+  /** Whether the service can be rolled back once every member is upgraded. */
+  readonly canDowngrade: boolean;
+}
+
+/** Runs command lines of the releases `infra-v1` and `infra-v2` on a simulated cluster, and confirms every prompt. */
+export class SimulatedOperator {
+  readonly scenario: Scenario;
+  readonly account: SimulatedAccount;
+  /** The version that the data is finalized to. */
+  format = '1';
+  /** Called when a run has passed a step, and before the service handles a request to finalize. */
+  onStep: (step: string) => void = ignore;
+  #interrupt = new AbortController();
+  readonly #setup: SimulatedSetup;
+
+  constructor(setup: SimulatedSetup) {
+    this.#setup = setup;
+    this.scenario = new Scenario(setup);
+    this.account = new SimulatedAccount(this.scenario);
+  }
+
+  /** Stops the current command at once, as a second Ctrl-C does. */
+  interrupt(): void {
+    this.#interrupt.abort(CommandFailed.of('interrupted', 130, 'Interrupted.'));
+  }
+
+  /** Returns the printed lines, including those of a refusal. */
+  async run(line: string): Promise<readonly string[]> {
+    const [, release = '', name = '', ...args] = line.split(' ');
+    const command = commands[name];
+    if (command === undefined) throw new Error(`unexpected command: ${line}`);
+    const { scenario, account } = this;
+    scenario.world.time.pass(5_000);
+    account.hands = scenario.hands({ killAt: { touch: maxCalls, when: 'before' } });
+    const endless = account.hands.killed.then(() => Promise.reject(new Error(`${line} does not end`)));
+    this.#interrupt = new AbortController();
+    const { signal } = this.#interrupt;
+    const said: string[] = [];
+    const session: ClusterSession = {
+      ...account.session,
+      config: {
+        ...account.session.config,
+        strategy: this.#setup.strategy as 'swap',
+        settings: { bakeMs: 2_000, canaryBakeMs: 2_000, pollMs: 2_000, passes: 2, deadlinesMs },
+      },
+      release: this.#buildRelease(release.slice(-1)),
+      typed: commandHints(release, name, 'bin', { variables: {}, flags: {}, args }),
+      interrupts: {
+        ...account.session.interrupts,
+        first: signal,
+        wish: () => (signal.aborted ? 'now' : 'none'),
+      },
+      say: (text) => void said.push(text),
+      onEvent: (event: RunEvent) => {
+        if (event.kind === 'recorded' && event.entry.fact.kind === 'step-passed')
+          this.onStep(event.entry.fact.step);
+      },
+    };
+    await Promise.race([command(session, args), endless]).catch((error: unknown) => {
+      if (!(error instanceof CommandFailed)) throw error;
+      said.push(...error.sentences, ...(error.next === undefined ? [] : [`next: ${error.next}`]));
+    });
+    return said;
+  }
+
+  #buildRelease(version: string): DesiredDeployment {
+    const { release } = this.account.session;
+    const { access: _access, ...base } = release.service;
+    delete base.keyValue;
+    const { sharedSecret: _, ...provisioning } = requireCapability(base, 'provisioning');
+    const { rules } = this.scenario;
+    const wayBack: typeof rules.wayBack = (way) =>
+      this.#setup.canDowngrade && this.format === '1' ? { kind: 'allowed' } : rules.wayBack(way);
+    return {
+      ...release,
+      name: `infra-v${version}`,
+      image: { name: 'kv', version },
+      ...(version === '1' ? {} : { previous: this.#buildRelease('1') }),
+      service: {
+        ...base,
+        provisioning,
+        rules: () => ({ ...rules, wayBack }),
+        rebuild: { ...requireCapability(base, 'rebuild'), needs: this.#setup.needs },
+        finalization: this.#buildFinalization(),
+      },
+    };
+  }
+
+  #buildFinalization(): Finalization {
+    return {
+      deadlineMs: 20_000,
+      pending: ({ members }) =>
+        this.format === '1' &&
+        members.some(({ answer }) => answer.kind === 'answered' && answer.version === '2')
+          ? { target: '2', change: 'raise the format', consequence: 'Version 1 cannot start.' }
+          : null,
+      apply: ({ nodes }, target) => {
+        this.onStep('finalize');
+        if (this.#interrupt.signal.aborted || !nodes.every((node) => this.scenario.world.service.isUp(node)))
+          return Promise.reject(new Error('timeout'));
+        this.format = target;
+        return Promise.resolve(done());
+      },
+    };
+  }
+}

@@ -18,7 +18,11 @@ interface Stuck {
 
 /** Builds a halt for the operator, with the evidence, the current state of the data, and the commands to run next. */
 export function haltFor(situation: Situation, stuck: Stuck): Halt {
-  return { ...stuck, safe: whatIsSafe(situation, stuck.subject), next: nextCommands(situation, stuck) };
+  const usual = nextCommands(situation, stuck);
+  // Resuming would revoke the abort, whereas a second abort skips this step.
+  const isAborting = situation.progress.phase.kind === 'aborting' && stuck.step === 'restore-guard';
+  const next = isAborting ? usual.toReversed() : usual;
+  return { ...stuck, safe: whatIsSafe(situation, stuck.subject), next };
 }
 
 /** The halt of a step that waits for another node whose instance is terminated, which resuming cannot cure. Null if it waits for none. */

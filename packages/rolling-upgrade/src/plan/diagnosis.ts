@@ -90,7 +90,10 @@ function nextRepair(
 }
 
 function leaveToPerson(states: readonly NodeState[]): NextRepair {
-  return { kind: 'stop', instances: states.flatMap(({ instance }) => instance?.id ?? []) };
+  // An aborted run can leave a second instance, and a node counts as down only once that is accounted for too.
+  const all = states.flatMap(({ instance, surplus }) => [instance ?? [], surplus].flat());
+  const running = all.filter(({ state }) => state === 'running' || state === 'pending');
+  return { kind: 'stop', instances: running.map(({ id }) => id) };
 }
 
 function problemOf({ spec, lost, instance, isDown, isUnreachable }: NodeState): readonly string[] {

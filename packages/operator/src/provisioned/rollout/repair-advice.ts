@@ -5,6 +5,7 @@ import type { CommandHints } from '../../render/command-hints.js';
 import type { RepairAdvice } from '../../rollout/managed-cluster.js';
 import { nodesOf } from '../engine/release-of.js';
 import type { DesiredDeployment } from '../release/desired-deployment.js';
+import { adviseWithoutRepair } from './lost-quorum.js';
 
 /** The release that the advice is for, and its commands. */
 interface Advised {
@@ -19,7 +20,8 @@ const copyFirst = 'Copy the remaining data if it is newer than your last backup.
 /** Names the broken nodes of a stack, and the command for the next repair. Pure. */
 export function repairAdvice(advised: Advised, stack: Stack, seen: Observation): RepairAdvice {
   const { out, lost, problems, next } = diagnoseStack(advised.release.service, stack, seen);
-  if (next === null) return { out, problems };
+  const recovery = canRecover(advised.release.service) ? advised.typed : null;
+  if (next === null) return adviseWithoutRepair({ out, lost, problems }, seen, recovery);
   const comesFirst = lost.length > 0 || out.length > stack.nodes.length / 2;
   if (next.kind === 'replace')
     return { out, problems, next: advised.typed.other('replace', next.nodes.join(' ')), comesFirst };

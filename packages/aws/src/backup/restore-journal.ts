@@ -11,7 +11,7 @@ export interface SurvivorSource {
   readonly node: string;
   readonly snapshot: string;
   readonly sizeGiB: number;
-  /** When it was taken (ISO 8601). */
+  /** The last time at which its data was known to be current (ISO 8601). It takes the place of a backup's time. */
   readonly at: string;
 }
 

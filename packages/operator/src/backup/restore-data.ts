@@ -28,9 +28,6 @@ export interface RestoreJob extends BackupContent, Omit<Restorable, 'read'> {
   readonly survivor?: string;
 }
 
-/** How far (ms) a survivor is assumed to have been behind the lost members, at most. */
-const survivorLagMs = 7 * 86_400_000;
-
 /** How much longer a step may take on a volume that still loads lazily. It allows for 3 MiB/s; users report about 5. */
 const lazyFactor = 3;
 
@@ -160,9 +157,7 @@ export class RestoreData {
   }
 
   #measureAge(): number {
-    const { manifest, survivor } = this.#job;
-    const ageMs = this.#nodes.leased.session.now().getTime() - Date.parse(manifest.at);
-    return ageMs + (survivor === undefined ? 0 : survivorLagMs);
+    return this.#nodes.leased.session.now().getTime() - Date.parse(this.#job.manifest.at);
   }
 }
 

@@ -1,8 +1,11 @@
 import type { ClusterDescription } from '@moult/cluster-stack';
-import type { CloudSeen, InstanceSeen } from '@moult/rolling-upgrade';
+import { type CloudSeen, errorMessage, type InstanceSeen } from '@moult/rolling-upgrade';
+import { buildConnectionTarget } from '../provisioned/rollout/open-run.js';
+import { readCurrentStackState } from '../provisioned/session/cluster-session.js';
 import { holdServiceAddresses } from '../provisioned/stack/hold-addresses.js';
-import type { Member } from './members.js';
-import type { RestoreNodes } from './restore-nodes.js';
+import type { LeasedSession } from '../provisioned/stack/with-cluster-lease.js';
+import { type Member, runningMembers } from './members.js';
+import { RestoreNodes } from './restore-nodes.js';
 
 type Node = ClusterDescription['nodes'][number];
 
@@ -33,6 +36,22 @@ export async function provideInstances(nodes: RestoreNodes, rules: InstanceRules
       await launchMember(nodes, node);
     }
   }
+}
+
+/** Mounts the volumes of stopped members again, because `status` recognizes lost data only on a mounted volume. A failure is a warning. */
+export async function remountVolumes(leased: LeasedSession, restore: string): Promise<void> {
+  const { session } = leased;
+  const stack = (await readCurrentStackState(session))?.description ?? null;
+  if (stack === null) return;
+  const target = await buildConnectionTarget(session, stack);
+  await using nodes = new RestoreNodes(leased, target, { restore, serviceVersion: '', sizeGiB: 0 });
+  for (const member of await runningMembers(nodes.cluster.ports, stack))
+    try {
+      await nodes.scripts(member).open();
+      await nodes.mount(member);
+    } catch (error) {
+      session.say(`warning: the volume of ${member.name} is not mounted: ${errorMessage(error)}`);
+    }
 }
 
 function findHolder({ volumes }: CloudSeen, { volumeId }: Node): string | undefined {

@@ -123,11 +123,15 @@ export class RestoreNodes implements AsyncDisposable {
     });
   }
 
-  retry<Value>(what: string, work: () => Promise<Value>): Promise<Value> {
-    return this.wait(what, async () => ({ kind: 'done', value: await work() }));
+  retry<Value>(what: string, work: () => Promise<Value>, deadlineMs?: number): Promise<Value> {
+    return this.wait(what, async () => ({ kind: 'done', value: await work() }), deadlineMs);
   }
 
-  async wait<Value>(what: string, attempt: () => Promise<PollResult<Value>>): Promise<Value> {
+  async wait<Value>(
+    what: string,
+    attempt: () => Promise<PollResult<Value>>,
+    deadlineMs: number = this.#stepMs,
+  ): Promise<Value> {
     const { signals, session } = this.leased;
     const said = new Set<string>();
     const tell = (because: string): void => {
@@ -135,7 +139,7 @@ export class RestoreNodes implements AsyncDisposable {
       said.add(because);
     };
     const isFatal = (error: unknown): boolean => error instanceof CommandFailed;
-    const options = { what, everyMs: 1_000, deadlineMs: this.#stepMs, signal: signals.leave, isFatal, tell };
+    const options = { what, everyMs: 1_000, deadlineMs, signal: signals.leave, isFatal, tell };
     return poll(async () => {
       // SSH calls need this check, because only the AWS clients check the lease themselves.
       await this.leased.still();

@@ -1,13 +1,8 @@
-import { type BackupManifest, type RestoreEntry, S3RestoreJournal } from '@moult/aws';
+import type { BackupManifest } from '@moult/aws';
 import { requireCapability } from '@moult/service';
 import { canRecover } from '../provisioned/rollout/repair-advice.js';
-import {
-  clusterLabel,
-  type ClusterSession,
-  recordsLocation,
-  secretsOf,
-} from '../provisioned/session/cluster-session.js';
-import { hasStarted } from './restore-run.js';
+import { clusterLabel, type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
+import { hasCreatedCluster } from './restore-run.js';
 import type { Restorable } from './stored-backups.js';
 import { upgradeCopies } from './upgrade-copies.js';
 
@@ -33,19 +28,6 @@ export async function sayLostWrites(
     );
 }
 
-/** Warns before the confirmation if a resumed restore has to load its source again. */
-export function warnOfReload(
-  { say, typed }: ClusterSession,
-  entry: RestoreEntry | null,
-  losses: readonly string[],
-): void {
-  if (!hasStarted(entry) || losses.length === 0) return;
-  say(
-    `warning: ${losses.join(', ')} lost the data volume, so every member is loaded again. Writes since the members started are lost.`,
-  );
-  say(`To keep them, repair the cluster instead, after: ${typed.other('restore', '--abandon')}`);
-}
-
 /** Says what the operator has to do for applications after the restore of a backup. */
 export async function sayApplicationSteps(
   session: ClusterSession,
@@ -55,8 +37,7 @@ export async function sayApplicationSteps(
   const { say, typed, release, config } = session;
   const { nodes, operators } = secretsOf(session);
   const grants = (await release.service.access?.list(operators)) ?? [];
-  const { entries } = await new S3RestoreJournal(session.clients.s3, recordsLocation(session)).read();
-  const wasCreated = entries.some((one) => one.restore === restore && one.stage === 'create');
+  const wasCreated = await hasCreatedCluster(session, restore);
   // A cluster that is created again keeps its CAs, unless its secrets were deleted too.
   const isRegenerated =
     wasCreated && [...(await nodes.modified()).values()].every((at) => at.getTime() > Date.parse(backup.at));

@@ -3,10 +3,9 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { CommandFailed, requireCapability } from '@moult/service';
 import { buildConnectionTarget, openObservedCluster } from '../provisioned/rollout/open-run.js';
-import { reapplyStack } from '../provisioned/rollout/repair-target.js';
 import { type ClusterSession, recordsLocation } from '../provisioned/session/cluster-session.js';
 import { restoreUnfinished, unfinishedRestore } from '../provisioned/session/unfinished-restore.js';
-import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
+import type { LeasedSession } from '../provisioned/stack/with-cluster-lease.js';
 import { chooseLoader, type RestoreJob } from './restore-data.js';
 import { type InstanceRules, provideInstances } from './restore-instances.js';
 import { RestoreNodes } from './restore-nodes.js';
@@ -104,11 +103,16 @@ async function runStages(
   const members = new RestoreStages(nodes, job);
   for (const stage of remaining) {
     // A recovery has stopped the members and taken their snapshots in order to choose its source.
-    if (stage === 'stop' && job.recovery !== undefined && reached !== 'stop') continue;
+    if (stage === 'stop' && job.recovery !== undefined) continue;
     await recordStage(session, job, stage, stage === 'load' && !isOnline ? { mixed: true } : {});
     await members[stage]().catch(async (error: unknown) => {
-      // A failure in `prepare` abandons the restore, because no data has been replaced and there is nothing to resume.
-      if (stage === 'prepare' && job.recovery === undefined) await recordStage(session, job, 'abandoned');
+      // A failure in `prepare` abandons the restore if the cluster is as before. One that it has created is still empty, and stays guarded.
+      if (
+        stage === 'prepare' &&
+        job.recovery === undefined &&
+        !(await hasCreatedCluster(session, job.restore))
+      )
+        await recordStage(session, job, 'abandoned');
       else if (error instanceof CommandFailed && error.next === undefined)
         throw nodes.createHalt(error.message);
       throw error;
@@ -133,19 +137,27 @@ export function recordStage(
   });
 }
 
-/** The nodes whose data volume was deleted, or has been replaced by a blank one. */
+/**
+ * The nodes whose data volume was deleted, or has been replaced by a blank one. Safety rule: a restore does not resume with one once its
+ * members have started, because loading again would discard their new writes.
+ * @throws {CommandFailed} (4)
+ */
 export async function findVolumeLosses(
   session: ClusterSession,
   stack: ClusterDescription,
+  entry: RestoreEntry | null,
 ): Promise<readonly string[]> {
   await using opened = await openObservedCluster(session, stack);
   const { volumes } = await opened.eyes.eyes.cloud(
     stack.cluster,
     stack.nodes.map(({ volumeId }) => volumeId),
   );
-  return stack.nodes.flatMap(({ name, volumeId }) =>
+  const losses = stack.nodes.flatMap(({ name, volumeId }) =>
     volumes.some(({ id, history }) => id === volumeId && history === 'initialised') ? [] : [name],
   );
+  if (losses.length === 0 || !hasStarted(entry)) return losses;
+  const because = `${losses.join(', ')} lost the data volume after the members had started. End the restore, and then repair the cluster or restore it again.`;
+  throw CommandFailed.of('restore-unfinished', 4, because, session.typed.other('restore', '--abandon'));
 }
 
 /** Whether a restore's members may have accepted writes on the restored data. Pure. */
@@ -153,19 +165,8 @@ export function hasStarted(entry: RestoreEntry | null): boolean {
   return entry?.stage === 'start' || entry?.stage === 'finish';
 }
 
-/**
- * Lets Terraform create the volumes that these nodes have lost. Safety rule: a restore that has passed `load` returns to `stop` first,
- * because a member must not start on a blank volume.
- */
-export async function recreateVolumes(
-  session: ClusterSession,
-  stack: ClusterDescription,
-  nodes: readonly string[],
-): Promise<void> {
-  if (nodes.length === 0) return;
-  await withClusterLease(session, async (leased) => {
-    const entry = await unfinishedRestore(leased.session);
-    if (entry !== null && hasStarted(entry)) await recordStage(leased.session, entry, 'stop');
-  });
-  await reapplyStack(session, stack, { nodes, rebuild: false });
+/** Whether this restore has created the cluster. */
+export async function hasCreatedCluster(session: ClusterSession, restore: string): Promise<boolean> {
+  const { entries } = await new S3RestoreJournal(session.clients.s3, recordsLocation(session)).read();
+  return entries.some((one) => one.restore === restore && one.stage === 'create');
 }

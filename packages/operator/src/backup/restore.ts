@@ -6,6 +6,7 @@ import { frontendOf } from '../program/frontend.js';
 import { create } from '../provisioned/commands/create.js';
 import { openObservedCluster } from '../provisioned/rollout/open-run.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
+import { recreateVolumes } from '../provisioned/rollout/repair-target.js';
 import { chooseImage } from '../provisioned/session/choose-image.js';
 import { clusterLabel, type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
 import { defaults } from '../provisioned/session/resolve-settings.js';
@@ -21,8 +22,9 @@ import { refuseIncompatible } from './compatibility.js';
 import { replaceVolumes } from './discard-volumes.js';
 import { sayDowntime } from './downtime-estimate.js';
 import { chooseLoader, type RestoreJob } from './restore-data.js';
-import { sayApplicationSteps, sayLostWrites, sayServiceSteps, warnOfReload } from './restore-notices.js';
-import { findVolumeLosses, recordStage, recreateVolumes, runRestore } from './restore-run.js';
+import { remountVolumes } from './restore-instances.js';
+import { sayApplicationSteps, sayLostWrites, sayServiceSteps } from './restore-notices.js';
+import { findVolumeLosses, recordStage, runRestore } from './restore-run.js';
 import { removeRestoreLeftovers } from './staged-copies.js';
 import { findBackup, type Restorable } from './stored-backups.js';
 import { recoverFromSurvivor } from './survivor-recovery.js';
@@ -79,10 +81,9 @@ async function restoreBackup(
   const content = await chosen.read();
   const label = clusterLabel(session.config);
   const stack = creator === null ? await settledStack(session) : null;
-  const losses = stack === null ? [] : await findVolumeLosses(session, stack);
+  const losses = stack === null ? [] : await findVolumeLosses(session, stack, unfinished);
   await sayLostWrites(session, chosen);
   await sayDowntime(session, manifest, stack);
-  warnOfReload(session, unfinished, losses);
   if (!(await request.confirm(`${creator?.isNew === true ? 'Create' : 'Stop'} ${label} and restore it?`))) {
     session.say('nothing was changed');
     sayReasons(session, 'declined');
@@ -113,8 +114,12 @@ export async function abandonRestore(session: ClusterSession): Promise<ExitCode>
   await withClusterLease(session, async (leased) => {
     const entry = await unfinishedRestore(leased.session);
     if (entry === null) throw CommandFailed.of('no-run', 1, 'There is no unfinished restore.');
-    await recordStage(leased.session, entry, 'abandoned');
+    // Released versions did not mark their loads.
+    const isMixed = entry.stage === 'load' && session.release.service.backup?.loader.kind === 'offline';
+    await recordStage(leased.session, entry, 'abandoned', isMixed ? { mixed: true } : {});
     await removeRestoreLeftovers(leased, entry);
+    if (entry.stage === (entry.recovery === undefined ? 'stop' : 'prepare'))
+      await remountVolumes(leased, entry.restore);
   });
   const blocker = await findRestoreBlocker(session);
   session.say(
@@ -196,7 +201,7 @@ async function checkCluster(session: ClusterSession, backup: Omit<Restorable, 'r
   const releases = situation.kind === 'created' ? situation.releases : [];
   const other = [stack.release, ...releases].find((one) => one !== release.name);
   if (other !== undefined) {
-    const because = `The cluster runs ${other}. Restore it with that release, or finish its upgrade first.`;
+    const because = `The cluster runs ${other}. Restore it with that release, finish its upgrade first, or destroy it without --delete-data and restore again.`;
     throw CommandFailed.of('other-release', 4, because, typed.other('status'));
   }
   const { nodes: secrets, operators } = secretsOf(session);

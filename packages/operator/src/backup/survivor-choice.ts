@@ -6,7 +6,7 @@ import {
   type SurvivorSource,
 } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage, type GuestSeen } from '@moult/rolling-upgrade';
 import { CommandFailed, type LogPosition, requireCapability } from '@moult/service';
 import { buildConnectionTarget } from '../provisioned/rollout/open-run.js';
 import { type ClusterSession, recordsLocation } from '../provisioned/session/cluster-session.js';
@@ -16,6 +16,9 @@ import { RestoreNodes } from './restore-nodes.js';
 import { stopAndSnapshot } from './restore-stages.js';
 import { backupsOf } from './stored-backups.js';
 import { completedSnapshot } from './volume-backup.js';
+
+/** The deadline (ms) for a member to replay its log. That depends on the last checkpoint, not on the size of the data. */
+const replayMs = 900_000;
 
 /** A survivor's log position, or the reason why it could not be read. */
 type Reading = { readonly member: Member } & (
@@ -43,34 +46,48 @@ export async function snapshotBestSurvivor(
   for (const snapshot of snapshots) await complete(snapshot);
   const readings: Reading[] = [];
   for (const member of nodes.members.filter(({ name }) => candidates.includes(name)))
-    readings.push(await readSurvivor(nodes, member));
-  const best = chooseSurvivor(
-    leased.session,
-    readings,
-    isNamed ? [] : await listComparableBackups(leased.session),
-  );
+    readings.push(...(await readSurvivor(nodes, member)));
+  const { backups, currentAt } = await readHistory(leased.session);
+  // A named survivor need not start, because a loader may need less of its data than the service does.
+  const best =
+    (isNamed ? readings[0]?.member : undefined) ?? chooseSurvivor(leased.session, readings, backups);
   leased.session.say(`the source is ${best.name}`);
   // The first snapshot does not serve as the source, because a member that had crashed has replayed its log only now.
   const { id: snapshot, sizeGiB, at } = await complete(await nodes.takeSnapshot(best));
-  return { node: best.name, snapshot, sizeGiB, at: at.toISOString() };
+  return { node: best.name, snapshot, sizeGiB, at: (currentAt ?? at).toISOString() };
 }
 
-/** Starts a survivor and reads its position. Safety rule: only one runs at a time, so that survivors can never form a quorum. */
-async function readSurvivor(nodes: RestoreNodes, member: Member): Promise<Reading> {
+/**
+ * Starts a survivor and reads its position. Returns nothing if its data directory is empty. Safety rule: only one runs at a time, so that
+ * survivors can never form a quorum.
+ */
+async function readSurvivor(nodes: RestoreNodes, member: Member): Promise<readonly Reading[]> {
+  const { say } = nodes.leased.session;
+  const observe = async (): Promise<Extract<GuestSeen['answer'], { kind: 'answered' }> | undefined> =>
+    (await nodes.cluster.ports.eyes.guests([member.instance]))
+      .map(({ answer }) => answer)
+      .find((answer) => answer.kind === 'answered');
+  const read = (): Promise<LogPosition> =>
+    readPosition(nodes, member).catch(async (error: unknown) => {
+      const crash = (await observe())?.crash;
+      throw crash?.kind === 'failed' ? nodes.createHalt(`its service keeps failing: ${crash.log}`) : error;
+    });
   let reading: Reading;
   try {
+    await nodes.mount(member);
+    const volume = (await observe())?.volume;
+    if (volume?.kind === 'mounted' && volume.empty === true) return [];
     await nodes.start(member);
-    const position = await nodes.retry(`the log position of ${member.name}`, () =>
-      readPosition(nodes, member),
-    );
-    nodes.leased.session.say(`${member.name} is at log position ${position.join('/')}`);
+    const position = await nodes.retry(`the log position of ${member.name}`, read, replayMs);
+    say(`${member.name} is at log position ${position.join('/')}`);
     reading = { member, position };
   } catch (error) {
     await nodes.requireInstances();
+    say(`warning: the log position of ${member.name} is unknown`);
     reading = { member, because: errorMessage(error) };
   }
   await nodes.stop(member);
-  return reading;
+  return [reading];
 }
 
 function readPosition(nodes: RestoreNodes, member: Member): Promise<LogPosition> {
@@ -100,8 +117,13 @@ export async function readBackupPosition(
   }
 }
 
-/** The backups of the survivors' own history: those since the cluster was created, last restored, or had its data converted. */
-async function listComparableBackups(session: ClusterSession): Promise<readonly BackupManifest[]> {
+/**
+ * Reads the backups of the survivors' own history: those since the cluster was created, last restored, or had its data converted. `currentAt`
+ * is the time of the newest, or else the start of that history: the chosen survivor is at least that far.
+ */
+async function readHistory(
+  session: ClusterSession,
+): Promise<{ readonly backups: readonly BackupManifest[]; readonly currentAt: Date | null }> {
   const [{ s3 }, records] = [session.clients, recordsLocation(session)];
   const { entries } = await new S3RestoreJournal(s3, records).read();
   const plans = await acceptedPlans(s3, records);
@@ -109,7 +131,9 @@ async function listComparableBackups(session: ClusterSession): Promise<readonly 
     ...plans.filter(({ plan }, index) => index === 0 || plan.conversion !== undefined).map(({ at }) => at),
     ...entries.filter(({ stage }) => stage === 'start').map(({ at }) => Date.parse(at)),
   );
-  return (await backupsOf(session).list()).complete.filter(({ at }) => Date.parse(at) > since);
+  const backups = (await backupsOf(session).list()).complete.filter(({ at }) => Date.parse(at) > since);
+  const latest = Math.max(since, ...backups.map(({ at }) => Date.parse(at)));
+  return { backups, currentAt: Number.isFinite(latest) ? new Date(latest) : null };
 }
 
 function comparePositions(one: LogPosition, other: LogPosition): number {
@@ -118,7 +142,7 @@ function comparePositions(one: LogPosition, other: LogPosition): number {
 
 /** Safety rule: the most advanced survivor is chosen only if every survivor was read, and no backup is ahead of it. Pure. */
 function chooseSurvivor(
-  { typed }: Pick<ClusterSession, 'typed'>,
+  { typed, release }: Pick<ClusterSession, 'release' | 'typed'>,
   readings: readonly Reading[],
   backups: readonly BackupManifest[],
 ): Member {
@@ -132,6 +156,11 @@ function chooseSurvivor(
   );
   const ahead = backups.findLast(({ position = [] }) => comparePositions(position, best?.position ?? []) > 0);
   if (best !== undefined && unread.length === 0 && ahead === undefined) return best.member;
+  // An online loader needs healthy members, so its cluster is created again.
+  const recreate =
+    requireCapability(release.service, 'backup').loader.kind === 'online'
+      ? `, then ${typed.other('destroy')}`
+      : '';
   throw CommandFailed.of('restore-unfinished', 3, [
     ...unread,
     ...(ahead === undefined
@@ -139,7 +168,7 @@ function chooseSurvivor(
       : [`Backup ${ahead.id} loses fewer writes than any survivor that was read.`]),
     'Decide which source to use. No data has been replaced.',
     ...(unread.length === 0 ? [] : [`  To read the survivors again: ${typed.other('restore')}`]),
-    `  To use a backup: ${typed.other('restore', '--abandon')}, then ${typed.other('restore', ahead?.id)}`,
+    `  To use a backup: ${typed.other('restore', '--abandon')}${recreate}, then ${typed.other('restore', ahead?.id)}`,
     ...(best === undefined
       ? []
       : [`  To use ${best.member.name}: ${typed.other('restore', `--from-survivor ${best.member.name}`)}`]),

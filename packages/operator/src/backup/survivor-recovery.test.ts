@@ -1,39 +1,16 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { S3RestoreJournal } from '@moult/aws';
-import { CommandFailed } from '@moult/service';
 import { expect, test } from 'vitest';
-import { onAbort } from '../program/interrupts.js';
-import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
-import { type ClusterSession, recordsLocation } from '../provisioned/session/cluster-session.js';
+import { recordsLocation } from '../provisioned/session/cluster-session.js';
 import { refuseDuringRestore, unfinishedRestore } from '../provisioned/session/unfinished-restore.js';
-import { clusterStatus } from '../rollout/status.js';
-import { FailingAccount } from '../testing/failing-account.js';
+import type { FailingAccount } from '../testing/failing-account.js';
 import { stateKey } from '../testing/recorded-session.js';
-import { backup } from './backup.js';
+import { createAccount, newest, nodes, positions, readNext, takeBackup } from '../testing/recovery-setup.js';
 import { abandonRestore, restore } from './restore.js';
+import { timeId } from './upgrade-copies.js';
 
-const nodes = ['consul-1', 'consul-2', 'consul-3'];
-const confirm = () => Promise.resolve(true);
-const newest = { id: undefined, from: undefined, confirm };
-const recover = ({ session }: { session: ClusterSession }, id?: string) =>
+const recover = ({ session }: FailingAccount, id?: string) =>
   restore(session, { ...newest, id, fromSurvivor: true });
-const positions = ({ contents }: FailingAccount) => nodes.map((node) => contents.get(node)?.position);
-const takeBackup = ({ session }: FailingAccount) =>
-  backup(session, { operands: [], keepDays: undefined, confirm, answer: () => undefined });
-
-/** A cluster with a backup at position 5, whose members are now at these positions, or have lost their data. */
-async function createAccount(...now: (number | null)[]) {
-  const account = new FailingAccount();
-  account.contents.set('consul-2', { history: 'original', position: 5 });
-  await takeBackup(account);
-  for (const [at, node] of nodes.entries()) {
-    const position = now[at] ?? null;
-    if (position === null) account.loseData(node);
-    else account.contents.set(node, { history: 'original', position });
-  }
-  account.steps.length = 0;
-  return account;
-}
 
 function record({ session }: FailingAccount, entry: object) {
   const usual = {
@@ -51,15 +28,6 @@ async function beginWithTwo(first: number, third: number) {
   const account = await createAccount(first, null, third);
   await record(account, { recovery: { survivors: ['consul-1', 'consul-3'] } });
   return account;
-}
-
-async function readNext({ session }: FailingAccount) {
-  const said: string[] = [];
-  await clusterStatus(
-    await readProvisioned({ ...session, say: (line) => void said.push(line) }),
-    () => undefined,
-  );
-  return said.find((line) => line.startsWith('next: '))?.replace('next: npx infra-v1 ', '');
 }
 
 test('status offers the survivor first, and its own data is replaced last', async () => {
@@ -102,6 +70,7 @@ test('a backup that is ahead of the survivor is proposed instead', async () => {
   const account = await createAccount(4, null, null);
   await expect(recover(account)).rejects.toThrow(/Backup \S+ loses fewer writes/);
   await abandonRestore(account.session);
+  expect(await readNext(account)).toBe('restore --from-survivor');
   await restore(account.session, newest);
   expect(positions(account)).toEqual([5, 5, 5]);
 });
@@ -128,6 +97,12 @@ test('an unreachable survivor is named before the confirmation, and read on a ne
 });
 
 test.each<[string, (account: FailingAccount) => unknown, string | undefined, string]>([
+  [
+    'the members only time out',
+    (account) => Object.assign(account, { isSlow: true }),
+    undefined,
+    'recovery-refused',
+  ],
   ['the cluster has a quorum', () => undefined, 'consul-1', 'recovery-refused'],
   [
     'a repair would lose nothing',
@@ -160,6 +135,10 @@ test('the source cannot change once loading has begun', async () => {
   await expect(recover(account)).rejects.toMatchObject({ exitCode: 3, next: undefined });
   expect(account.contents.get('consul-3')?.history).toBe('original');
   await expect(recover(account, 'consul-1')).rejects.toMatchObject({ exitCode: 4 });
+  await abandonRestore(account.session);
+  account.onStep = () => true;
+  await recover(account);
+  expect(positions(account)).toEqual([10, 10, 10]);
 });
 
 test('a restore does not replace an instance that is merely unreachable', async () => {
@@ -198,12 +177,47 @@ test('a new instance does not start its member on the old data', async () => {
   expect(account.findMachine('consul-3')).toMatchObject({ id: 'i-4', isServing: false });
 });
 
-test('if a volume is deleted after the members have started, the restore returns to their stop', async () => {
+test('if a volume is deleted after the members have started, they are not loaded again', async () => {
   const account = await createAccount(9, 9, 9);
   await record(account, { stage: 'finish', recovery: { survivors: nodes } });
   account.volumes.delete('vol-0c');
-  await expect(recover(account)).rejects.toThrow('Terraform is not started here');
-  expect(await unfinishedRestore(account.session)).toMatchObject({ stage: 'stop' });
+  await expect(recover(account)).rejects.toMatchObject({ next: 'npx infra-v1 restore --abandon' });
+});
+
+test('a recovery whose members have started shuts down no unreachable instance', async () => {
+  const account = await createAccount(9, 9, 9);
+  await record(account, { stage: 'finish', recovery: { survivors: nodes } });
+  account.findMachine('consul-2').isReachable = false;
+  await expect(recover(account)).rejects.toMatchObject({ reasons: ['member-unhealthy'] });
+  expect(account.machines).toHaveLength(3);
+});
+
+test('a recovery is refused if another has run during the prompt', async () => {
+  const account = await createAccount(9, null, null);
+  const request = { ...newest, fromSurvivor: true, confirm: () => recover(account).then(() => true) };
+  await expect(restore(account.session, request)).rejects.toMatchObject({ reasons: ['under-way'] });
+});
+
+test('a candidate whose data directory turns out to be empty is passed over', async () => {
+  const account = await beginWithTwo(9, 10);
+  account.loseData('consul-3');
+  await recover(account);
+  expect(account.steps.slice(6, 9)).toEqual(['start i-1', 'stop i-1', 'snapshot']);
+});
+
+test('a restore that has created its cluster stays unfinished if its preparation fails', async () => {
+  const account = await createAccount(0, 0, 0);
+  await record(account, { stage: 'create', backup: { environment: 'prod', id: timeId(account.now) } });
+  account.onStep = () => false;
+  await expect(restore(account.session, newest)).rejects.toThrow('No data was replaced');
+  expect(await unfinishedRestore(account.session)).toMatchObject({ stage: 'prepare' });
+});
+
+test('abandoning a load that a released version began blocks repairs too', async () => {
+  const account = await createAccount(9, 9, 9);
+  await record(account, { stage: 'load' });
+  await abandonRestore(account.session);
+  expect(await readNext(account)).toBe('backup list');
 });
 
 test('the recovery of a destroyed cluster is abandoned instead of resumed', async () => {
@@ -215,54 +229,3 @@ test('the recovery of a destroyed cluster is abandoned instead of resumed', asyn
   await expect(restore(session, newest)).rejects.toMatchObject({ next: 'npx infra-v1 restore --abandon' });
   expect(await abandonRestore(session)).toBe(0);
 });
-
-const faults: Record<string, (account: FailingAccount, interrupt: () => void) => void> = {
-  'an interrupt': (_, interrupt) => interrupt(),
-  'a terminated instance': (account) => account.shutDown('consul-1', 'terminated'),
-  'a stopped instance and an interrupt': (account, interrupt) => {
-    account.shutDown('consul-3', 'stopped');
-    interrupt();
-  },
-  'a reboot of every instance': (account) => {
-    for (const node of nodes) account.reboot(node);
-  },
-};
-
-/** Runs a command with a fault at one step, and then only what `next:` says. */
-async function followAdvice(command: string, fault: string, point: number): Promise<void> {
-  const account = await (command === 'restore' ? createAccount(9, 9, 9) : createAccount(9, null, null));
-  let next: string | undefined = command;
-  for (let count = 0; next !== undefined; count += 1) {
-    const where = `step ${String(point)}: ${account.steps.join(', ')}`;
-    expect(count, where).toBeLessThan(2);
-    expect(next, where).toMatch(/^restore/);
-    const stopping = new AbortController();
-    account.onStep = () => account.steps.length !== point || faults[fault]?.(account, () => stopping.abort());
-    const session = { ...account.session, interrupts: onAbort(stopping.signal) };
-    await restore(session, { ...newest, fromSurvivor: next.endsWith('survivor') }).catch((error: unknown) => {
-      if (!stopping.signal.aborted || error instanceof CommandFailed) throw error;
-    });
-    next = await readNext(account);
-  }
-  const running = account.machines.filter(({ state }) => state !== 'terminated');
-  expect(account.hadTwoClusters).toBe(false);
-  expect(running.map(({ isServing, startsAtBoot }) => isServing && startsAtBoot)).toEqual([true, true, true]);
-  expect(positions(account), `step ${String(point)}`).toEqual(command === 'restore' ? [5, 5, 5] : [9, 9, 9]);
-  expect(account.steps.length).toBeGreaterThanOrEqual(point);
-}
-
-const stepCounts = { restore: 19, 'restore --from-survivor': 22 };
-const cases = Object.entries(stepCounts).flatMap(([command, length]) =>
-  Object.keys(faults).flatMap((fault) =>
-    Array.from({ length }, (_, at) => [command, fault, at + 1] as const),
-  ),
-);
-
-// The first three steps of a restore only verify the backup, and an interrupt there cancels it.
-test.each(
-  cases.filter(
-    ([command, fault, point]) => command !== 'restore' || !fault.includes('interrupt') || point > 3,
-  ),
-)('the advice finishes %s after %s at step %i, and never leaves two clusters', (command, fault, point) =>
-  followAdvice(command, fault, point),
-);

@@ -1,5 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import type { BackupManifest, RestoreEntry, SurvivorRecovery, SurvivorSource } from '@moult/aws';
+import {
+  type BackupManifest,
+  type RestoreEntry,
+  S3RestoreJournal,
+  type SurvivorRecovery,
+  type SurvivorSource,
+} from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import type { Observation } from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
@@ -7,9 +13,13 @@ import { frontendOf } from '../program/frontend.js';
 import { knownNodes } from '../provisioned/commands/replace.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { canRecover, diagnoseStack } from '../provisioned/rollout/repair-advice.js';
-import { chooseRepairDeployment } from '../provisioned/rollout/repair-target.js';
+import { chooseRepairDeployment, recreateVolumes } from '../provisioned/rollout/repair-target.js';
 import { observeStack } from '../provisioned/rollout/stack-target.js';
-import { clusterLabel, type ClusterSession } from '../provisioned/session/cluster-session.js';
+import {
+  clusterLabel,
+  type ClusterSession,
+  recordsLocation,
+} from '../provisioned/session/cluster-session.js';
 import { defaults } from '../provisioned/session/resolve-settings.js';
 import {
   findRestoreBlocker,
@@ -19,14 +29,8 @@ import {
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
 import { openSsh, settledStack } from './cluster-state.js';
 import type { RestoreNodes } from './restore-nodes.js';
-import { sayServiceSteps, warnOfReload } from './restore-notices.js';
-import {
-  findVolumeLosses,
-  recordStage,
-  recreateVolumes,
-  type RestoreRun,
-  runRestore,
-} from './restore-run.js';
+import { sayServiceSteps } from './restore-notices.js';
+import { findVolumeLosses, hasStarted, recordStage, type RestoreRun, runRestore } from './restore-run.js';
 import { backupsOf } from './stored-backups.js';
 import { snapshotBestSurvivor } from './survivor-choice.js';
 
@@ -39,6 +43,8 @@ interface RecoveryRequest {
 
 /** A confirmed recovery. */
 interface Confirmed {
+  /** The result of `identifyHistory` before the cluster was diagnosed. */
+  readonly history: string;
   /** The journal entry that it resumes, or null. */
   readonly entry: RestoreEntry | null;
   readonly recovery: SurvivorRecovery;
@@ -53,20 +59,18 @@ export async function recoverFromSurvivor(
   const { service } = session.release;
   if (!canRecover(service))
     throw CommandFailed.of('not-supported', 1, `Moult cannot recover ${service.name} from a survivor.`);
-  const entry = await findRestoreBlocker(session);
-  // Safety rule: the members of a partly loaded restore have different histories, so their log positions cannot be compared.
-  if (entry !== null && (entry.recovery === undefined || entry.stage === 'abandoned'))
-    throw restoreUnfinished(session, entry);
+  const history = await identifyHistory(session);
+  const entry = await findResumed(session);
   await openSsh(session);
   const stack = await requireStack(session);
   const [node] = request.node === undefined ? [] : knownNodes([request.node], stack);
   const seen = await observeStack(session, stack);
-  const unreachable = findUnreachable(seen);
+  // Safety rule: once the members have started, an unreachable one may be serving, and is not shut down.
+  const unreachable = hasStarted(entry) ? [] : findUnreachable(seen);
   const recovery =
     entry === null ? beginRecovery(session, stack, seen, node) : resumeRecovery(session, entry, node);
-  const losses = await findVolumeLosses(session, stack);
+  const losses = await findVolumeLosses(session, stack, entry);
   await sayConsequences(session, recovery, unreachable);
-  warnOfReload(session, entry, losses);
   const label = clusterLabel(session.config);
   if (!(await request.confirm(`Stop ${label} and rebuild it from a survivor?`))) {
     session.say('nothing was changed');
@@ -74,7 +78,7 @@ export async function recoverFromSurvivor(
     return 1;
   }
   await recreateVolumes(session, stack, losses);
-  const confirmed = { entry, recovery, unreachable: unreachable.map(({ id }) => id) };
+  const confirmed = { history, entry, recovery, unreachable: unreachable.map(({ id }) => id) };
   await session.interrupts.until('before the next step of the recovery', () =>
     withClusterLease(session, (leased) => runRecovery(leased, confirmed)),
   );
@@ -119,7 +123,11 @@ function beginRecovery(
     throw refuse('The cluster has a quorum, so it needs no recovery from a survivor.');
   if (survivors.length === 0) throw refuse('No member has its data any more.');
   if (node !== undefined) return { survivors, named: node };
-  if (next !== null && next.kind !== 'restore')
+  // Timeouts alone do not show that the quorum is lost: a member must say so.
+  const isLeaderless = seen.service.members.some(
+    ({ answer }) => answer.kind === 'answered' && answer.leader === null,
+  );
+  if (next === null ? !isLeaderless : next.kind !== 'restore')
     throw refuse(
       'A majority may still have its data, so a repair would lose no write. If that data is damaged, name the node to use: --from-survivor NODE.',
     );
@@ -166,28 +174,33 @@ async function sayConsequences(
     say(`Backup ${newest.id} is the better source if that member was out since before ${newest.at}.`);
 }
 
-/** Reads the stage to resume at. Call it under the lease, because another command may have run since the confirmation prompt. */
-async function readConfirmedStage(
-  session: ClusterSession,
-  confirmed: RestoreEntry | null,
-): Promise<RestoreEntry['stage']> {
-  const identify = (entry: RestoreEntry | null): string => JSON.stringify([entry?.restore, entry?.recovery]);
-  const current = await unfinishedRestore(session);
-  if (identify(current) === identify(confirmed)) return current?.stage ?? 'prepare';
-  throw CommandFailed.of(
-    'under-way',
-    4,
-    'Another restore has run since the confirmation.',
-    session.typed.other('status'),
-  );
+/** A text that changes with every restore and every run. */
+async function identifyHistory(session: ClusterSession): Promise<string> {
+  const { entries } = await new S3RestoreJournal(session.clients.s3, recordsLocation(session)).read();
+  return JSON.stringify([entries.length, (await readProvisioned(session)).last.pointer.record]);
+}
+
+/** The recovery to resume, or null. One that was abandoned while it loaded continues with its source. */
+async function findResumed(session: ClusterSession): Promise<RestoreEntry | null> {
+  const entry = await findRestoreBlocker(session);
+  if (entry === null) return null;
+  // Safety rule: the members of a partly loaded restore have different histories, so their log positions cannot be compared.
+  if (entry.recovery === undefined) throw restoreUnfinished(session, entry);
+  return entry.stage === 'abandoned' ? { ...entry, stage: 'load' } : entry;
 }
 
 async function runRecovery(
   leased: LeasedSession,
-  { entry, recovery, unreachable }: Confirmed,
+  { history, entry, recovery, unreachable }: Confirmed,
 ): Promise<void> {
   const { session } = leased;
-  const stage = await readConfirmedStage(session, entry);
+  if ((await identifyHistory(session)) !== history)
+    throw CommandFailed.of(
+      'under-way',
+      4,
+      'Another command has changed the cluster since the confirmation.',
+      session.typed.other('status'),
+    );
   const candidates = recovery.named === undefined ? recovery.survivors : [recovery.named];
   // After an aborted upgrade, the nodes run different images. All get the newest that a candidate has run, which reads every candidate's data.
   const {
@@ -202,7 +215,7 @@ async function runRecovery(
   );
   const backup = { environment: stack.environment, id: 'survivor' };
   const identity = { restore: entry?.restore ?? `restore-${randomUUID()}`, backup, recovery };
-  await recordStage(session, identity, stage);
+  await recordStage(session, identity, entry?.stage ?? 'prepare');
   let { source } = recovery;
   const findJob: RestoreRun['findJob'] = async (nodes) => {
     source ??= await snapshotBestSurvivor(nodes, candidates, recovery.named !== undefined);

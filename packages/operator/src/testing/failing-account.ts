@@ -16,6 +16,7 @@ interface Machine {
   isServing: boolean;
   startsAtBoot: boolean;
   isReachable: boolean;
+  isMounted: boolean;
 }
 
 /** The content of a data volume. */
@@ -34,6 +35,8 @@ export class FailingAccount extends BackupAccount {
   readonly unreadable: Set<string> = new Set();
   /** Whether members of two histories have ever run at once. */
   hadTwoClusters = false;
+  /** Whether queries of members time out, although their instances respond. */
+  isSlow = false;
   readonly #saved = new Map<string, Content | undefined>();
 
   constructor() {
@@ -88,6 +91,7 @@ export class FailingAccount extends BackupAccount {
       isServing: false,
       startsAtBoot: true,
       isReachable: true,
+      isMounted: true,
     });
     return this.findMachine(id);
   }
@@ -141,7 +145,7 @@ export class FailingAccount extends BackupAccount {
 
   protected override observeMember(seen: MemberSeen): MemberSeen {
     const { isServing, isReachable } = this.findMachine(seen.node);
-    if (!isServing || !isReachable || seen.answer.kind === 'silent')
+    if (this.isSlow || !isServing || !isReachable || seen.answer.kind === 'silent')
       return { ...seen, answer: { kind: 'silent', because: 'no response' } };
     const hasQuorum = this.machines.filter((one) => one.isServing).length > 1;
     return hasQuorum ? seen : { ...seen, answer: { ...seen.answer, healthy: false, leader: null } };
@@ -156,9 +160,14 @@ export class FailingAccount extends BackupAccount {
     if (step === 'load') this.#load(machine);
     if (text.includes('refuse_if_failed') && this.unreadable.has(node))
       return { kind: 'refused', because: 'Input/output error' };
-    if (!text.includes('imageTest')) return { kind: 'done' };
+    if (step === 'stop' || text.includes('refuse_if_failed')) machine.isMounted = step !== 'stop';
+    return text.includes('imageTest') ? this.#describeGuest(machine) : { kind: 'done' };
+  }
+
+  #describeGuest(machine: Machine): object {
+    const { node } = machine;
     const volume = {
-      kind: 'mounted',
+      kind: machine.isMounted ? 'mounted' : 'unmounted',
       environment: 'prod',
       cluster: 'consul',
       node,

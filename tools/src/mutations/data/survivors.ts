@@ -13,7 +13,7 @@ function mutate(
     file: `${folder}/${file}.ts`,
     find,
     put,
-    test: [`${folder}/backup/survivor-recovery.test.ts`, test],
+    test: [`${folder}/backup/${test === advice ? 'restore-faults' : 'survivor-recovery'}.test.ts`, test],
   };
 }
 
@@ -30,6 +30,19 @@ export const survivorInvariants: readonly DataInvariant[] = [
   {
     id: 'best-survivor',
     rules: [
+      mutate('timeouts prove no loss', recovery, ['!isLeaderless', 'false'], 'the members only time out'),
+      mutate(
+        'a stale diagnosis is refused',
+        recovery,
+        ['(await identifyHistory(session)) !== history', 'false'],
+        'during the prompt',
+      ),
+      mutate(
+        'a serving instance stays',
+        recovery,
+        ['hasStarted(entry)', 'false'],
+        'shuts down no unreachable',
+      ),
       mutate('the most advanced wins', choice, ['comparePositions(other.position, one.position)', '0'], wins),
       mutate('survivors run alone', choice, ['await nodes.stop(member);'], wins),
       mutate('an unread survivor halts', choice, ['&& unread.length === 0'], 'an unreadable survivor'),
@@ -49,7 +62,7 @@ export const survivorInvariants: readonly DataInvariant[] = [
       mutate(
         'a repair comes first',
         recovery,
-        ["next !== null && next.kind !== 'restore'", 'false'],
+        [": next.kind !== 'restore'", ': false'],
         'would lose nothing',
       ),
       mutate(
@@ -110,14 +123,20 @@ export const survivorInvariants: readonly DataInvariant[] = [
       ),
       mutate('an abandoned load blocks', blocker, ['loading?.mixed === true', 'false'], abandoned),
       mutate(
-        'a blank volume is loaded',
+        'started members are not reloaded',
         'backup/restore-run',
-        ['entry !== null && hasStarted(entry)', 'false'],
+        ['!hasStarted(entry)', 'true'],
         'a volume is deleted',
       ),
     ],
     callSites: [
-      mutate('a load is marked', 'backup/restore-run', ['{ mixed: true }', '{}'], abandoned),
+      mutate('a load is marked', 'backup/restore', ['{ mixed: true }', '{}'], 'a released version began'),
+      mutate(
+        'an empty cluster stays guarded',
+        'backup/restore-run',
+        ['!(await hasCreatedCluster(session, job.restore))', 'true'],
+        'has created its cluster',
+      ),
       mutate(
         'unreachable is not lost',
         'backup/restore-run',

@@ -29,6 +29,7 @@ import {
 import { adviseDuringRestore } from '../session/unfinished-restore.js';
 import { chooseSpec, isLockedOut } from '../stack/choose-spec.js';
 import { restoreSecrets } from '../stack/ensure-secrets.js';
+import { adviseExpiry } from './expired-certificates.js';
 import { findGrowths } from './grow-file-systems.js';
 import { previewStack } from './preview-stack.js';
 import { refuseWeakerAccess } from './refuse-weaker-access.js';
@@ -123,7 +124,8 @@ async function describeCluster(
   if (summary === null) await sayCredentialsEnd(session);
   const restoring = await adviseDuringRestore(session);
   if (restoring !== null) {
-    const repair = { ...restoring, out: summary?.repair?.out ?? [] };
+    // A restore cannot finish with expired certificates.
+    const repair = { ...((await adviseExpiry(session)) ?? restoring), out: summary?.repair?.out ?? [] };
     return { cluster: summary && { ...summary, repair }, repair };
   }
   return summary === null

@@ -86,6 +86,15 @@ export async function reapplyStack(
   return (await applyStack({ ...session, image: await usableImage(session, stack.imageId) })).description;
 }
 
+/** Lets Terraform create blank volumes in place of those that these nodes have lost. */
+export async function recreateVolumes(
+  session: ClusterSession,
+  stack: ClusterDescription,
+  nodes: readonly string[],
+): Promise<void> {
+  if (nodes.length > 0) await reapplyStack(session, stack, { nodes, rebuild: false });
+}
+
 async function runningImages(
   session: ClusterSession,
   stack: ClusterDescription,

@@ -66,8 +66,10 @@ export function restoreUnfinished({ typed }: ClusterSession, entry: RestoreEntry
   const what = recovery === undefined ? `restore of backup ${backup.id}` : 'recovery from a survivor';
   if (stage === 'abandoned') {
     const kept =
-      recovery?.source === undefined ? '' : ` The survivor's data is in ${recovery.source.snapshot}.`;
-    const because = `The ${what} was abandoned while it loaded, so the members hold different data.${kept} Decide which backup or copy to restore.`;
+      recovery?.source === undefined
+        ? ''
+        : ` The survivor's data is in ${recovery.source.snapshot}, which restore --from-survivor loads.`;
+    const because = `The ${what} was abandoned while it loaded, so the members hold different data.${kept} Decide which source to restore.`;
     return CommandFailed.of('restore-unfinished', 4, because, typed.other('backup', 'list'));
   }
   const because = `The ${what} is unfinished: ${by} began its stage "${stage}" at ${at}. Finish it, or abandon it with restore --abandon.`;

@@ -67,7 +67,8 @@ export async function reportFinalization(
   const begun = unfinishedFinalization(await readFinalizations(cluster.records));
   if (begun !== null) {
     say(describeUnfinished(begun));
-    const isReady = runUnderWay(cluster.last) === null && repair?.out.length === 0 && repair.next === undefined;
+    const isReady =
+      runUnderWay(cluster.last) === null && repair?.out.length === 0 && repair.next === undefined;
     say(`${isReady ? 'next' : 'to finish it'}: ${next}`);
     return { state: 'unfinished', target: begun.target, by: begun.by, since: begun.at, next };
   }

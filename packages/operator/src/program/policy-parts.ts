@@ -28,6 +28,12 @@ export function policyToPrint(policy: PolicyDocument, part: string | undefined):
   const flags = parts.map((_, index) => `--part ${String(index + 1)}`);
   if (part === undefined) {
     if (parts.length <= 1) return policy;
+    // Statement IDs are only labels, so a policy that is slightly too large gets numbers instead of being split.
+    const numbered = {
+      ...policy,
+      Statement: policy.Statement.map((one, at) => ({ ...one, Sid: String(at) })),
+    };
+    if (sizeOf(numbered) <= managedPolicyLimit) return numbered;
     throw CommandFailed.of(
       'policy-too-large',
       1,

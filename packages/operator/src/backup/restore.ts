@@ -21,6 +21,7 @@ import { observeMembers, openSsh, settledStack } from './cluster-state.js';
 import { refuseIncompatible } from './compatibility.js';
 import { replaceVolumes } from './discard-volumes.js';
 import { sayDowntime } from './downtime-estimate.js';
+import { checkCertificates, checkCredentials } from './restore-checks.js';
 import { chooseLoader, type RestoreJob } from './restore-data.js';
 import { remountVolumes } from './restore-instances.js';
 import { sayApplicationSteps, sayLostWrites, sayServiceSteps } from './restore-notices.js';
@@ -28,7 +29,7 @@ import { findVolumeLosses, recordStage, runRestore } from './restore-run.js';
 import { removeRestoreLeftovers } from './staged-copies.js';
 import { findBackup, type Restorable } from './stored-backups.js';
 import { recoverFromSurvivor } from './survivor-recovery.js';
-import { upgradeCopies } from './upgrade-copies.js';
+import { findCopy } from './upgrade-copies.js';
 
 /** The operand and options of `restore`. */
 export interface RestoreRequest {
@@ -77,6 +78,7 @@ async function restoreBackup(
   const chosen = await chooseBackup(session, request, unfinished);
   const { manifest } = chosen;
   const creator = await checkTarget(session, chosen, { ...request, unfinished });
+  await checkCertificates(session);
   // Safety rule: the backup is decrypted and verified before anything is changed.
   const content = await chosen.read();
   const label = clusterLabel(session.config);
@@ -84,6 +86,7 @@ async function restoreBackup(
   const losses = stack === null ? [] : await findVolumeLosses(session, stack, unfinished);
   await sayLostWrites(session, chosen);
   await sayDowntime(session, manifest, stack);
+  await checkCredentials(session, unfinished);
   if (!(await request.confirm(`${creator?.isNew === true ? 'Create' : 'Stop'} ${label} and restore it?`))) {
     session.say('nothing was changed');
     sayReasons(session, 'declined');
@@ -96,6 +99,7 @@ async function restoreBackup(
   else {
     await withClusterLease(session, (leased) => recordStage(leased.session, job, 'create'));
     if (creator.isNew) await replaceVolumes(creator.session, job.restore);
+    await checkCertificates(creator.session);
     const code = await creator.create();
     if (code !== 0) return code;
   }
@@ -139,8 +143,7 @@ async function chooseBackup(
   const wanted = { environment: from ?? usual.environment, id: id ?? usual.id };
   if (unfinished !== null && (wanted.id !== usual.id || wanted.environment !== usual.environment))
     throw restoreUnfinished(session, unfinished);
-  const copies = wanted.id === undefined ? [] : await upgradeCopies(session, wanted.environment);
-  const copy = copies.find(({ manifest }) => manifest.id === wanted.id);
+  const copy = wanted.id === undefined ? undefined : await findCopy(session, wanted.environment, wanted.id);
   if (copy !== undefined) return copy;
   const manifest = await findBackup(session, wanted);
   return { manifest, read: () => readBackup(session, manifest) };

@@ -47,14 +47,14 @@ export async function snapshotBestSurvivor(
   const readings: Reading[] = [];
   for (const member of nodes.members.filter(({ name }) => candidates.includes(name)))
     readings.push(...(await readSurvivor(nodes, member)));
-  const { backups, currentAt } = await readHistory(leased.session);
+  const backups = await listComparableBackups(leased.session);
   // A named survivor need not start, because a loader may need less of its data than the service does.
   const best =
     (isNamed ? readings[0]?.member : undefined) ?? chooseSurvivor(leased.session, readings, backups);
   leased.session.say(`the source is ${best.name}`);
   // The first snapshot does not serve as the source, because a member that had crashed has replayed its log only now.
   const { id: snapshot, sizeGiB, at } = await complete(await nodes.takeSnapshot(best));
-  return { node: best.name, snapshot, sizeGiB, at: (currentAt ?? at).toISOString() };
+  return { node: best.name, snapshot, sizeGiB, at: at.toISOString() };
 }
 
 /**
@@ -117,13 +117,8 @@ export async function readBackupPosition(
   }
 }
 
-/**
- * Reads the backups of the survivors' own history: those since the cluster was created, last restored, or had its data converted. `currentAt`
- * is the time of the newest, or else the start of that history: the chosen survivor is at least that far.
- */
-async function readHistory(
-  session: ClusterSession,
-): Promise<{ readonly backups: readonly BackupManifest[]; readonly currentAt: Date | null }> {
+/** Lists the backups of the survivors' own history: those since the cluster was created, last restored, or had its data converted. */
+async function listComparableBackups(session: ClusterSession): Promise<readonly BackupManifest[]> {
   const [{ s3 }, records] = [session.clients, recordsLocation(session)];
   const { entries } = await new S3RestoreJournal(s3, records).read();
   const plans = await acceptedPlans(s3, records);
@@ -131,9 +126,7 @@ async function readHistory(
     ...plans.filter(({ plan }, index) => index === 0 || plan.conversion !== undefined).map(({ at }) => at),
     ...entries.filter(({ stage }) => stage === 'start').map(({ at }) => Date.parse(at)),
   );
-  const backups = (await backupsOf(session).list()).complete.filter(({ at }) => Date.parse(at) > since);
-  const latest = Math.max(since, ...backups.map(({ at }) => Date.parse(at)));
-  return { backups, currentAt: Number.isFinite(latest) ? new Date(latest) : null };
+  return (await backupsOf(session).list()).complete.filter(({ at }) => Date.parse(at) > since);
 }
 
 function comparePositions(one: LogPosition, other: LogPosition): number {

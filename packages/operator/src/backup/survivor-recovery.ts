@@ -19,6 +19,7 @@ import {
   clusterLabel,
   type ClusterSession,
   recordsLocation,
+  recordsOf,
 } from '../provisioned/session/cluster-session.js';
 import { defaults } from '../provisioned/session/resolve-settings.js';
 import {
@@ -27,12 +28,16 @@ import {
   unfinishedRestore,
 } from '../provisioned/session/unfinished-restore.js';
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
+import { currentRun } from '../rollout/current-run.js';
+import { isOngoing } from '../rollout/situation.js';
 import { openSsh, settledStack } from './cluster-state.js';
+import { checkCertificates, checkCredentials } from './restore-checks.js';
 import type { RestoreNodes } from './restore-nodes.js';
 import { sayServiceSteps } from './restore-notices.js';
 import { findVolumeLosses, hasStarted, recordStage, type RestoreRun, runRestore } from './restore-run.js';
 import { backupsOf } from './stored-backups.js';
 import { snapshotBestSurvivor } from './survivor-choice.js';
+import { sayRecoveryDowntime } from './survivor-downtime.js';
 
 /** The options of a recovery. */
 interface RecoveryRequest {
@@ -64,6 +69,7 @@ export async function recoverFromSurvivor(
   await openSsh(session);
   const stack = await requireStack(session);
   const [node] = request.node === undefined ? [] : knownNodes([request.node], stack);
+  await checkCertificates(session);
   const seen = await observeStack(session, stack);
   // Safety rule: once the members have started, an unreachable one may be serving, and is not shut down.
   const unreachable = hasStarted(entry) ? [] : findUnreachable(seen);
@@ -71,6 +77,8 @@ export async function recoverFromSurvivor(
     entry === null ? beginRecovery(session, stack, seen, node) : resumeRecovery(session, entry, node);
   const losses = await findVolumeLosses(session, stack, entry);
   await sayConsequences(session, recovery, unreachable);
+  if (!hasStarted(entry)) sayRecoveryDowntime(session, stack, seen, listCandidates(recovery));
+  await checkCredentials(session, entry);
   const label = clusterLabel(session.config);
   if (!(await request.confirm(`Stop ${label} and rebuild it from a survivor?`))) {
     session.say('nothing was changed');
@@ -93,7 +101,7 @@ async function requireStack(session: ClusterSession): Promise<ClusterDescription
       'The cluster was destroyed during its recovery. Abandon that, and then restore a backup or a copy.';
     throw CommandFailed.of('no-cluster', 4, because, session.typed.other('restore', '--abandon'));
   }
-  return stack !== null && situation.kind === 'no-machines' ? stack : settledStack(session);
+  return stack !== null && !isOngoing(situation) ? stack : settledStack(session);
 }
 
 /** The running instances that do not respond. Safety rule: if none responds, the fault is probably on the operator's side. Pure. */
@@ -127,11 +135,23 @@ function beginRecovery(
   const isLeaderless = seen.service.members.some(
     ({ answer }) => answer.kind === 'answered' && answer.leader === null,
   );
-  if (next === null ? !isLeaderless : next.kind !== 'restore')
+  if (next === null ? !isLeaderless && !isTooFullToRebuild(seen, lost) : next.kind !== 'restore')
     throw refuse(
       'A majority may still have its data, so a repair would lose no write. If that data is damaged, name the node to use: --from-survivor NODE.',
     );
   return { survivors };
+}
+
+/**
+ * Whether a full database is all that keeps a lost member from being rebuilt. Its limit can be raised only while every member runs, so only
+ * a recovery helps. Safety rule: no other alarm counts, because the most advanced survivor may be a corrupt one. Pure.
+ */
+function isTooFullToRebuild({ service: { unsafe } }: Observation, lost: readonly string[]): boolean {
+  return lost.length > 0 && unsafe.length > 0 && unsafe.every(({ value }) => value === 'NOSPACE');
+}
+
+function listCandidates({ named, survivors }: SurvivorRecovery): readonly string[] {
+  return named === undefined ? survivors : [named];
 }
 
 function resumeRecovery(
@@ -177,7 +197,7 @@ async function sayConsequences(
 /** A text that changes with every restore and every run. */
 async function identifyHistory(session: ClusterSession): Promise<string> {
   const { entries } = await new S3RestoreJournal(session.clients.s3, recordsLocation(session)).read();
-  return JSON.stringify([entries.length, (await readProvisioned(session)).last.pointer.record]);
+  return JSON.stringify([entries.length, (await currentRun(recordsOf(session))).pointer.record]);
 }
 
 /** The recovery to resume, or null. One that was abandoned while it loaded continues with its source. */
@@ -201,7 +221,7 @@ async function runRecovery(
       'Another command has changed the cluster since the confirmation.',
       session.typed.other('status'),
     );
-  const candidates = recovery.named === undefined ? recovery.survivors : [recovery.named];
+  const candidates = listCandidates(recovery);
   // After an aborted upgrade, the nodes run different images. All get the newest that a candidate has run, which reads every candidate's data.
   const {
     description: stack,

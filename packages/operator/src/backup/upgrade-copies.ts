@@ -1,10 +1,12 @@
 import { basename, join } from 'node:path';
 import { type AcceptedPlan, acceptedPlans, type BackupManifest, volumeSnapshots } from '@moult/aws';
+import { guardFound, guardLeft, nothingYet, replay } from '@moult/rolling-upgrade';
 import { CommandFailed, requireCapability } from '@moult/service';
 import { clusterPrefix } from '../provisioned/engine/open-cluster.js';
 import { isOut } from '../provisioned/engine/rebuild-member.js';
 import { clusterId, type ClusterSession } from '../provisioned/session/cluster-session.js';
 import { secretStores } from '../provisioned/session/cluster-stores.js';
+import { entriesOf } from '../rollout/current-run.js';
 import { keptMs, listLocalSnapshots } from '../rollout/local-snapshots.js';
 import { readSnapshotFile } from './backup-content.js';
 import type { Restorable } from './stored-backups.js';
@@ -63,6 +65,24 @@ export async function upgradeCopies(
       });
       return described === null ? [] : [{ ...described, read: () => read(copy) }];
     });
+}
+
+/** Finds a copy to restore, with the original values of the settings that a run had changed when it was taken. */
+export async function findCopy(
+  session: ClusterSession,
+  environment: string,
+  id: string,
+): Promise<Restorable | undefined> {
+  const copy = (await upgradeCopies(session, environment)).find(({ manifest }) => manifest.id === id);
+  if (copy === undefined) return undefined;
+  const { s3 } = session.clients;
+  const prefix = clusterPrefix({ ...clusterId(session), environment });
+  const place = { bucket: session.stateBucket, prefix };
+  const last = (await acceptedPlans(s3, place)).findLast(({ at }) => at <= Date.parse(copy.manifest.at));
+  const progress = replay(nothingYet, last === undefined ? [] : await entriesOf({ s3, place }, last.run));
+  // A restore takes its copies between runs, when only an aborted run can have left settings changed.
+  const originalSettings = copy.upgradedTo === undefined ? guardLeft(progress) : guardFound(progress);
+  return originalSettings === null ? copy : { ...copy, manifest: { ...copy.manifest, originalSettings } };
 }
 
 /**

@@ -1,10 +1,13 @@
+import { spawnSync } from 'node:child_process';
 import { S3RestoreJournal, type SshPool } from '@moult/aws';
 import { consul } from '@moult/consul-probe/service';
 import { etcd } from '@moult/etcd-probe/service';
 import { postgres } from '@moult/postgres-probe/service';
 import { requireCapability, type RotationContext, type ServiceDefinition } from '@moult/service';
 import { expect, test, vi } from 'vitest';
+import { restore } from '../../backup/restore.js';
 import { BackupAccount } from '../../testing/backup-account.js';
+import { createAccount, newest, positions, readNext } from '../../testing/recovery-setup.js';
 import { description } from '../../testing/test-session.js';
 import { type ClusterTarget, SshPools } from '../engine/open-cluster.js';
 import { adviseExpiry, readExpiry } from '../rollout/expired-certificates.js';
@@ -17,14 +20,13 @@ import { renewCertificates } from './renew-certificates.js';
 const longAgo = Date.now() - 11 * 365 * 86_400_000;
 
 /** A cluster with the secrets that a service created eleven years ago. */
-async function expiredCluster(real: ServiceDefinition) {
-  const { session: base } = new BackupAccount();
+async function expiredCluster(real: ServiceDefinition, { session: base } = new BackupAccount()) {
   const provisioning = requireCapability(real, 'provisioning');
   const service = { ...base.release.service, provisioning, rotations: requireCapability(real, 'rotations') };
   const session = { ...base, release: { ...base.release, service } };
   const { nodes: secrets, operators } = secretsOf(session);
   await provisioning.ensureSecrets(secrets, description, longAgo, { operators, access: 'tokens' });
-  const nodes = { now: Date.now(), failing: '', restarted: [] as string[] };
+  const nodes = { now: Date.now(), failing: '', empty: [] as string[], restarted: [] as string[] };
   const pool = new SshPools().to({} as ClusterTarget);
   const open: SshPool['open'] = async (instance, deadlineMs) => {
     const ssh = await pool.open(instance, deadlineMs);
@@ -35,7 +37,10 @@ async function expiredCluster(real: ServiceDefinition) {
       if (!String(options.input).includes('systemctl try-restart')) return ended;
       if (instance === nodes.failing) throw new Error('timeout');
       nodes.restarted.push(instance);
-      return ended;
+      if (!nodes.empty.includes(instance)) return ended;
+      // The image refuses to start a member without its data.
+      const input = `rm() { :; }; systemctl() { return 1; }\n${String(options.input)}`;
+      return { ...ended, ended: { kind: 'exited', code: spawnSync('sh', { input }).status ?? 1 } };
     };
     return ssh;
   };
@@ -68,6 +73,18 @@ test('after a failed restart, the same command finishes with the same certificat
   expect(await renewCertificates(session, 'renew')).toBe(0);
   expect([await readAll(), await adviseExpiry(session)]).toEqual([stored, null]);
 });
+
+test('with expired certificates and lost data, the advice ends in a healthy cluster', async () => {
+  const account = await createAccount(9, null, null);
+  const { session, nodes } = await expiredCluster(etcd, account);
+  Object.assign(account, { session });
+  nodes.empty = ['i-2', 'i-3'];
+  expect(await readNext(account)).toBe('renew-certificates');
+  await expect(renewCertificates(session, 'renew')).rejects.toMatchObject({ next: 'npx infra-v1 status' });
+  expect(await readNext(account)).toBe('restore --from-survivor');
+  await restore(session, { ...newest, fromSurvivor: true });
+  expect([positions(account), await readNext(account)]).toEqual([[9, 9, 9], undefined]);
+}, 60_000);
 
 test('an unfinished rotation is completed with the CA that applications already have', async () => {
   const { session, secrets, readAll } = await expiredCluster(postgres);

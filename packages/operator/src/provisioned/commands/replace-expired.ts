@@ -129,10 +129,11 @@ async function restartMembers(
     // Members that still accept each other restart one at a time, and keep their quorum.
     const nodes = waiting.splice(0, isHealthy ? 1 : waiting.length);
     // Safety rule: `try-restart` never starts a member that a run or a restore has stopped. The deleted folder caches secrets.
+    // A unit that fails to start shows as an unhealthy member. It may have lost its data, and every repair waits for this command to end.
     await runOnNodes(
       opened.reach,
       nodes,
-      `rm -rf /run/moult/ahead\nsystemctl try-restart ${units.join(' ')}`,
+      `rm -rf /run/moult/ahead\nsystemctl try-restart ${units.join(' ')} || true`,
     );
     session.say(`restarted ${nodes.join(', ')}`);
     if (waiting.length > 0) isHealthy = await becomesHealthy(observationsBetween);

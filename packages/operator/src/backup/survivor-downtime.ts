@@ -1,0 +1,38 @@
+import type { ClusterDescription } from '@moult/cluster-stack';
+import type { Observation } from '@moult/rolling-upgrade';
+import { requireCapability } from '@moult/service';
+import type { ClusterSession } from '../provisioned/session/cluster-session.js';
+import { defaults } from '../provisioned/session/resolve-settings.js';
+import { estimateSeconds, formatDuration } from './downtime-estimate.js';
+
+/** Prints how long a recovery keeps the cluster down. Unlike the restore of a backup, it can prepare nothing while the members run. */
+export function sayRecoveryDowntime(
+  { release, say }: ClusterSession,
+  stack: ClusterDescription,
+  seen: Observation,
+  candidates: readonly string[],
+): void {
+  const support = requireCapability(release.service, 'backup');
+  const { loader } = ('fromVolume' in support ? support.fromVolume : undefined) ?? support;
+  const volumeGiB = stack.choices?.dataVolumeGiB ?? defaults.dataVolumeGiB;
+  const sizeGiB = Math.max(0, ...candidates.map((node) => findUsedGiB(seen, node) ?? volumeGiB));
+  const { initialize, transfer, restart } = estimateSeconds({
+    kind: 'volume',
+    loader,
+    sizeMiB: sizeGiB * 1024,
+    nodes: stack.nodes.length,
+    isNew: false,
+  });
+  // The survivor copies the data only after the other nodes have.
+  const duration = formatDuration(initialize + 2 * transfer + restart);
+  say(`Estimated downtime: ${duration} for ${sizeGiB.toFixed(1)} GiB, plus two rounds of EBS snapshots.`);
+  say('Snapshots usually take minutes, but the first one of a large volume can take hours.');
+}
+
+function findUsedGiB({ cloud, guests }: Observation, node: string): number | undefined {
+  const own = cloud.instances.filter((one) => one.node === node).map(({ id }) => id);
+  const [disk] = guests.flatMap(({ instance, answer }) =>
+    own.includes(instance) && answer.kind === 'answered' ? (answer.disks?.data ?? []) : [],
+  );
+  return disk && (disk.bytes - disk.freeBytes) / 2 ** 30;
+}

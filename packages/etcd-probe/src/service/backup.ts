@@ -19,10 +19,11 @@ const { rootPassword, operatorPassword } = operatorSecretNames;
 const maxBytes = 3 * 1024 ** 3;
 
 /**
- * How much a restore adds to etcd's revision, so that revisions keep increasing, also across repeated restores, and clients' caches do not
- * go stale. It assumes at most 100,000 writes per second since the backup: https://etcd.io/docs/v3.5/op-guide/recovery/
+ * The most writes per millisecond that a restore allows for. It raises etcd's revision to this multiple of the Unix time, so that revisions
+ * keep increasing and clients' caches do not go stale. The source's age alone is not enough, because a member may have been far behind, or
+ * another restore may have raised the revision since: https://etcd.io/docs/v3.5/op-guide/recovery/
  */
-const revisionBump = (ageMs: number): number => Math.ceil(Math.max(ageMs, 1_000)) * 100;
+const revisionsPerMs = 100;
 
 const databaseFile = 'etcd/member/snap/db';
 
@@ -66,15 +67,19 @@ export const etcdBackup: BackupSupport = {
  * `--bump-revision`.
  */
 export function etcdLoadScript(
-  { cluster: { nodes }, node, restore, ageMs, volume, source }: LoadInput,
+  { cluster: { nodes }, node, restore, ageMs, nowMs = 0, volume, source }: LoadInput,
   flags = '',
 ): string {
   const peers = new Map(nodes.map(({ name, serviceAddress }) => [name, `https://${serviceAddress}:2380`]));
+  const least = String(Math.ceil(Math.max(ageMs, 1_000)) * revisionsPerMs);
   return `tool=/usr/local/bin/etcdutl
 [ -x "$tool" ] || tool=/usr/local/bin/etcdctl
 bump=
 if "$tool" snapshot restore --help 2>&1 | grep -q -e --bump-revision; then
-  bump='--bump-revision ${String(revisionBump(ageMs))} --mark-compacted'
+  status=$("$tool" snapshot status ${source} -w json)
+  revision=$(printf %s "$status" | sed -n 's/.*"revision":\\([0-9]*\\).*/\\1/p')
+  gap=$((${String(nowMs * revisionsPerMs)} - $revision))
+  bump="--bump-revision $((gap > ${least} ? gap : ${least})) --mark-compacted"
 fi
 rm -rf ${volume}/etcd.restored
 "$tool" snapshot restore ${source} ${flags} $bump --data-dir ${volume}/etcd.restored --name ${node} \\

@@ -1,4 +1,4 @@
-import { createHash, type Hash } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import type { LoadInput, OfflineLoader } from '@moult/service';
 import { dataPath } from '../guest/protocol.js';
 import type { SshSession } from '../ssh/session.js';
@@ -63,13 +63,8 @@ export async function stageSnapshot(
   }
   const begun = await runAsRoot(target, buildBeginScript(restore, String(Math.ceil(bytes / 1024))));
   if (begun !== '') return parse(begun);
-  const hash = createHash('sha256');
-  for await (const chunk of readChunks(data)) {
-    hash.update(chunk);
-    const answer = await runAsRoot(target, appendScript, chunk);
-    if (answer !== '') return parse(answer);
-  }
-  return parse(await runAsRoot(target, `${buildHashCheck(hash, partialPath)}\n${buildEndScript(restore)}`));
+  const refusal = await uploadSnapshot(target, data, partialPath, appendScript);
+  return parse(refusal ?? (await runAsRoot(target, buildEndScript(restore))));
 }
 
 /** Removes the copy that {@link stageSnapshot} made. */
@@ -99,12 +94,8 @@ sync -f ${dataPath}`;
     return withSource(target, data, () => `${clear}\n${fill}\n${script}`);
   }
   if ((await runAsRoot(target, clear)) !== 'staged') {
-    const hash = createHash('sha256');
-    for await (const chunk of readChunks(data)) {
-      hash.update(chunk);
-      await runAsRoot(target, `${guard}\ncat >>${file}`, chunk);
-    }
-    await runAsRoot(target, buildHashCheck(hash, file));
+    const refusal = await uploadSnapshot(target, data, file, `${guard}\ncat >>${file}`);
+    if (refusal !== null) throw new Error(`The upload to ${target.node} ended early: ${refusal}`);
   }
   await runAsRoot(target, `${guard}\n${script}`);
 }
@@ -117,8 +108,21 @@ function buildInput(
   return { ...input, node, volume: dataPath, source };
 }
 
-function buildHashCheck(hash: Hash, path: string): string {
-  return `echo '${hash.digest('hex')}  ${path}' | sha256sum -c >&2`;
+/** Sends each chunk to the script `append`, and verifies the file at `path`. If the script prints a reason to stop, returns that instead. */
+async function uploadSnapshot(
+  target: ScriptTarget,
+  data: SnapshotData,
+  path: string,
+  append: string,
+): Promise<string | null> {
+  const hash = createHash('sha256');
+  for await (const chunk of readChunks(data)) {
+    hash.update(chunk);
+    const answer = await runAsRoot(target, append, chunk);
+    if (answer !== '') return answer;
+  }
+  await runAsRoot(target, `echo '${hash.digest('hex')}  ${path}' | sha256sum -c >&2`);
+  return null;
 }
 
 async function* readChunks(data: SnapshotData): AsyncIterable<Uint8Array> {

@@ -1,5 +1,6 @@
 import type { Rebuild } from '@moult/service';
 import { callerOf, consulTransport } from '../access/consul-api.js';
+import { operatorSecretNames } from '../access/secrets.js';
 import { ask } from '../client/ask.js';
 import { raftPeers } from '../client/raft.js';
 
@@ -7,8 +8,8 @@ import { raftPeers } from '../client/raft.js';
 const deadlineMs = 8_000;
 
 /**
- * Rebuilds a member by removing its server from gossip and from Raft. The new server generates its own node id, and autopilot promotes it
- * once it has caught up.
+ * Rebuilds a member by removing its server from gossip, Raft and the catalog. The new server generates its own node id, and autopilot
+ * promotes it once it has caught up.
  */
 export const consulRebuild: Rebuild = {
   needs: 'quorum',
@@ -18,12 +19,17 @@ export const consulRebuild: Rebuild = {
     const caller = { transport: await consulTransport(connection, other), token, deadlineMs };
     const members = await raftPeers(caller, 'leader', {});
     const old = members.find(({ address }) => address.startsWith(`${node.serviceAddress}:`));
-    if (old === undefined) return;
-    // Remove the server from gossip first, or the leader would add it to Raft again.
-    if (old.node !== null)
-      await ask(caller, { method: 'PUT', path: `/v1/agent/force-leave/${encodeURIComponent(old.node)}` });
-    const path = `/v1/operator/raft/peer?id=${encodeURIComponent(old.id)}`;
-    await ask(caller, { method: 'DELETE', path });
+    if (old !== undefined) {
+      // Remove the server from gossip first, or the leader would add it to Raft again.
+      if (old.node !== null)
+        await ask(caller, { method: 'PUT', path: `/v1/agent/force-leave/${encodeURIComponent(old.node)}` });
+      const path = `/v1/operator/raft/peer?id=${encodeURIComponent(old.id)}`;
+      await ask(caller, { method: 'DELETE', path });
+    }
+    // Until Consul has detected the failure, the catalog reserves the name for the old node id. Moult's own token lacks `node:write`.
+    const management = (await connection.operatorOnly?.())?.get(operatorSecretNames.management) ?? token;
+    const body = JSON.stringify({ Node: node.name });
+    await ask({ ...caller, token: management }, { method: 'PUT', path: '/v1/catalog/deregister', body });
   },
   clear: ['consul'],
   create: ['bootstrapped'],

@@ -223,17 +223,14 @@ test('revoked credentials are rejected', { timeout: stepMs }, async () => {
     .toContain('AuthenticationError');
 });
 
-test(
-  'a wiped node does not start at its old address, and cannot be rebuilt',
-  { timeout: stepMs },
-  async () => {
-    const [, , node] = nodes;
-    await lab.root(node, 'systemctl stop cassandra\nfind /var/lib/moult/data/cassandra -mindepth 1 -delete');
-    await expect(lab.root(node, 'systemctl start cassandra')).rejects.toThrow('cassandra.service');
-    expect(await lab.root(node, 'journalctl -u cassandra -n 30')).toContain('but it has held data');
-    await moult('status dev');
-    expectReason({ said: await moult('repair dev', 4) }, 'data-lost');
-    for (const line of [`replace dev ${node} --yes`, 'backup dev'])
-      expectReason({ said: await moult(line, 1) }, 'not-supported');
-  },
-);
+test('a wiped node does not start at its old address, and is rebuilt', { timeout: stepMs }, async () => {
+  const [, , node] = nodes;
+  await lab.root(node, 'systemctl stop cassandra\nfind /var/lib/moult/data/cassandra -mindepth 1 -delete');
+  await expect(lab.root(node, 'systemctl start cassandra')).rejects.toThrow('cassandra.service');
+  expect(await lab.root(node, 'journalctl -u cassandra -n 30')).toContain('but it has held data');
+  await moult('status dev');
+  expectReason({ said: await moult('repair dev', 4) }, 'data-lost');
+  expectReason({ said: await moult('backup dev', 4) }, 'member-unhealthy');
+  await moult(`replace dev ${node} --yes`);
+  expect(await moult('status dev')).not.toContain('next:');
+});

@@ -80,6 +80,8 @@ async function afterTotalLoss(place: Place): Promise<void> {
 async function fromCopyOfRun(place: Place): Promise<void> {
   const { team, service } = place;
   await write(place, 'before-run');
+  // A run copies one node, which holds only a part of such a service's data.
+  if (service.backup?.listReplicaSets !== undefined) return;
   await team.moult(`replace dev ${service.name}-2 --yes`);
   await write(place, 'after-run');
   // If the backup is the service's own snapshot, destroy the cluster first, as for one that is beyond repair. Other services are restored

@@ -36,11 +36,16 @@ export async function defineSmallCluster(
   const environments: Record<string, object> = {};
   for (const environment of ['dev', ...others])
     environments[environment] = { network: { cidr: `10.${String(await takeBlock(64, 26))}.0.0/16` } };
+  const isCassandra = name === 'cassandra';
+  // A container sees the host's memory, of which each node would take half.
+  if (isCassandra) await team.write('jvm.options', '-Xmx768m\n');
+  const bakeMs = isCassandra ? 25_000 : 10_000;
   const definition = {
     name,
     service: { name, version: /version: '([^']+)'/.exec(text)?.[1], ...rest },
+    ...(isCassandra && { image: { files: [{ from: 'jvm.options', to: '/etc/cassandra/jvm.options' }] } }),
     volume: { sizeGiB: name === 'postgres' ? 2 : 1 },
-    rollout: { bakeMs: 10_000, canaryBakeMs: 10_000, pollMs: 500 },
+    rollout: { bakeMs, canaryBakeMs: bakeMs, pollMs: isCassandra ? 1_000 : 500 },
     environments,
   };
   const source = `import { defineCluster } from '@moult/moult';\nexport default defineCluster(${JSON.stringify(definition)});\n`;

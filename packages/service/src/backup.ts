@@ -21,6 +21,8 @@ export interface LoadInput {
   readonly restore: string;
   /** The age of the backup (ms), equal on all nodes. */
   readonly ageMs: number;
+  /** When the load began (ms since the epoch), equal on all nodes. */
+  readonly nowMs?: number;
   /** The mount point of the data volume. */
   readonly volume: string;
   /** The path of the service's snapshot on the node, or the read-only mount point of a volume snapshot. */
@@ -95,7 +97,7 @@ interface SnapshotMethod {
   readonly fromVolume?: VolumeSource;
 }
 
-/** A backup is an EBS snapshot of the leader's data volume, from which the service recovers as after a power failure. */
+/** A backup is an EBS snapshot of the leader's data volume, or of every node's, from which the service recovers as after a power failure. */
 interface VolumeMethod extends VolumeSource {
   readonly method: 'volume';
   /** Makes the node write every acknowledged write to its volume. */
@@ -104,6 +106,13 @@ interface VolumeMethod extends VolumeSource {
 
 /** The capability to back up and restore a cluster. */
 export type BackupSupport = (SnapshotMethod | VolumeMethod) & {
+  /**
+   * For a service with volume backups whose nodes each hold a part of the data: the sets of nodes that hold the same part. Every node then
+   * has its own snapshot in a backup. In a recovery the survivors keep their data, and `repairLogins` must copy it to the other nodes.
+   */
+  listReplicaSets?(nodes: ClusterLayout['nodes']): readonly (readonly string[])[];
+  /** An idempotent shell script that root runs on every node before a restore starts its member. */
+  readonly beforeStart?: string;
   /** Versions of one series share a data format. Default: `MAJOR.MINOR`. */
   series?(version: string): string;
   /**

@@ -5,6 +5,7 @@ import { type ObjectLocation, Objects } from '../s3/objects.js';
 
 /** The plan of a run, and when the run began (ms since the epoch). */
 export interface AcceptedPlan {
+  readonly run: string;
   readonly plan: Plan;
   readonly at: number;
 }
@@ -16,7 +17,8 @@ export async function acceptedPlans(s3: S3Client, records: ObjectLocation): Prom
   for (const key of (await listObjects(s3, journals.place)).filter((one) => /\/0+\.json$/.test(one))) {
     const stored = await journals.read(key.slice(journals.place.prefix.length));
     const entry = stored === null ? null : parseEntry(stored.body);
-    if (entry?.fact.kind === 'plan-accepted') found.push({ plan: entry.fact.plan, at: entry.at });
+    const run = key.split('/').at(-2) ?? '';
+    if (entry?.fact.kind === 'plan-accepted') found.push({ run, plan: entry.fact.plan, at: entry.at });
   }
   return found.sort((one, other) => one.at - other.at);
 }

@@ -32,6 +32,8 @@ export interface BackupManifest {
   readonly data:
     | { readonly kind: 'snapshot'; readonly bytes: number }
     | { readonly kind: 'volume'; readonly snapshot: string; readonly sizeGiB: number; readonly node: string };
+  /** The EBS snapshot of every node, by its name, if each holds a part of the data. `data` is one of them, with the largest size. */
+  readonly volumes?: Readonly<Record<string, string>>;
 }
 
 /** The encrypted part of a backup. */
@@ -55,6 +57,7 @@ const manifestSchema: z.ZodType<BackupManifest> = z.object({
   at: z.iso.datetime(),
   position: z.array(z.number()).exactOptional(),
   originalSettings: z.record(z.string(), z.string()).exactOptional(),
+  volumes: z.record(z.string(), z.string()).exactOptional(),
   expires: z.iso.datetime(),
   data: z.discriminatedUnion('kind', [
     z.object({ kind: z.literal('snapshot'), bytes: z.number().int().positive() }),

@@ -11,7 +11,7 @@ export interface SurvivorSource {
   readonly node: string;
   readonly snapshot: string;
   readonly sizeGiB: number;
-  /** The last time at which its data was known to be current (ISO 8601). It takes the place of a backup's time. */
+  /** When the snapshot was taken (ISO 8601). It takes the place of a backup's time. */
   readonly at: string;
 }
 
@@ -31,7 +31,7 @@ export interface RestoreEntry {
   readonly backup: { readonly environment: string; readonly id: string };
   readonly stage: RestoreStage;
   readonly recovery?: SurvivorRecovery;
-  /** Present if the members hold different data from this event until the next `start`. */
+  /** Present if the members hold different data from this event until the next `start` or `finish` without it. */
   readonly mixed?: true;
   readonly by: string;
   /** When the event happened (ISO 8601). */

@@ -39,6 +39,12 @@ export function memberOf(
   return cached(connection, `${role} ${node}`, () => new CqlMember({ node, route, login }));
 }
 
+/** Creates a CQL client for a node with a login that is not among the cluster's secrets. */
+export function loginAs(connection: ClusterConnection, node: string, login: Login): CqlMember {
+  const route: MemberOptions['route'] = () => memberRoute(connection, node, port);
+  return new CqlMember({ node, route, login: () => Promise.resolve(login) });
+}
+
 /** Maps an IP address to its node's name. An address outside the cluster is returned unchanged. */
 export type NodeNamer = (address: string) => string;
 

@@ -7,7 +7,7 @@ import type { Identity, MemberFacts } from '../client/facts.js';
 const departed: ReadonlySet<string> = new Set(['LEFT', 'removed']);
 
 /** The gossip states in which a member is not gaining or giving up token ranges. */
-const stationary: ReadonlySet<string> = new Set(['NORMAL', 'shutdown', 'starting', ...departed]);
+const stationary: ReadonlySet<string> = new Set(['NORMAL', 'shutdown', 'starting', 'hibernate', ...departed]);
 
 /**
  * Builds a member's id from its Cassandra host id and a digest of what else decides which data it holds: cluster, data centre, rack and

@@ -16,7 +16,7 @@ import { credentialsFile } from './client.js';
 import { newPassword } from './secrets.js';
 
 /** An operator-only secret `keyspace-NAME` holds the name of that application's keyspace. */
-const grantPrefix = 'keyspace-';
+export const grantPrefix = 'keyspace-';
 
 /** Matches the keyspace names that an application may use: those that need no quoting, except Cassandra's and Moult's own. */
 const usableKeyspace = /^(?!(system|moult)(_|$))[a-z][a-z\d_]{0,47}$/;

@@ -6,9 +6,11 @@ import { observer } from '../driver/files.js';
 import { cassandraRules } from '../driver/rules.js';
 import { access } from './access.js';
 import { adoption } from './adoption.js';
+import { backup } from './backup.js';
 import { client } from './client.js';
 import { finalization } from './finalization.js';
 import { initialize } from './initialize.js';
+import { rebuild } from './rebuild.js';
 import { ensureSecrets, operatorSecrets } from './secrets.js';
 
 /** Apache Cassandra. A cluster that Moult creates has one data centre, whose racks are availability zones. */
@@ -31,6 +33,8 @@ export const cassandra: ServiceDefinition = {
   },
   adoption,
   finalization,
+  rebuild,
+  backup,
   access,
   client,
   keyValue: keyValueOf,

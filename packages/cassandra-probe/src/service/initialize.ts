@@ -45,7 +45,8 @@ export async function initialize(connection: ClusterConnection): Promise<void> {
   ]);
 }
 
-async function canLogIn(member: CqlMember): Promise<boolean> {
+/** Whether a client's login is accepted. Rejects if that is unknown. */
+export async function canLogIn(member: CqlMember): Promise<boolean> {
   try {
     await runAll(member, ['SELECT key FROM system.local']);
     return true;

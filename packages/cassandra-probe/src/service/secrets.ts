@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { newAuthority } from '@moult/member-probe/certificates';
 import { type ClusterLayout, CommandFailed, type SecretStore } from '@moult/service';
 import { roles, secretNames } from '../client/connect.js';
+import { replicasByRange } from '../driver/placement.js';
 
 /** A marker secret that exists while the secrets are being created. */
 const unfinished = 'unfinished';
@@ -40,6 +41,17 @@ export function ringPlace({ environment, cluster, nodes }: ClusterLayout, index:
     seeds: seeds.map(({ serviceAddress }) => serviceAddress),
     tokens,
   });
+}
+
+/** The nodes that hold the same token ranges of a keyspace with three replicas. One round of tokens has every such set. Pure. */
+export function listReplicaSets(nodes: ClusterLayout['nodes']): readonly (readonly string[])[] {
+  const entries = nodes.map(({ name, zone }, at) => ({
+    token: BigInt(at),
+    node: name,
+    datacenter: 'dc1',
+    rack: zone,
+  }));
+  return replicasByRange(entries, { class: 'NetworkTopologyStrategy', dc1: '3' }).flat();
 }
 
 /**

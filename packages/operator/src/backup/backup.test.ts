@@ -193,6 +193,9 @@ test('the snapshot of a node that was out is not offered as a copy', async () =>
   for (const node of ['kv-1', 'kv-2'])
     account.snapshots.set(node, { ...own, Tags: clusterTags({ node, plan: plan.hash }) });
   expect((await ids(account)).slice(1)).toEqual([expect.stringMatching(/-kv-1$/)]);
+  // If each node holds only a part of the data, no snapshot is.
+  Object.assign(account.session.release.service.backup ?? {}, { listReplicaSets: () => [] });
+  expect((await ids(account)).slice(1)).toEqual([]);
 });
 
 test.each([

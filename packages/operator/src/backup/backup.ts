@@ -14,12 +14,12 @@ import { findRestoreBlocker, restoreUnfinished } from '../provisioned/session/un
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
 import { columnLines } from '../render/column-lines.js';
 import { takeSnapshot } from './backup-content.js';
-import { leaderOf, openSsh, readOriginalSettings, readStackForBackup } from './cluster-state.js';
+import { chooseBackupSource, openSsh, readOriginalSettings, readStackForBackup } from './cluster-state.js';
 import { runningMembers } from './members.js';
 import { backupsOf, deleteBackups, findBackup } from './stored-backups.js';
 import { readBackupPosition } from './survivor-choice.js';
 import { timeId, upgradeCopies } from './upgrade-copies.js';
-import { backUpVolume } from './volume-backup.js';
+import { backUpVolumes } from './volume-backup.js';
 
 /** The operands and options of `backup`. */
 export interface BackupRequest {
@@ -96,7 +96,7 @@ async function take(leased: LeasedSession, stack: ClusterDescription, days: numb
   const support = requireCapability(service, 'backup');
   await using opened = await openObservedCluster(session, stack);
   const now = session.now();
-  const { node, version } = await leaderOf(session, opened.eyes, stack);
+  const { node, version } = await chooseBackupSource(session, opened.eyes, stack);
   // Records the leader's own image and release, because before an upgrade, and after an aborted one, the Terraform stack names others.
   const leader = (await runningMembers(opened.eyes, stack)).find(({ name }) => name === node);
   const imageId = leader?.image ?? stack.imageId;
@@ -120,10 +120,9 @@ async function take(leased: LeasedSession, stack: ClusterDescription, days: numb
     ...position,
     ...(originalSettings === null ? {} : { originalSettings }),
     expires: new Date(now.getTime() + days * dayMs).toISOString(),
-    data:
-      support.method === 'volume'
-        ? await backUpVolume(leased, stack, support, { id, node })
-        : { kind: 'snapshot', bytes: snapshot.size },
+    ...(support.method === 'volume'
+      ? await backUpVolumes(leased, stack, support, { id, node })
+      : { data: { kind: 'snapshot', bytes: snapshot.size } }),
   };
   await backupsOf(session).upload(manifest, snapshot, await support.secrets({ secrets, operators }));
   await warnOfAlarms(session, opened);
@@ -164,13 +163,13 @@ async function list(session: ClusterSession, answer: BackupRequest['answer']): P
 }
 
 function table(title: string, backups: readonly BackupManifest[]): readonly string[] {
-  const rows = backups.map(({ id, serviceVersion, imageId, data, expires }) => [
+  const rows = backups.map(({ id, serviceVersion, imageId, data, volumes, expires }) => [
     id,
     serviceVersion,
     imageId,
     data.kind === 'snapshot'
       ? `${(data.bytes / 1024 ** 2).toFixed(1)} MiB`
-      : `${data.snapshot} (${String(data.sizeGiB)} GiB)`,
+      : `${volumes === undefined ? data.snapshot : `${String(Object.keys(volumes).length)} snapshots`} (${String(data.sizeGiB)} GiB)`,
     expires.slice(0, 10),
   ]);
   return rows.length === 0 ? [] : columnLines([[title, 'version', 'image', 'data', 'expires'], ...rows]);

@@ -5,6 +5,7 @@ import { nodesOf } from '../provisioned/engine/release-of.js';
 import { type ProvisionedCluster, readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { clusterLabel, type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
 import { currentRun } from '../rollout/current-run.js';
+import { noMembersSeen } from '../rollout/members.js';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
 import { isOngoing } from '../rollout/situation.js';
 
@@ -78,6 +79,30 @@ export async function observeMembers(
   return service.members.flatMap(({ node, answer }) =>
     answer.kind === 'answered' ? [{ leader: null, ...answer, node }] : [],
   );
+}
+
+/**
+ * The member whose version and image a backup records. For a partitioned service that is the newest one, which reads the others' data.
+ * Safety rule: all its members must be healthy then, because only a running member flushes its writes.
+ * @throws {CommandFailed} (4)
+ */
+export async function chooseBackupSource(
+  session: ClusterSession,
+  ports: LookPorts,
+  stack: ClusterDescription,
+): Promise<RespondingMember> {
+  const { service } = session.release;
+  if (service.backup?.listReplicaSets === undefined) return leaderOf(session, ports, stack);
+  const members = (await observeMembers(ports, stack)).filter(({ healthy }) => healthy);
+  const newest = members.find(({ version: to }) =>
+    members.every(
+      ({ version }) =>
+        version === to || service.rules(noMembersSeen, to).versionPath(version, to).kind === 'allowed',
+    ),
+  );
+  if (newest !== undefined && members.length === stack.nodes.length) return newest;
+  const because = `A backup of ${service.name} needs every member healthy, at versions that can run together.`;
+  throw CommandFailed.of('member-unhealthy', 4, because, session.typed.other('status'));
 }
 
 /**

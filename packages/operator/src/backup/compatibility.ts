@@ -8,6 +8,8 @@ const minorOf = (version: string): string => version.split('.').slice(0, 2).join
 interface Target {
   readonly serviceVersion: string;
   readonly volumeGiB: number;
+  /** The number of nodes. Absent if that is unknown. */
+  readonly nodes?: number;
   /** Whether the cluster has yet to be created. */
   readonly isNew?: boolean;
   /** Whether the cluster requires authentication. Absent if that is unknown. */
@@ -41,6 +43,7 @@ export function refuseIncompatible(
       `The backup is of a volume of ${String(backup.data.sizeGiB)} GiB, and the cluster's volumes have ${String(target.volumeGiB)} GiB. Enlarge them first.`,
     );
   refuseLargeSnapshot(release, backup.data, target);
+  refuseOtherCount(backup, target);
   if ((target.requiresLogin ?? backup.requiresLogin) === backup.requiresLogin) return;
   throw backup.requiresLogin
     ? refusal(
@@ -50,6 +53,14 @@ export function refuseIncompatible(
     : refusal(
         'The cluster requires authentication, and the backup was taken without it. Restore it to a new cluster without authentication.',
       );
+}
+
+/** Safety rule: a partitioned backup needs the node count that it was taken with, which decides where each part of the data belongs. */
+function refuseOtherCount({ volumes }: Restorable['manifest'], { nodes }: Target): void {
+  const count = Object.keys(volumes ?? {}).length;
+  if (volumes === undefined || (nodes ?? count) === count) return;
+  const because = `The backup is of ${String(count)} nodes that each hold a part of the data, and the cluster has ${String(nodes)}. Restore it to a cluster of the same size.`;
+  throw CommandFailed.of('backup-incompatible', 4, because);
 }
 
 /** Safety rule: no data is replaced by a snapshot that the members cannot unpack, or with which they would accept no writes. */

@@ -72,7 +72,7 @@ export function describeDowntime(size: RestoreSize): readonly string[] {
 }
 
 /** The time to load the temporary volumes, to bring the backup to the data volumes, and for everything that needs stopped members. */
-function estimateSeconds({
+export function estimateSeconds({
   kind,
   loader,
   sizeMiB,
@@ -92,7 +92,8 @@ function estimateSeconds({
   };
 }
 
-function formatDuration(seconds: number): string {
+/** Formats seconds as minutes or hours. Pure. */
+export function formatDuration(seconds: number): string {
   const minutes = Math.max(1, Math.round(seconds / 60));
   return minutes < 120 ? `${String(minutes)} min` : `${(minutes / 60).toFixed(1)} h`;
 }

@@ -26,6 +26,8 @@ export interface RestoreJob extends BackupContent, Omit<Restorable, 'read'> {
   readonly restore: string;
   /** The node whose own data is restored, in a recovery from a survivor. */
   readonly survivor?: string;
+  /** The survivors of a partitioned service, which keep their data. */
+  readonly kept?: readonly string[] | undefined;
 }
 
 /** How much longer a step may take on a volume that still loads lazily. It allows for 3 MiB/s; users report about 5. */
@@ -76,7 +78,7 @@ export class RestoreData {
   /** Replaces every member's data, if the service loads it offline. */
   async load(): Promise<void> {
     const nodes = this.#nodes;
-    const { manifest, survivor } = this.#job;
+    const { manifest, survivor, kept = [] } = this.#job;
     const loader = chooseLoader(this.#support, manifest);
     if (loader.kind !== 'offline') return;
     const { session, signals } = nodes.leased;
@@ -90,7 +92,9 @@ export class RestoreData {
     };
     // Safety rule: the survivor's own data is replaced only after all other nodes have loaded its snapshot.
     for (const isSurvivor of [false, true]) {
-      const group = nodes.members.filter(({ name }) => (name === survivor) === isSurvivor);
+      const group = nodes.members.filter(
+        ({ name }) => (name === survivor) === isSurvivor && !kept.includes(name),
+      );
       await runOnEach(group, load).catch((error: unknown) => {
         signals.leave.throwIfAborted();
         throw nodes.createHalt(errorMessage(error));
@@ -101,13 +105,20 @@ export class RestoreData {
 
   /** Safety rule: if the backup is a volume snapshot, every node verifies it before any data is replaced. */
   async #verify(): Promise<void> {
-    const [nodes, source, { data }] = [this.#nodes, findVolumeSource(this.#support), this.#job.manifest];
+    const [nodes, source, { data, volumes }] = [
+      this.#nodes,
+      findVolumeSource(this.#support),
+      this.#job.manifest,
+    ];
     if (source === undefined || data.kind !== 'volume') return;
     await runOnEach(nodes.members, async (member) => {
-      const volume = await this.#sources.attach(data.snapshot, member.instance, initializationMiBps);
+      const snapshot = volumes?.[member.name] ?? data.snapshot;
+      const volume = await this.#sources.attach(snapshot, member.instance, initializationMiBps);
       await withSource(nodes.scripts(member), volume, (path) => source.verify(path));
     });
-    nodes.leased.session.say(`every node has verified ${data.snapshot}`);
+    nodes.leased.session.say(
+      `every node has verified ${volumes === undefined ? data.snapshot : 'its snapshot'}`,
+    );
   }
 
   /** Loads a node's temporary volume, and copies the backup beside its data. */
@@ -147,13 +158,15 @@ export class RestoreData {
   }
 
   /** An instance that was launched after `prepare` gets a temporary volume here. The staged copy is still on its data volume. */
-  async #openSource({ instance }: Member, loader: OfflineLoader, ageMs: number): Promise<SnapshotLoad> {
+  async #openSource({ name, instance }: Member, loader: OfflineLoader, ageMs: number): Promise<SnapshotLoad> {
     const { restore, snapshot, stream, manifest, survivor } = this.#job;
     const { description: cluster, service } = this.#nodes.target;
-    const load = { cluster, restore, ageMs, service: service.name, loader };
+    const nowMs = Date.parse(manifest.at) + ageMs;
+    const load = { cluster, restore, ageMs, nowMs, service: service.name, loader };
     if (manifest.data.kind === 'snapshot') return { ...load, data: stream ?? snapshot };
-    const data = await this.#sources.attach(manifest.data.snapshot, instance, initializationMiBps);
-    return { ...load, data, origin: manifest.data.node, survivor };
+    const own = manifest.volumes?.[name];
+    const data = await this.#sources.attach(own ?? manifest.data.snapshot, instance, initializationMiBps);
+    return { ...load, data, origin: own === undefined ? manifest.data.node : name, survivor };
   }
 
   #measureAge(): number {

@@ -1,9 +1,11 @@
-import type { BackupManifest } from '@moult/aws';
+import type { BackupManifest, SurvivorRecovery } from '@moult/aws';
+import type { Observation } from '@moult/rolling-upgrade';
 import { requireCapability } from '@moult/service';
+import { isPartitioned } from '../provisioned/rollout/lost-replicas.js';
 import { canRecover } from '../provisioned/rollout/repair-advice.js';
 import { clusterLabel, type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
 import { hasCreatedCluster } from './restore-run.js';
-import type { Restorable } from './stored-backups.js';
+import { backupsOf, type Restorable } from './stored-backups.js';
 import { upgradeCopies } from './upgrade-copies.js';
 
 /** Says which writes the restore of a backup loses, and names the sources that would lose fewer. */
@@ -26,6 +28,36 @@ export async function sayLostWrites(
     say(
       `If the quorum is lost but a member still has its data, keep that instead: ${typed.other('restore', '--from-survivor')}`,
     );
+}
+
+/** Says where a recovery takes the data from, and which writes it loses. */
+export async function sayConsequences(
+  session: ClusterSession,
+  { survivors, named, source }: SurvivorRecovery,
+  unreachable: Observation['cloud']['instances'],
+): Promise<void> {
+  const { say } = session;
+  const usesAll = isPartitioned(session.release.service);
+  const origin = usesAll
+    ? `a surviving replica (${survivors.join(', ')})`
+    : (source?.node ?? named ?? `the most advanced survivor (${survivors.join(', ')})`);
+  say(`Every member gets the data of ${origin}. Each volume's data is kept in a snapshot.`);
+  say(
+    'Acknowledged writes that had not reached that member are lost: the last ones, or all since it was down or cut off. Writes that were never acknowledged may appear.',
+  );
+  for (const { id, node } of unreachable)
+    say(`The instance ${id} of ${node} is unreachable. It is shut down, and a new one gets its volume.`);
+  if (source !== undefined) return;
+  const others = survivors.filter((name) =>
+    named === undefined ? unreachable.some(({ node }) => node === name) : name !== named,
+  );
+  if (others.length > 0 && !usesAll)
+    say(
+      `${others.join(', ')} may be a better source, and is ${named === undefined ? 'compared then' : 'not compared'}.`,
+    );
+  const newest = (await backupsOf(session).list()).complete.at(-1);
+  if (newest !== undefined)
+    say(`Backup ${newest.id} is the better source if that member was out since before ${newest.at}.`);
 }
 
 /** Says what the operator has to do for applications after the restore of a backup. */

@@ -100,11 +100,13 @@ async function runStages(
       0,
     ),
   );
+  // Beside survivors that keep their data, the other nodes are empty until they have started and copied it.
+  const mixedStages = job.kept === undefined ? ['load'] : ['load', 'start'];
   const members = new RestoreStages(nodes, job);
   for (const stage of remaining) {
     // A recovery has stopped the members and taken their snapshots in order to choose its source.
     if (stage === 'stop' && job.recovery !== undefined) continue;
-    await recordStage(session, job, stage, stage === 'load' && !isOnline ? { mixed: true } : {});
+    await recordStage(session, job, stage, mixedStages.includes(stage) && !isOnline ? { mixed: true } : {});
     await members[stage]().catch(async (error: unknown) => {
       // A failure in `prepare` abandons the restore if the cluster is as before. One that it has created is still empty, and stays guarded.
       if (

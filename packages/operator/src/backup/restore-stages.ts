@@ -62,6 +62,7 @@ export class RestoreStages {
     const loader = chooseLoader(this.#support, this.#job.manifest);
     if (loader.kind === 'online')
       await this.#nodes.retry('the backup to load', () => loader.load(this.#buildContext()));
+    if (this.#job.kept !== undefined) await this.#formCluster();
     this.#nodes.leased.session.say('the members are running with the data of the backup');
   }
 
@@ -71,7 +72,7 @@ export class RestoreStages {
     const { description } = nodes.target;
     // A resumed restore may have launched an instance, whose member is stopped.
     if (!this.#isStarted) await this.#startMembers();
-    await nodes.retry('the members to accept logins', () => this.#support.repairLogins(this.#buildContext()));
+    await this.#formCluster();
     await nodes.perform('the original settings', (call) =>
       undoRunSettings(nodes.cluster.ports.driver, this.#job.manifest, call),
     );
@@ -90,8 +91,19 @@ export class RestoreStages {
     });
   }
 
+  #formCluster(): Promise<void> {
+    return this.#nodes.retry('the members to form the cluster', () =>
+      this.#support.repairLogins(this.#buildContext()),
+    );
+  }
+
   async #startMembers(): Promise<void> {
+    const { beforeStart } = this.#support;
     for (const member of this.#nodes.members) {
+      if (beforeStart !== undefined)
+        await this.#nodes.retry(`${member.name} to prepare its start`, () =>
+          runAsRoot(this.#nodes.scripts(member), beforeStart),
+        );
       await this.#nodes.setStartAtBoot(member, 'enable');
       await this.#nodes.start(member);
     }

@@ -171,7 +171,13 @@ async function checkTarget(
   // The authentication setting is not compared when a restore resumes, because an interrupted creation may have written only some of its
   // secrets.
   const login = request.unfinished === null ? { requiresLogin: await willRequireLogin(creator.session) } : {};
-  refuseIncompatible(creator.session, backup, { serviceVersion, volumeGiB, isNew, ...login });
+  refuseIncompatible(creator.session, backup, {
+    serviceVersion,
+    volumeGiB,
+    nodes: config.nodes ?? defaults.nodes,
+    isNew,
+    ...login,
+  });
   return { ...creator, isNew };
 }
 
@@ -211,6 +217,7 @@ async function checkCluster(session: ClusterSession, backup: Omit<Restorable, 'r
   const { serviceVersion } = await chooseImage(clients.ec2Reads, release, stack.imageId, typed);
   refuseIncompatible(session, backup, {
     volumeGiB: stack.choices?.dataVolumeGiB ?? defaults.dataVolumeGiB,
+    nodes: stack.nodes.length,
     serviceVersion,
     requiresLogin: await requireCapability(release.service, 'backup').requiresLogin({ secrets, operators }),
   });

@@ -36,10 +36,7 @@ export async function snapshotBestSurvivor(
   isNamed: boolean,
 ): Promise<SurvivorSource> {
   const { leased } = nodes;
-  const complete = (snapshot: string): ReturnType<typeof completedSnapshot> =>
-    completedSnapshot(leased, snapshot).catch((error: unknown) =>
-      Promise.reject(nodes.createHalt(errorMessage(error))),
-    );
+  const complete = completeOrHalt.bind(null, nodes);
   const snapshots = await stopAndSnapshot(nodes);
   leased.session.say('waiting for the snapshots to complete');
   // Safety rule: no volume is changed, not even by starting its member, before all snapshots are complete.
@@ -55,6 +52,13 @@ export async function snapshotBestSurvivor(
   // The first snapshot does not serve as the source, because a member that had crashed has replayed its log only now.
   const { id: snapshot, sizeGiB, at } = await complete(await nodes.takeSnapshot(best));
   return { node: best.name, snapshot, sizeGiB, at: at.toISOString() };
+}
+
+/** Waits until a snapshot is complete, and halts the recovery if it fails. */
+export function completeOrHalt(nodes: RestoreNodes, snapshot: string): ReturnType<typeof completedSnapshot> {
+  return completedSnapshot(nodes.leased, snapshot).catch((error: unknown) =>
+    Promise.reject(nodes.createHalt(errorMessage(error))),
+  );
 }
 
 /**

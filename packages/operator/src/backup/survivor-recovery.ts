@@ -11,6 +11,7 @@ import type { Observation } from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
 import { frontendOf } from '../program/frontend.js';
 import { knownNodes } from '../provisioned/commands/replace.js';
+import { isPartitioned } from '../provisioned/rollout/lost-replicas.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { canRecover, diagnoseStack } from '../provisioned/rollout/repair-advice.js';
 import { chooseRepairDeployment, recreateVolumes } from '../provisioned/rollout/repair-target.js';
@@ -33,11 +34,11 @@ import { isOngoing } from '../rollout/situation.js';
 import { openSsh, settledStack } from './cluster-state.js';
 import { checkCertificates, checkCredentials } from './restore-checks.js';
 import type { RestoreNodes } from './restore-nodes.js';
-import { sayServiceSteps } from './restore-notices.js';
+import { sayConsequences, sayServiceSteps } from './restore-notices.js';
 import { findVolumeLosses, hasStarted, recordStage, type RestoreRun, runRestore } from './restore-run.js';
-import { backupsOf } from './stored-backups.js';
 import { snapshotBestSurvivor } from './survivor-choice.js';
 import { sayRecoveryDowntime } from './survivor-downtime.js';
+import { planReplicaRecovery, snapshotReplicas } from './survivor-replicas.js';
 
 /** The options of a recovery. */
 interface RecoveryRequest {
@@ -73,8 +74,11 @@ export async function recoverFromSurvivor(
   const seen = await observeStack(session, stack);
   // Safety rule: once the members have started, an unreachable one may be serving, and is not shut down.
   const unreachable = hasStarted(entry) ? [] : findUnreachable(seen);
-  const recovery =
+  const planSingle = (): SurvivorRecovery =>
     entry === null ? beginRecovery(session, stack, seen, node) : resumeRecovery(session, entry, node);
+  const recovery = isPartitioned(service)
+    ? planReplicaRecovery(session, { stack, seen }, entry, node)
+    : planSingle();
   const losses = await findVolumeLosses(session, stack, entry);
   await sayConsequences(session, recovery, unreachable);
   if (!hasStarted(entry)) sayRecoveryDowntime(session, stack, seen, listCandidates(recovery));
@@ -166,34 +170,6 @@ function resumeRecovery(
   return { survivors: recovery.survivors, named: node };
 }
 
-async function sayConsequences(
-  session: ClusterSession,
-  { survivors, named, source }: SurvivorRecovery,
-  unreachable: Observation['cloud']['instances'],
-): Promise<void> {
-  const { say } = session;
-  const chosen = source?.node ?? named;
-  say(
-    `Every member gets the data of ${chosen ?? `the most advanced survivor (${survivors.join(', ')})`}. Each volume's data is kept in a snapshot.`,
-  );
-  say(
-    'Acknowledged writes that had not reached that member are lost: the last ones, or all since it was down or cut off. Writes that were never acknowledged may appear.',
-  );
-  for (const { id, node } of unreachable)
-    say(`The instance ${id} of ${node} is unreachable. It is shut down, and a new one gets its volume.`);
-  if (source !== undefined) return;
-  const others = survivors.filter((name) =>
-    named === undefined ? unreachable.some(({ node }) => node === name) : name !== named,
-  );
-  if (others.length > 0)
-    say(
-      `${others.join(', ')} may be a better source, and is ${named === undefined ? 'compared then' : 'not compared'}.`,
-    );
-  const newest = (await backupsOf(session).list()).complete.at(-1);
-  if (newest !== undefined)
-    say(`Backup ${newest.id} is the better source if that member was out since before ${newest.at}.`);
-}
-
 /** A text that changes with every restore and every run. */
 async function identifyHistory(session: ClusterSession): Promise<string> {
   const { entries } = await new S3RestoreJournal(session.clients.s3, recordsLocation(session)).read();
@@ -237,14 +213,18 @@ async function runRecovery(
   const identity = { restore: entry?.restore ?? `restore-${randomUUID()}`, backup, recovery };
   await recordStage(session, identity, entry?.stage ?? 'prepare');
   let { source } = recovery;
+  const kept = isPartitioned(session.release.service) ? candidates : undefined;
   const findJob: RestoreRun['findJob'] = async (nodes) => {
-    source ??= await snapshotBestSurvivor(nodes, candidates, recovery.named !== undefined);
+    source ??= await (kept
+      ? snapshotReplicas(nodes, kept)
+      : snapshotBestSurvivor(nodes, candidates, recovery.named !== undefined));
     const manifest = describeSource(nodes, source);
     // No secrets are saved, because a survivor's data has the cluster's own logins.
     return {
       ...identity,
       recovery: { ...recovery, source },
       survivor: source.node,
+      kept,
       manifest,
       snapshot: new Uint8Array(),
       saved: new Map(),
@@ -261,7 +241,7 @@ async function runRecovery(
     findJob,
   });
   session.say(
-    `done: ${clusterLabel(session.config)} has the data of ${source?.node ?? ''}, and every member is healthy`,
+    `done: ${clusterLabel(session.config)} has the data of ${(kept ?? [source?.node]).join(', ')}, and every member is healthy`,
   );
   frontendOf(session).onResult({ survivor: source?.node });
   sayServiceSteps(session, cautions);

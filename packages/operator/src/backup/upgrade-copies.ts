@@ -117,6 +117,8 @@ function describeCopy(
 
 async function listCopies(session: ClusterSession, environment: string): Promise<readonly Copy[]> {
   const support = requireCapability(session.release.service, 'backup');
+  // Safety rule: one node's volume is no copy of a partitioned service's data.
+  if (support.listReplicaSets !== undefined) return [];
   if (support.method === 'volume') return volumeCopies(session, environment);
   // A volume also holds keys of its own cluster, so these services load it only in the same environment.
   const isLoadable = support.fromVolume !== undefined && environment === session.config.environment;

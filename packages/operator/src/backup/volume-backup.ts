@@ -19,41 +19,51 @@ import { runningMembers, scriptTarget, sourceVolumesOf, stepMs } from './members
 /** Timeout for an EBS snapshot to complete (ms). The first snapshot of a large volume can take many hours. */
 const completionMs = 24 * 3_600_000;
 
-/** Takes an EBS snapshot of the leader's volume, waits until it is complete, and verifies it on a follower. */
-export async function backUpVolume(
+/** Takes an EBS snapshot of the leader's volume, or of every volume of a partitioned service, and verifies it once it is complete. */
+export async function backUpVolumes(
   leased: LeasedSession,
   stack: ClusterDescription,
   support: Extract<BackupSupport, { readonly method: 'volume' }>,
   { id, node }: { readonly id: string; readonly node: string },
-): Promise<BackupManifest['data']> {
+): Promise<Pick<BackupManifest, 'data' | 'volumes'>> {
   const { session } = leased;
   await using sshPools = new SshPools();
   const target = { ...(await buildConnectionTarget(session, stack)), sshPools };
   await using opened = openForObservation(target);
-  await support.flush(opened.reach, node);
-  const site = { ...stack, tags: target.tags };
-  const of = { node, volume: stack.nodes.find(({ name }) => name === node)?.volumeId ?? '' };
-  const snapshot = await startSnapshot(session.clients.ec2, site, { ...of, tags: { [tagKeys.backup]: id } });
+  const isWhole = support.listReplicaSets === undefined;
+  const sources = stack.nodes.filter(({ name }) => !isWhole || name === node);
+  for (const { name } of sources) await support.flush(opened.reach, name);
+  const [site, tags] = [{ ...stack, tags: target.tags }, { [tagKeys.backup]: id }];
+  const volumes: Record<string, string> = {};
+  for (const { name, volumeId: volume } of sources)
+    volumes[name] = await startSnapshot(session.clients.ec2, site, { node: name, volume, tags });
   // Safety rule: the backup fails if the leader has changed, because a former leader may have been rewinding its data when the snapshot was
   // taken.
-  if ((await leaderOf(session, opened.eyes, stack)).node !== node) {
+  if (isWhole && (await leaderOf(session, opened.eyes, stack)).node !== node) {
     const because = 'The leader changed during the backup.';
     throw CommandFailed.of('member-unhealthy', 4, because, session.typed.again);
   }
-  session.say(`waiting for ${snapshot} of ${node} to complete`);
-  const { sizeGiB, encrypted } = await completedSnapshot(leased, snapshot);
-  if (!encrypted) throw new Error(`${snapshot} is not encrypted, because its volume is not.`);
-  const members = await runningMembers(opened.eyes, stack);
-  const reader = members.find(({ name }) => name !== node) ?? members[0];
-  if (reader === undefined) throw new Error(`No instance is running that could verify ${snapshot}.`);
-  const sources = sourceVolumesOf(target);
-  try {
-    const volume = await sources.attach(snapshot, reader.instance);
-    await withSource(scriptTarget(leased, target, reader, stepMs(0)), volume, (path) => support.verify(path));
-  } finally {
-    await sources.removeAll();
+  const sizes: number[] = [];
+  for (const [origin, snapshot] of Object.entries(volumes)) {
+    session.say(`waiting for ${snapshot} of ${origin} to complete`);
+    const { sizeGiB, encrypted } = await completedSnapshot(leased, snapshot);
+    if (!encrypted) throw new Error(`${snapshot} is not encrypted, because its volume is not.`);
+    sizes.push(sizeGiB);
+    const members = await runningMembers(opened.eyes, stack);
+    const reader = members.find(({ name }) => name !== origin) ?? members[0];
+    if (reader === undefined) throw new Error(`No instance is running that could verify ${snapshot}.`);
+    const temporary = sourceVolumesOf(target);
+    try {
+      const volume = await temporary.attach(snapshot, reader.instance);
+      await withSource(scriptTarget(leased, target, reader, stepMs(0)), volume, (path) =>
+        support.verify(path),
+      );
+    } finally {
+      await temporary.removeAll();
+    }
   }
-  return { kind: 'volume', snapshot, sizeGiB, node };
+  const data = { kind: 'volume', snapshot: volumes[node] ?? '', sizeGiB: Math.max(...sizes), node } as const;
+  return isWhole ? { data } : { data, volumes };
 }
 
 /** Waits until a snapshot is complete. Rejects if it fails. */

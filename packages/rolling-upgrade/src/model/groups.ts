@@ -29,6 +29,11 @@ export function weakestGroup(
   return weakest;
 }
 
+/** A group's needs for rebuilding a member that is down. Where a quorum is all members, the others are all that a rebuild can get. */
+export function toRebuildGroup(group: ReplicaGroup): ReplicaGroup {
+  return { ...group, needs: Math.min(group.needs, group.members.length - 1) };
+}
+
 /** Whether a replica group has fewer members left than it needs. */
 export function isShort(tally: GroupTally | null): tally is GroupTally {
   return tally !== null && tally.left < tally.needs;

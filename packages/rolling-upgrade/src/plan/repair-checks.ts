@@ -1,3 +1,4 @@
+import { isShort, toRebuildGroup, weakestGroup } from '../model/groups.js';
 import { byId } from '../model/index-of.js';
 import { quorumOf } from '../model/quorum.js';
 import type { Refusal } from './refusal.js';
@@ -17,7 +18,12 @@ export function dataLost(request: RepairRequest): readonly Refusal[] {
 export function rebuildWithoutQuorum(request: RepairRequest): readonly Refusal[] {
   const { states } = request;
   const nodes = states.filter((state) => isRebuilt(request, state)).map(({ spec }) => spec.name);
-  const healthy = states.filter((state) => state.health === 'healthy' && !isRebuilt(request, state)).length;
+  const sources = states.filter((state) => state.health === 'healthy' && !isRebuilt(request, state));
+  const groups = request.observation.service.groups?.map(toRebuildGroup) ?? [];
+  const isSource = (name: string): boolean => sources.some(({ spec }) => spec.name === name);
+  const short = nodes.map((node) => weakestGroup(groups, node, isSource)).find(isShort);
+  if (short !== undefined) return [{ kind: 'no-quorum', nodes, healthy: short.left, needed: short.needs }];
+  const healthy = sources.length;
   const needed = quorumOf(states.length);
   return nodes.length === 0 || healthy >= needed ? [] : [{ kind: 'no-quorum', nodes, healthy, needed }];
 }

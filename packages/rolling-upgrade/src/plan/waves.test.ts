@@ -62,6 +62,27 @@ describe('a service without a leader', () => {
     expect(await scenario.runToEnd(planned.plan)).toMatchObject({ kind: 'finished', outcome: 'done' });
   });
 
+  test.each([
+    ['none', 3],
+    ['terminated', 2],
+  ] as const)('rebuilds a node (fault: %s) with a keyspace of %i replicas', async (fault, factor) => {
+    const scenario = new Scenario(ringOf(6));
+    scenario.world.ring?.keyspaces.set('carts', factor);
+    breakNode(scenario, 'kv-1', fault);
+    scenario.world.time.pass(2 * scenario.world.profile.staleMs);
+    const planned = await scenario.plan('heal', scenario.release('1'), { nodes: ['kv-1'], rebuild: true });
+    if (planned.kind !== 'planned') throw new Error(JSON.stringify(planned));
+    expect(await scenario.runToEnd(planned.plan)).toMatchObject({ kind: 'finished', outcome: 'done' });
+  });
+
+  test('rebuilds no node while another of its replicas is down', async () => {
+    const scenario = new Scenario(ringOf(9));
+    for (const node of ['kv-1', 'kv-2']) breakNode(scenario, node, 'terminated');
+    scenario.world.time.pass(2 * scenario.world.profile.staleMs);
+    const planned = await scenario.plan('heal', scenario.release('1'), { nodes: ['kv-1'], rebuild: true });
+    expect(planned).toMatchObject({ refusals: [{ kind: 'no-quorum', healthy: 1, needed: 2 }] });
+  });
+
   test('sets its own shortest bake time', async () => {
     const scenario = new Scenario({ ...ringOf(3), settings: { bakeMs: 1_999 } });
     expect(await refusalsOf(scenario)).toEqual([

@@ -60,6 +60,11 @@ export class SimRing {
     return done({ index: this.#time.now });
   }
 
+  /** A sentinel has one replica, so a rebuild does not bring it back. */
+  loseSentinel(node: string): void {
+    this.#sentinels.delete(node);
+  }
+
   look(nodes: readonly string[]): ServiceSeen {
     const serving = this.#names.filter((name) => this.serves(name));
     const sick = this.#sickNodes();

@@ -183,8 +183,9 @@ export class World {
     const disk = this.cloud.disks.get(this.cloud.machines.get(instance)?.mounted ?? '');
     if (disk === undefined) return { kind: 'again', because: 'the volume is not mounted' };
     if (this.service.isUp(node)) return { kind: 'refused', because: 'the member is running' };
-    if (this.service.leader === null) return { kind: 'again', because: 'no leader' };
-    this.service.voters = this.service.voters.filter((name) => name !== node);
+    if (this.ring) this.ring.loseSentinel(node);
+    else if (this.service.leader === null) return { kind: 'again', because: 'no leader' };
+    else this.service.voters = this.service.voters.filter((name) => name !== node);
     this.cloud.addDisk(Object.assign(disk, { applied: 0, damage: undefined, marks: {} }));
     return done();
   }

@@ -32,7 +32,9 @@ export async function findRestoreBlocker(session: ClusterSession): Promise<Resto
   const last = entries.at(-1);
   if (last === undefined || last.stage === 'done') return null;
   if (last.stage !== 'abandoned') return last;
-  const loading = entries.findLast(({ mixed, stage }) => mixed === true || stage === 'start');
+  const loading = entries.findLast(
+    ({ mixed, stage }) => mixed === true || stage === 'start' || stage === 'finish',
+  );
   return loading?.mixed === true ? { ...loading, stage: 'abandoned' } : null;
 }
 

@@ -1,6 +1,6 @@
 import { subjectOf } from '../../journal/progress.js';
 import { holds, no, notApplicable, notYet, type Verdict } from '../../journal/verdict.js';
-import { describeTally, isShort, seenUp, weakestGroup } from '../../model/groups.js';
+import { describeTally, isShort, seenUp, toRebuildGroup, weakestGroup } from '../../model/groups.js';
 import { answerOf } from '../../model/health.js';
 import { asSet } from '../../model/index-of.js';
 import { hasLeader } from '../../plan/traits.js';
@@ -18,7 +18,8 @@ export function groupsWithoutNode(here: NodeSite): Verdict {
   if (groups === undefined) return notYet(on, 'the replica groups could not be read');
   const staying = expectedMembers(here).filter((name) => subjectOf(progress, name).stage !== 'out');
   const up = seenUp(observation, staying, plan.settings.freshMs);
-  const tally = weakestGroup(groups, node.name, (name) => up.has(name));
+  const isLost = here.move.rebuild === true && here.move.down === true;
+  const tally = weakestGroup(isLost ? groups.map(toRebuildGroup) : groups, node.name, (name) => up.has(name));
   if (!isShort(tally)) return holds(on, 'every replica group keeps enough members');
   return notYet(on, describeTally(tally), { ...tally });
 }
@@ -93,8 +94,8 @@ export function waveReady(here: NodeSite): Verdict {
 
 /**
  * Whether the marker key, which verifies that data survives a replacement, is skipped for this node. A leaderless service writes it through
- * the node itself, so an unhealthy node gets none.
+ * the node itself, so an unhealthy node gets none, and a rebuilt one would lose it.
  */
 export function hasNoSentinel({ plan, move }: NodeSite): boolean {
-  return !hasLeader(plan.service) && move.place !== 'replica';
+  return !hasLeader(plan.service) && (move.place !== 'replica' || move.rebuild === true);
 }

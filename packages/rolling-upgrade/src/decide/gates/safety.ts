@@ -46,7 +46,7 @@ export function guardOn({ observation, plan }: Situation): Verdict {
  */
 export function snapshotInspected(here: NodeSite): Verdict {
   const on = 'snapshot-inspected';
-  if (hasNoSentinel(here)) return holds(on, 'it was not healthy, so no sentinel is written');
+  if (hasNoSentinel(here)) return holds(on, 'it was not healthy or is rebuilt, so no sentinel is written');
   const { plan, progress, subject } = here;
   const saved = subjectOf(progress, subject).steps['save-snapshot'];
   const result = saved === undefined || saved.kind === 'started' ? {} : saved.result;

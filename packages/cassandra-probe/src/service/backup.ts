@@ -1,0 +1,133 @@
+import { secretOf } from '@moult/member-probe';
+import type { BackupSupport, ClusterConnection, LoadInput, RestoreContext } from '@moult/service';
+import { loginAs, memberOf, roles, secretNames } from '../client/connect.js';
+import { literal } from '../client/member.js';
+import { runAll } from '../client/schema.js';
+import { grantPrefix } from './access.js';
+import { canLogIn } from './initialize.js';
+import { dropIns, runOnNode, volumePath } from './node-scripts.js';
+import { rebuildDropIn, streamDirectory } from './rebuild.js';
+import { listReplicaSets } from './secrets.js';
+
+/** The deadline (ms) for flushing all memtables, which can hold several GiB. */
+const flushMs = 600_000;
+
+const adminPassword = secretNames.password('admin');
+const closedDropIn = `${dropIns}/zz-restore.conf`;
+
+/** Marker files in the data directory: the node has only the schema, or it may lack writes that only other replicas had at the backup. */
+type Marker = 'empty' | 'unrepaired';
+
+/**
+ * Safety rule: a node loses the identity and the peers of its source, so that a copy never contacts the original cluster. The commit log
+ * would bring them back, and holds no write from before the flush.
+ */
+function buildLoadScript({ volume, survivor }: LoadInput): string {
+  const marker: Marker = survivor === undefined ? 'unrepaired' : 'empty';
+  return `cd ${volume}
+rm -rf ${streamDirectory} ${rebuildDropIn} version log-of-5.0
+rm -rf cassandra.restored/system/local-* cassandra.restored/system/peer* cassandra.restored/system/repairs-*
+mkdir -p cassandra/data
+: >cassandra/${marker}
+mv -T cassandra.restored cassandra/data${marker === 'empty' ? '/system_schema' : ''}
+mkdir -p cassandra/data/system
+chown -R cassandra: cassandra`;
+}
+
+/**
+ * Safety rule: clients stay out until the ring is complete, because a node that knows only a part of it would send their requests to the
+ * wrong replicas. In a recovery, the survivors remember other host ids at the lost nodes' addresses, so that check is turned off.
+ */
+const closeScript = `mkdir -p ${dropIns}
+cat >${closedDropIn} <<'UNIT'
+[Service]
+Environment="_JAVA_OPTIONS=-Dcassandra.start_native_transport=false -Dcassandra.allow_unsafe_join=true"
+UNIT
+chmod 755 ${dropIns}
+chmod 644 ${closedDropIn}
+systemctl daemon-reload`;
+
+const openScript = `[ -e ${closedDropIn} ] || exit 0
+nodetool enablebinary
+rm ${closedDropIn}
+systemctl daemon-reload`;
+
+/** A script that fails until a closed node sees all nodes up, with one schema. It remembers a success, because `nodetool` is slow. */
+function buildRingScript(nodes: number): string {
+  return `[ -e ${closedDropIn} ] || exit 0
+seen=/run/cassandra/whole-$(systemctl show --value -p InvocationID cassandra.service)
+[ ! -e "$seen" ] || exit 0
+[ "$(nodetool status 2>/dev/null | grep -c '^UN ')" = ${String(nodes)} ] || { sleep 5; echo 'it does not see the whole ring yet'; exit 1; }
+[ "$(nodetool describecluster | grep -cE '^\\s+[0-9a-f-]{36}: ')" = 1 ] || { echo 'the nodes disagree on the schema'; exit 1; }
+: >"$seen"`;
+}
+
+/** A script that fails until a marked node is repaired. The repair is a unit, which outlives the SSH session. */
+function buildRepairScript(marker: Marker): string {
+  const path = `${volumePath}/cassandra/${marker}`;
+  // After a restore every node is marked, so their primary ranges cover the ring.
+  const repair = `nodetool repair --full${marker === 'empty' ? '' : ' -pr'} && rm ${path}`;
+  return `mountpoint -q ${volumePath} || { echo 'the data volume is not mounted'; exit 1; }
+[ -e ${path} ] || exit 0
+unit=moult-repair.service
+if systemctl is-failed -q $unit; then
+  systemctl reset-failed $unit
+  echo "its repair has failed, and starts again: see journalctl -u $unit"
+else
+  systemctl is-active -q $unit || systemd-run -q --unit=$unit sh -c '${repair}'
+  echo 'it is being repaired'
+fi
+exit 1`;
+}
+
+async function runInTurn(connection: ClusterConnection, script: string): Promise<void> {
+  for (const node of connection.nodes) await runOnNode(connection, node, script);
+}
+
+/** Gives Moult's roles this cluster's passwords. `admin` comes last, because its old password is needed until then. */
+async function resetPasswords({ reach, saved }: RestoreContext): Promise<void> {
+  const [node = ''] = reach.nodes;
+  if (await canLogIn(memberOf(reach, node, 'admin'))) return;
+  const admin = loginAs(reach, node, { username: 'admin', password: saved.get(adminPassword) ?? '' });
+  for (const role of roles) {
+    const password = literal(await secretOf(reach, secretNames.password(role)));
+    await runAll(admin, [`ALTER ROLE ${role} WITH PASSWORD = ${password}`]);
+  }
+}
+
+/** Backups of Cassandra as snapshots of every node's volume. */
+export const backup: BackupSupport = {
+  method: 'volume',
+  listReplicaSets,
+  // The modes UPGRADING and NONE write the same format.
+  series: (version) => version.replace(/^(\d+\.\d+)\.\d+/, '$1').replace('+upgrading', ''),
+  flush: async (connection, node) => {
+    await runOnNode(connection, node, 'nodetool flush', flushMs);
+  },
+  verify: (source) =>
+    `ls ${source}/cassandra/data/system_schema/tables-*/*-Data.db >/dev/null || { echo 'the snapshot has no schema' >&2; exit 1; }`,
+  requiresLogin: () => Promise.resolve(true),
+  secrets: async ({ operators, secrets }) => {
+    const grants = (await operators.list()).filter((name) => name.startsWith(grantPrefix));
+    return new Map([...(await operators.read(grants)), ...(await secrets.read([adminPassword]))]);
+  },
+  loader: {
+    kind: 'offline',
+    directory: 'cassandra',
+    selectData: ({ source, survivor }) =>
+      `${source}/cassandra/data${survivor === undefined ? '' : '/system_schema'}`,
+    script: buildLoadScript,
+  },
+  beforeStart: closeScript,
+  repairLogins: async (context) => {
+    const { reach, operators, saved } = context;
+    await runInTurn(reach, buildRingScript(reach.nodes.length));
+    // Safety rule: two empty replicas could answer a read at QUORUM, so they are filled before any client connects.
+    await runInTurn(reach, buildRepairScript('empty'));
+    await runInTurn(reach, openScript);
+    await resetPasswords(context);
+    await runInTurn(reach, buildRepairScript('unrepaired'));
+    for (const [name, keyspace] of saved)
+      if (name.startsWith(grantPrefix)) await operators.ensure(name, () => keyspace);
+  },
+};

@@ -1,0 +1,20 @@
+import type { ClusterConnection } from '@moult/service';
+
+/** The mount point of the data volume. */
+export const volumePath = '/var/lib/moult/data';
+
+/** The folder of the unit's drop-ins. They outlast a reboot, but not the instance. */
+export const dropIns = '/etc/systemd/system/cassandra.service.d';
+
+/** Runs a script as root on a node, and returns its output. Rejects if it fails. */
+export async function runOnNode(
+  connection: ClusterConnection,
+  node: string,
+  script: string,
+  deadlineMs = 60_000,
+): Promise<string> {
+  if (connection.run === undefined) throw new Error('the connection cannot run scripts');
+  const { code, stdout, stderr } = await connection.run(node, { text: `set -eu\n${script}`, deadlineMs });
+  if (code !== 0) throw new Error(`${node}: ${(stderr.trim() || stdout.trim()).slice(0, 500)}`);
+  return stdout.trim();
+}

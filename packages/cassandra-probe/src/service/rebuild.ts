@@ -1,0 +1,106 @@
+import type { Rebuild } from '@moult/service';
+import { dropIns, runOnNode, volumePath } from './node-scripts.js';
+
+/** The directory on the data volume that a node streams into. */
+export const streamDirectory = 'cassandra.streamed';
+
+const program = '/usr/lib/moult/cassandra-rebuild';
+
+/** The drop-in that runs {@link rebuildProgram} in place of the server. Its name sorts after `settings.conf`, whose commands it resets. */
+export const rebuildDropIn: string = [dropIns, 'zz-rebuild.conf'].join('/');
+
+/**
+ * Replaces the node at its own address, and then restarts the ordinary service. It needs no operator, and resumes after a crash.
+ *
+ * Safety rules: write survey mode keeps the node out of all reads until it is repaired, because streaming copies each range from one
+ * replica, which may lack a quorum write. The data directory stays empty until then, so that no other instance starts on partial data.
+ */
+export const rebuildProgram: string = String.raw`set -eu
+umask 027
+. /usr/lib/moult/metadata.sh
+. /usr/lib/moult/service.sh
+. /usr/lib/moult/ahead.sh
+streamed=$cassandra_volume/${streamDirectory}
+log=$cassandra_run/rebuild.log
+
+configure() {
+  await_imds moult:node
+  node=$(required node)
+  address=$(cat /run/moult/service-address)
+  install -d -m 750 -g cassandra "$cassandra_run"
+  install -d -m 700 -o cassandra -g cassandra "$streamed"
+  rm -rf "$cassandra_run/secrets"
+  take_secrets "$cassandra_run/secrets"
+  write_config "$node" "$address" "$streamed"
+  [ ! -x /usr/lib/moult/apply-settings ] || /usr/lib/moult/apply-settings
+  # A node that finds itself among its seeds streams nothing.
+  config=$(jq --arg seeds "$1" '.auto_bootstrap = true | .start_native_transport = false | .seed_provider[0].parameters[0].seeds = $seeds' "$cassandra_run/cassandra.yaml")
+  printf '%s\n' "$config" >"$cassandra_run/cassandra.yaml"
+  # Only the log tells when streaming has ended, so it must not depend on the user's logging configuration.
+  install -m 600 -o cassandra /dev/null "$log"
+  encoder='<encoder><pattern>%level %logger{0}: %msg%n</pattern></encoder>'
+  echo "<configuration><appender name='out' class='ch.qos.logback.core.ConsoleAppender'>$encoder</appender>
+    <appender name='file' class='ch.qos.logback.core.FileAppender'><file>$log</file>$encoder</appender>
+    <logger name='org.apache.cassandra.service.StorageService'><appender-ref ref='file'/></logger>
+    <root level='INFO'><appender-ref ref='out'/></root></configuration>" >"$cassandra_run/rebuild.xml"
+  chmod 644 "$cassandra_run/rebuild.xml"
+}
+
+if ! has_data; then
+  configure "$1"
+  options="-Dcassandra.replace_address_first_boot=$address -Dcassandra.write_survey=true -Dcassandra.reset_bootstrap_progress=false"
+  _JAVA_OPTIONS="$options -Dcassandra.storagedir=$streamed -Dlogback.configurationFile=$cassandra_run/rebuild.xml" \
+    setpriv --reuid cassandra --regid cassandra --init-groups --no-new-privs /usr/lib/moult/cassandra-run &
+  server=$!
+  until grep -q 'but write survey mode is active' "$log"; do
+    kill -0 $server || die 'Cassandra has exited while streaming'
+    ! grep -q 'Some data streaming failed' "$log" || die 'streaming has failed'
+    sleep 1
+  done
+  nodetool repair --full || die 'the repair has failed'
+  nodetool join
+  nodetool drain
+  kill $server
+  wait $server || :
+  mv -T "$streamed" "$cassandra_volume/cassandra"
+  sync -f "$cassandra_volume"
+fi
+rm -f ${rebuildDropIn}
+systemctl daemon-reload
+systemctl restart --no-block cassandra.service`;
+
+/**
+ * Makes a peer treat an address as a seed until its next restart. Peers send no other gossip to a node whose replacement has begun, so a
+ * second attempt would never learn the ring (CASSANDRA-19580). Prints the peer's own address.
+ */
+function buildInviteScript(address: string): string {
+  return `file=/run/cassandra/cassandra.yaml
+config=$(jq '.seed_provider[0].parameters[0].seeds |= (split(",") + ["${address}"] | unique | join(","))' $file)
+printf '%s\\n' "$config" >$file
+systemd-run -q --collect nodetool reloadseeds
+cat /run/moult/service-address`;
+}
+
+/** Rebuilds a node from the other replicas. The program is sent over SSH, so that it also works with older images. */
+export const rebuild: Rebuild = {
+  needs: 'quorum',
+  // The replacement takes over the host id and the tokens, and with them the hints that its peers hold.
+  remove: () => Promise.resolve(),
+  clear: ['cassandra', streamDirectory],
+  create: ['founded', 'version'],
+  add: async ({ connection, node }) => {
+    const invite = buildInviteScript(node.serviceAddress);
+    const seeds = await Promise.all(
+      connection.nodes.slice(0, 2).map((peer) => runOnNode(connection, peer, invite)),
+    );
+    const install = `mountpoint -q ${volumePath}
+cat >${program} <<'PROGRAM'
+${rebuildProgram}
+PROGRAM
+mkdir -p ${dropIns}
+printf '%s\\n' '[Service]' ExecStartPre= ExecStart= 'ExecStart=+/bin/sh ${program} ${seeds.join(',')}' >${rebuildDropIn}
+sync -f /etc
+systemctl daemon-reload`;
+    await runOnNode(connection, node.name, install);
+  },
+};

@@ -1,0 +1,99 @@
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { backup } from './backup.js';
+import { rebuildProgram } from './rebuild.js';
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'cassandra-scripts-'));
+  for (const name of ['calls', 'systemctl', 'systemd-run', 'chown', 'mountpoint', 'sync', 'sleep', 'install'])
+    put(name, '');
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+function put(name: string, text: string) {
+  mkdirSync(dirname(join(folder, name)), { recursive: true });
+  writeFileSync(join(folder, name), text, { mode: 0o755 });
+}
+
+/** Runs a script with the test's folder in place of each of the node's. */
+function run(script: string) {
+  const text = script.replaceAll(
+    /\/(usr\/lib\/moult|run\/\w+|var\/lib\/moult\/data|etc\/systemd\/system)/g,
+    folder,
+  );
+  const env = { PATH: `${folder}:${process.env['PATH'] ?? ''}` };
+  const { status, stdout, stderr } = spawnSync('sh', ['-euc', text, 'sh', '10.0.0.2'], {
+    cwd: folder,
+    env,
+    encoding: 'utf8',
+  });
+  return { code: status ?? 1, stdout, stderr };
+}
+
+const readCalls = () => readFileSync(join(folder, 'calls'), 'utf8').split('\n').filter(Boolean);
+
+function rebuild(failing: string) {
+  put('metadata.sh', 'await_imds() { :; }; required() { :; }; die() { kill $server; exit 1; }');
+  put(
+    'service.sh',
+    'cassandra_volume=. cassandra_run=.; has_data() { false; }; write_config() { echo {} >cassandra.yaml; }',
+  );
+  put('ahead.sh', 'take_secrets() { :; }');
+  put('service-address', '10.0.0.1');
+  put('jq', '');
+  put('cassandra.streamed/rows', '');
+  mkdirSync(join(folder, 'cassandra'));
+  put(
+    'setpriv',
+    `case $_JAVA_OPTIONS in *write_survey=true*) ;; *) echo join >>calls ;; esac
+echo 'but write survey mode is active' >rebuild.log
+exec /bin/sleep 60`,
+  );
+  put('nodetool', `echo $1 >>calls; [ $1 != ${failing} ]`);
+  return [run(rebuildProgram).code, readCalls(), readdirSync(join(folder, 'cassandra'))];
+}
+
+test('a rebuilt node joins after its repair', () => {
+  expect(rebuild('none')).toEqual([0, ['repair', 'join', 'drain'], ['rows']]);
+});
+
+test('a node whose repair fails stays out, with an empty data directory', () => {
+  expect(rebuild('repair')).toEqual([1, ['repair'], []]);
+});
+
+test('a restored node keeps neither the identity nor the peers of its source', () => {
+  for (const table of ['local-1', 'peers-1', 'peers_v2-1', 'batches-1'])
+    put(`cassandra.restored/system/${table}/rows`, '');
+  run(backup.loader.kind === 'offline' ? backup.loader.script({ volume: folder } as never) : '');
+  expect(readdirSync(join(folder, 'cassandra/data/system'))).toEqual(['batches-1']);
+});
+
+test.each([
+  ['a node is down', 'DN', 'unrepaired', 'whole ring'],
+  ['a node is empty', 'UN', 'empty', 'repair'],
+])('clients stay out while %s', async (_, state, marker, message) => {
+  put('nodetool', `echo $1 >>calls; printf 'UN 1\\n${state} 2\\n\\t${'a'.repeat(36)}: [1, 2]\\n'`);
+  put(`cassandra/${marker}`, '');
+  run(backup.beforeStart ?? '');
+  const reach = {
+    nodes: ['a', 'b'],
+    run: (_node: string, { text }: { text: string }) => Promise.resolve(run(text)),
+  };
+  await expect(backup.repairLogins({ reach } as never)).rejects.toThrow(message);
+  expect(readCalls()).not.toContain('enablebinary');
+});
+
+test('versions share a series if they write the same format', () => {
+  const versions = ['4.1.10', '5.0.8+cassandra-4', '5.0.9+upgrading', '5.0.9'];
+  expect(versions.map((one) => backup.series?.(one))).toEqual(['4.1', '5.0+cassandra-4', '5.0', '5.0']);
+});
+
+test('nodes of one zone share no replica set', () => {
+  const nodes = ['a', 'b', 'c', 'a', 'b', 'c'].map((zone, at) => ({ name: String(at + 1), zone }));
+  const sets = backup.listReplicaSets?.(nodes as never).map((set) => set.join(''));
+  expect(sets).toEqual(['123', '234', '345', '456', '561', '612']);
+});

@@ -1,0 +1,89 @@
+import { CommandFailed } from '@moult/service';
+import { expect, test } from 'vitest';
+import { refuseDuringRestore } from '../provisioned/session/unfinished-restore.js';
+import { FailingAccount } from '../testing/failing-account.js';
+import { newest, nodes, positions, readNext, takeBackup } from '../testing/recovery-setup.js';
+import { abandonRestore, restore } from './restore.js';
+import { backupsOf } from './stored-backups.js';
+
+/** A cluster whose nodes hold the parts 1, 2 and 3. */
+function createAccount(sets: readonly (readonly string[])[] = [nodes]) {
+  const account = new FailingAccount();
+  Object.assign(account.session.release.service.backup ?? {}, {
+    listReplicaSets: () => sets,
+    beforeStart: '#verify',
+  });
+  for (const [at, node] of nodes.entries())
+    account.contents.set(node, { history: 'original', position: at + 1 });
+  return account;
+}
+
+const recover = ({ session }: FailingAccount, id?: string) =>
+  restore(session, { ...newest, id, fromSurvivor: true });
+
+test('every node is flushed, and gets its own snapshot back', async () => {
+  const account = createAccount();
+  await takeBackup(account);
+  expect(account.steps.slice(0, 4)).toEqual([...nodes.map((node) => `flush ${node}`), 'snapshot']);
+  for (const node of nodes) account.loseData(node);
+  await restore(account.session, newest);
+  expect(positions(account)).toEqual([1, 2, 3]);
+  expect(account.steps.slice(-3)).toEqual(['verify i-3', 'start i-3', 'logins']);
+});
+
+test('no backup is taken while a member is down', async () => {
+  const account = createAccount();
+  account.shutDown('consul-3', 'stopped');
+  await expect(takeBackup(account)).rejects.toThrow('needs every member healthy');
+});
+
+test('a backup of another node count is refused before any change', async () => {
+  const account = createAccount();
+  await takeBackup(account);
+  const store = backupsOf(account.session);
+  for (const one of (await store.list()).complete) {
+    const larger = { ...one, id: '29990101-000000', volumes: { ...one.volumes, 'consul-4': 'snap-1' } };
+    await store.write(larger, await store.read(one));
+  }
+  account.steps.length = 0;
+  await expect(restore(account.session, newest)).rejects.toThrow('The backup is of 4 nodes');
+  expect(account.steps).toEqual([]);
+});
+
+test('a recovery leaves the survivor its data, after a snapshot of every volume', async () => {
+  const account = createAccount();
+  for (const node of nodes.slice(0, 2)) account.loseData(node);
+  expect(await readNext(account)).toBe('restore --from-survivor');
+  await expect(recover(account, 'consul-3')).rejects.toThrow('name no node');
+  await recover(account);
+  const changes = account.steps.filter((step) => /^(load|snapshot)/.test(step));
+  expect(changes).toEqual(['snapshot', 'snapshot', 'snapshot', 'load i-1', 'load i-2']);
+  expect(positions(account)).toEqual([3, 3, 3]);
+  await expect(refuseDuringRestore(account.session, 'replace')).resolves.toBeUndefined();
+});
+
+test('a recovery is refused while a rebuild loses nothing', async () => {
+  const account = createAccount();
+  account.loseData('consul-1');
+  await expect(recover(account)).rejects.toThrow('would lose no write');
+});
+
+test('only a backup helps if one part has lost all its replicas, although most nodes are healthy', async () => {
+  const account = createAccount([['consul-1'], nodes]);
+  account.loseData('consul-1');
+  expect(await readNext(account)).toBe('backup list');
+  await expect(recover(account)).rejects.toThrow('lost all its replicas');
+});
+
+test('a recovery that is abandoned before its nodes are filled blocks other changes', async () => {
+  const account = createAccount();
+  for (const node of nodes.slice(0, 2)) account.loseData(node);
+  account.onStep = (step) => {
+    if (step === 'logins') throw CommandFailed.of('restore-unfinished', 3, 'the repair fails');
+  };
+  await expect(recover(account)).rejects.toThrow('the repair fails');
+  await abandonRestore(account.session);
+  await expect(refuseDuringRestore(account.session, 'replace')).rejects.toThrow('abandoned');
+  account.onStep = () => true;
+  expect(await recover(account)).toBe(0);
+});

@@ -1,0 +1,66 @@
+import type { RestoreEntry, SurvivorRecovery, SurvivorSource } from '@moult/aws';
+import type { ClusterDescription } from '@moult/cluster-stack';
+import type { Observation } from '@moult/rolling-upgrade';
+import { CommandFailed } from '@moult/service';
+import { classifyLoss } from '../provisioned/rollout/lost-replicas.js';
+import { diagnoseStack } from '../provisioned/rollout/repair-advice.js';
+import type { ClusterSession } from '../provisioned/session/cluster-session.js';
+import type { RestoreNodes } from './restore-nodes.js';
+import { hasStarted } from './restore-run.js';
+import { stopAndSnapshot } from './restore-stages.js';
+import { completeOrHalt } from './survivor-choice.js';
+
+/**
+ * Plans the recovery of a partitioned service, in which every survivor keeps its data. Safety rule: it needs a surviving replica of each
+ * part, and is refused while a rebuild would lose nothing. Pure.
+ */
+export function planReplicaRecovery(
+  { typed, release: { service } }: ClusterSession,
+  { stack, seen }: { readonly stack: ClusterDescription; readonly seen: Observation },
+  entry: RestoreEntry | null,
+  node: string | undefined,
+): SurvivorRecovery {
+  if (node !== undefined)
+    throw CommandFailed.of(
+      'invalid-input',
+      1,
+      `${service.name} is recovered from all survivors, so name no node.`,
+    );
+  const names = stack.nodes.map(({ name }) => name);
+  const earlier = entry?.recovery ?? { survivors: names };
+  if (hasStarted(entry)) return earlier;
+  const { lost } = diagnoseStack(service, stack, seen);
+  const survivors = earlier.survivors.filter((name) => !lost.includes(name));
+  const loss = classifyLoss(
+    service,
+    stack,
+    names.filter((name) => !survivors.includes(name)),
+  );
+  if (loss === 'majority') return { ...earlier, survivors };
+  if (loss === 'minority')
+    throw CommandFailed.of(
+      'recovery-refused',
+      4,
+      'Most replicas may still have their data, so a repair would lose no write.',
+      typed.other('status'),
+    );
+  const abandon = entry === null ? '' : `${typed.other('restore', '--abandon')}, then `;
+  throw CommandFailed.of('recovery-refused', 4, [
+    'A part of the data has lost all its replicas.',
+    `Decide whether to replace all data with a backup: ${abandon}${typed.other('restore', 'ID')}`,
+  ]);
+}
+
+/** Stops every member, completes a snapshot of every volume, and returns a survivor's, from which the other nodes take the schema. */
+export async function snapshotReplicas(
+  nodes: RestoreNodes,
+  survivors: readonly string[],
+): Promise<SurvivorSource> {
+  const sources: SurvivorSource[] = [];
+  for (const snapshot of await stopAndSnapshot(nodes)) {
+    const { node, sizeGiB, at } = await completeOrHalt(nodes, snapshot);
+    if (survivors.includes(node)) sources.push({ node, snapshot, sizeGiB, at: at.toISOString() });
+  }
+  if (sources[0] === undefined) throw new Error('there is no snapshot of a survivor');
+  return sources[0];
+}

@@ -16,6 +16,7 @@ import { mongodbInvariants } from './data/mongodb.js';
 import { postgresInvariants } from './data/postgres.js';
 import { remedyInvariants } from './data/remedies.js';
 import { removalInvariants } from './data/removal.js';
+import { restoreCheckInvariants } from './data/restore-checks.js';
 import { rollbackInvariants } from './data/rollback.js';
 import { secretInvariants } from './data/secrets.js';
 import { terraformInvariants } from './data/terraform.js';
@@ -72,6 +73,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...cassandraInvariants,
   ...clusterNameInvariants,
   ...remedyInvariants,
+  ...restoreCheckInvariants,
   ...backupInvariants,
   ...stagedCopyInvariants,
   ...survivorInvariants,

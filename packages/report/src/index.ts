@@ -37,4 +37,4 @@ export { diffSentence, diffText } from './diff/diff-text.js';
 export { diffHtml } from './diff/diff-html.js';
 export { type Reign } from './deprecated.js';
 export { copyDurations, type Durations } from './copy-durations.js';
-export type { NodeImages, Observed, TestWrites } from './model/observed.js';
+export { type NodeImages, type Observed, observedSchema, type TestWrites } from './model/observed.js';

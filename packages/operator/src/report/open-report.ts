@@ -1,20 +1,12 @@
 import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { terminalLine } from '@moult/image-builder';
-import {
-  differences,
-  diffHtml,
-  diffReports,
-  diffText,
-  parseReport,
-  renderHtml,
-  type RunReport,
-} from '@moult/report';
+import { differences, diffHtml, diffReports, diffText, renderHtml, type RunReport } from '@moult/report';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { openInBrowser } from '../program/open-in-browser.js';
 import { printText, recordResult } from '../program/say.js';
-import { reportText } from './report-text.js';
+import { loadReport } from './report-files.js';
 
 /** Writes a report as an HTML page next to it, and opens the page if `browser` is set. */
 export async function openReport(
@@ -45,10 +37,9 @@ export async function compareReports(
 }
 
 async function readReport(path: string): Promise<RunReport> {
-  const text = await reportText(path).catch((error: unknown) => {
+  const parsed = await loadReport(path).catch((error: unknown) => {
     throw CommandFailed.of('invalid-input', 1, `${path} cannot be read: ${errorMessage(error)}.`);
   });
-  const parsed = parseReport(text);
   if (parsed.kind === 'report') return parsed.report;
   throw CommandFailed.of('invalid-input', 1, `${path} is not a report: ${parsed.because}`);
 }

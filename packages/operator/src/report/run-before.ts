@@ -1,12 +1,6 @@
-import {
-  type ImageFacts,
-  parseReport,
-  type RunReport,
-  type TerraformChange,
-  type TestWrites,
-} from '@moult/report';
+import type { ImageFacts, RunReport, TerraformChange, TestWrites } from '@moult/report';
 import type { NodesSeen } from './nodes-seen.js';
-import { reportText } from './report-text.js';
+import { loadReport } from './report-files.js';
 
 /** The state before a run, for its report. */
 export interface RunBefore {
@@ -24,8 +18,8 @@ export interface RunBefore {
 
 /** Reads the initial state from the report of an earlier part of the run; null if that report is missing or unreadable. */
 export async function writtenBefore(file: string): Promise<RunBefore | null> {
-  const parsed = parseReport(await reportText(file).catch(() => ''));
-  return parsed.kind === 'report' ? beforeIn(parsed.report) : null;
+  const parsed = await loadReport(file).catch(() => null);
+  return parsed?.kind === 'report' ? beforeIn(parsed.report) : null;
 }
 
 /** Extracts the state before the run from a report. Pure. */

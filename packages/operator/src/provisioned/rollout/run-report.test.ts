@@ -1,9 +1,9 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { parseReport } from '@moult/report';
 import type { Ports } from '@moult/rolling-upgrade';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
+import { loadReport } from '../../report/report-files.js';
 import type { Target } from '../../rollout/managed-cluster.js';
 import { startRun } from '../../rollout/run-rollout.js';
 import { recordedSession } from '../../testing/recorded-session.js';
@@ -52,7 +52,7 @@ async function upgrade(changePorts: (ports: Ports) => Ports, terraform: 'now' | 
 
 async function readReport(reports: string) {
   const [run = ''] = await readdir(reports);
-  const parsed = parseReport(await readFile(join(reports, run, 'report.json'), 'utf8'));
+  const parsed = await loadReport(join(reports, run, 'report.json'));
   if (parsed.kind !== 'report') throw new Error(parsed.because);
   return parsed.report;
 }
@@ -82,4 +82,13 @@ test('a command that added nothing to the journal writes no report', async () =>
   const { code, said } = await upgrade((ports) => ({ ...ports, lease: { ...ports.lease, acquire } }));
   expect(code).toBe(3);
   expect(said.filter((line) => line.includes('report'))).toEqual([]);
+});
+
+test('report.json has only the fields that released parsers accept', async () => {
+  const { reports } = await upgrade((ports) => ports);
+  const [run = ''] = await readdir(reports);
+  const written = JSON.parse(await readFile(join(reports, run, 'report.json'), 'utf8')) as object;
+  expect(Object.keys(written).sort().join(' ')).toBe(
+    'changed checks environment gates nodes plan quorum run schema stop timeline traffic verdict window',
+  );
 });

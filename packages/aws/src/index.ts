@@ -191,7 +191,7 @@ export {
   type RootSessionSource,
 } from './adopted/adopted-observer.js';
 export { AdoptedGuests } from './adopted/guests.js';
-export { Ec2Roots } from './adopted/roots.js';
+export { Ec2Roots, listRootTasks } from './adopted/roots.js';
 export { RootSshPool } from './adopted/root-ssh-pool.js';
 export { dryRunReplacement } from './adopted/dry-run-replacement.js';
 export { bootModeProblems } from './adopted/image-features.js';

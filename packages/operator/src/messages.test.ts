@@ -16,7 +16,7 @@ const typed = commandHints('infra-v2', 'upgrade', 'nx');
 test.each<[RunEnd, string]>([
   [{ kind: 'interrupted', at: 'safe-point' }, 'stopped at a safe point: no node is out.'],
   [{ kind: 'interrupted', at: 'now' }, 'stopped immediately; the journal is complete.'],
-  [{ kind: 'finished', outcome: 'aborted', left: [] }, 'aborted: every node is in service.'],
+  [{ kind: 'finished', outcome: 'aborted', left: [] }, 'aborted: the run left no node out.'],
 ])('the end of a run %j says what state the cluster is in', (end, sentence) => {
   expect(describeRunEnd(end, typed, 'rollback').lines[0]).toBe(sentence);
 });

@@ -58,6 +58,7 @@ export type { Evidence, Verdict } from './journal/verdict.js';
 export { advance, replay } from './journal/advance.js';
 export { guardFound, guardLeft } from './journal/guard-left.js';
 export { rootOf } from './plan/root-volumes.js';
+export { hasPassed } from './journal/progress.js';
 export { knownRoots } from './journal/known-roots.js';
 export { IllegalFact } from './journal/illegal-fact.js';
 export type { RootProgress } from './journal/root-progress.js';
@@ -99,5 +100,6 @@ export type {
 export type { ServiceDriver } from './perform/service-driver.js';
 export { type Belongings, type Eyes } from './deprecated.js';
 export type { DataLoss } from './plan/data-loss.js';
+export { type NodeTarget, nodeTargetSchema } from './model/node-targets.js';
 export { diagnose, type Diagnosis, type NextRepair } from './plan/diagnosis.js';
 export type { Selection } from './plan/repair.js';

@@ -53,7 +53,7 @@ export class Ec2Roots implements Roots {
       byIds('volume-id', volumes, (Filters) => describeVolumes(ec2Reads, { Filters })),
       byIds('snapshot-id', snapshots, (Filters) => describeSnapshots(ec2Reads, Filters)),
       // List the replacement tasks by instance and not by task id, so that a task that is not visible yet causes no error.
-      tasks.length === 0 ? [] : tasksOf(ec2Reads, instances),
+      tasks.length === 0 ? [] : listRootTasks(ec2Reads, instances),
     ]);
     return {
       attached: found.map(({ id, root }) => ({ instance: id, volume: root ?? null })),
@@ -169,7 +169,11 @@ const taskSchema: z.ZodType<RootTaskSeen> = z
     state: states[task.TaskState],
   }));
 
-async function tasksOf(ec2: EC2Client, instances: readonly string[]): Promise<readonly RootTaskSeen[]> {
+/** Lists the root volume replacements that EC2 has recorded for these instances. */
+export async function listRootTasks(
+  ec2: EC2Client,
+  instances: readonly string[],
+): Promise<readonly RootTaskSeen[]> {
   const found: RootTaskSeen[] = [];
   const which = { Filters: [{ Name: 'instance-id', Values: [...instances] }] };
   for await (const page of paginateDescribeReplaceRootVolumeTasks({ client: ec2 }, which)) {

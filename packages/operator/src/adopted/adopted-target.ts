@@ -7,6 +7,7 @@ import { rulesForRun } from '../rollout/execute-run.js';
 import { settleLocalSnapshots } from '../rollout/local-snapshots.js';
 import type { Deployment, Target } from '../rollout/managed-cluster.js';
 import { neededMs, observeUntilHealthy } from '../rollout/observe-until-healthy.js';
+import { adviseIfBlocked } from '../rollout/recovery-command.js';
 import { refuseWithoutOldRoot, type RolloutTarget } from './choose-image.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
@@ -36,7 +37,7 @@ export function adoptedTarget(
   settings: object = session.account.settings,
 ): Target {
   const { account, cluster, opened } = session;
-  const { image } = wanted;
+  const { image, nodeTargets = [] } = wanted;
   return {
     observe: async ({ intent, last, maxObservations }) => {
       // Only an upgrade is checked for blockers such as unsafe user data. A rollback restores each node's old root volume, on which user
@@ -62,7 +63,7 @@ export function adoptedTarget(
       });
       const observation = { ...seen, service, cloud: { ...seen.cloud, credentialsEnd } };
       const roots = await loadKnownRoots(account, cluster.name, last.progress);
-      return { release, observation, rules, roots };
+      return { release, observation, rules, roots, nodeTargets };
     },
     checkPlan: (planned) => {
       if (planned.kind === 'planned' && planned.plan.intent === 'rollback')
@@ -70,12 +71,13 @@ export function adoptedTarget(
       if (planned.kind === 'planned') refuseUnsavedFiles(cluster, planned);
       return Promise.resolve();
     },
-    advise: async ({ last }, refusals) => ({
-      sentences: refusals.some(({ kind }) => kind === 'no-way-back')
-        ? await restoreLines(account, cluster, last.progress.plan?.hash)
-        : [],
-      next: account.typed.other('status'),
-    }),
+    advise: async ({ last }, refusals) =>
+      adviseIfBlocked(last, refusals) ?? {
+        sentences: refusals.some(({ kind }) => kind === 'no-way-back')
+          ? await restoreLines(account, cluster, last.progress.plan?.hash)
+          : [],
+        next: account.typed.other('status'),
+      },
     deployment: adoptedDeployment(session),
   };
 }
@@ -108,8 +110,8 @@ export function adoptedDeployment(session: AdoptedSession): Deployment {
       await settleLocalSnapshots(join(account.folder, cluster.name), ended, account.say);
       return ended;
     },
-    recheck: ({ image, serviceVersion, settings }) =>
-      Promise.resolve({ target: adoptedTarget(session, { image, serviceVersion }, settings), pending: null }),
+    recheck: (plan) =>
+      Promise.resolve({ target: adoptedTarget(session, plan, plan.settings), pending: null }),
     finish: (_, last) => pruneAdopted(account, cluster, knownRoots(last.progress)),
     report: {
       folder: join(account.folder, cluster.name),

@@ -13,7 +13,7 @@ const move = (previous: Plan['moves'][number]['was']): Plan['moves'][number] => 
 });
 const after = (intent: Plan['intent'], previous: Plan['moves'][number]['was']): Progress => ({
   ...nothingYet,
-  plan: { intent, moves: [move(undefined), move(previous)] } as unknown as Plan,
+  plan: { intent, nodes: [{ name: 'kv-1' }], moves: [move(undefined), move(previous)] } as unknown as Plan,
 });
 
 test('a rollback targets the image and version that the nodes had when the upgrade was planned', () => {
@@ -24,12 +24,24 @@ test('a rollback targets the image and version that the nodes had when the upgra
 });
 
 // Safety rule: after an aborted upgrade, the first node may run the faulty image.
-test('a rollback is refused if the nodes ran different images', () => {
+test.each([
+  ['returns to its own image', 'follower', 'ami-2'],
+  ['keeps the new image if it was unhealthy', 'unhealthy', 'ami-3'],
+])('a node that ran another image %s', (_, place, image) => {
   const plan = {
     intent: 'upgrade',
-    moves: ['ami-2', 'ami-1', 'ami-1'].map((image) => move({ image, version: '3.4.23' })),
+    image: { id: 'ami-3' },
+    serviceVersion: '3.10',
+    nodes: [{ name: 'kv-1' }, { name: 'kv-2' }],
+    moves: [
+      { ...move({ image: 'ami-2', version: '3.10' }), place },
+      { ...move({ image: 'ami-1', version: '3.9' }), node: 'kv-2' },
+    ],
   } as unknown as Plan;
-  expect(() => previousTarget({ ...nothingYet, plan })).toThrow(/different images: ami-2, ami-1/);
+  expect(previousTarget({ ...nothingYet, plan })).toMatchObject({
+    serviceVersion: '3.9',
+    nodeTargets: [{ node: 'kv-1', image, serviceVersion: '3.10' }],
+  });
 });
 
 // Safety rule: a rollback cannot itself be rolled back, because that would reinstall the image that the operator rejected.

@@ -1,5 +1,5 @@
 import { bootModeProblems, imageNamed, instancesFit, unfitFor } from '@moult/aws';
-import type { Image, Plan, Progress } from '@moult/rolling-upgrade';
+import type { Image, NodeTarget, Plan, Progress } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import { cautionLine } from '../render/plan-lines.js';
 import type { Account } from './cluster/account.js';
@@ -10,6 +10,8 @@ export interface RolloutTarget {
   readonly image: Image;
   /** The service version in the image. Default: the version that the members run now. */
   readonly serviceVersion?: string;
+  /** In a rollback: the nodes with a target of their own. */
+  readonly nodeTargets?: readonly NodeTarget[];
 }
 
 /**
@@ -37,38 +39,65 @@ export async function imageFor(
 }
 
 /**
- * The image and version that the nodes ran before the last upgrade, according to its journal.
- * @throws {CommandFailed} (4) if they are unknown, or differ between nodes.
+ * The images and versions that the nodes ran before the last upgrade, according to its journal. The common target has the oldest version,
+ * because the service's downgrade rules are applied to it.
+ * @throws {CommandFailed} (4) if they are unknown.
  */
-export function previousTarget({ plan }: Progress): Required<RolloutTarget> {
-  const before = (plan?.moves ?? []).flatMap(({ was }) =>
-    was?.image == null || was.version === undefined ? [] : [{ image: was.image, version: was.version }],
-  );
-  const [first] = before;
-  if (plan === null || first === undefined)
+export function previousTarget({ plan, phase }: Progress): Required<RolloutTarget> {
+  if (plan?.intent === 'rollback') {
+    if (phase.kind === 'finished' && phase.outcome === 'aborted')
+      return toRollbackTarget(plan.image.id, plan.serviceVersion, plan.nodeTargets);
+    // A rollback cannot be rolled back, because that would reinstall the image that the operator rejected.
+    throw CommandFailed.of('nothing-to-roll-back', 4, 'The last run was already a rollback.');
+  }
+  const before = listPreviousTargets(plan?.moves ?? []);
+  const [common] = before;
+  if (plan === null || common === undefined)
     throw CommandFailed.of(
       'nothing-to-roll-back',
       4,
       'No upgrade is on record, so there is nothing to roll back.',
     );
-  // A rollback cannot be rolled back, because that would reinstall the image that the operator rejected.
-  if (plan.intent === 'rollback')
-    throw CommandFailed.of('nothing-to-roll-back', 4, 'The last run was already a rollback.');
-  const { image, version: serviceVersion } = first;
-  const images = [...new Set(before.map((one) => one.image))];
-  if (images.length > 1) {
-    throw CommandFailed.of(
-      'previous-images-differ',
-      4,
-      `Before the last upgrade the nodes ran different images: ${images.join(', ')}. Choose one for all nodes with upgrade --image.`,
-    );
-  }
-  return toRollbackTarget(image, serviceVersion);
+  const { image, serviceVersion } = common;
+  // An image that only unhealthy nodes ran may be faulty, so it is a target only if every node can return to it.
+  if (plan.moves.every(({ place }) => place === 'unhealthy')) return toRollbackTarget(image, serviceVersion);
+  const targets = plan.nodes.map(
+    ({ name }) => before.find(({ node }) => node === name) ?? chooseFallback(plan, { ...common, node: name }),
+  );
+  const others = targets.filter((one) => one.image !== image || one.serviceVersion !== serviceVersion);
+  return toRollbackTarget(image, serviceVersion, others);
+}
+
+/** Oldest version first. Safety rule: the image of a node that was unhealthy counts only if no other is known, because it may be faulty. */
+function listPreviousTargets(moves: Plan['moves']): readonly NodeTarget[] {
+  const healthy = moves.filter(({ place }) => place !== 'unhealthy');
+  return (healthy.length > 0 ? healthy : moves)
+    .flatMap(({ node, was }) =>
+      was?.image == null || was.version === undefined
+        ? []
+        : [{ node, image: was.image, serviceVersion: was.version }],
+    )
+    .sort((one, other) => one.serviceVersion.localeCompare(other.serviceVersion, 'en', { numeric: true }));
+}
+
+/** A node that was unhealthy or skipped returns to the common image if it has run it. Otherwise it stays on the upgrade's image. */
+function chooseFallback({ moves, roots = [], image, serviceVersion }: Plan, common: NodeTarget): NodeTarget {
+  const ran = [...roots, ...moves.map(({ node, was }) => ({ node, image: was?.image }))];
+  const hasRunIt = ran.some((one) => one.node === common.node && one.image === common.image);
+  return hasRunIt ? common : { node: common.node, image: image.id, serviceVersion };
 }
 
 /** The target of a rollback. It restores root volumes, so the image itself may have been removed or revoked. */
-export function toRollbackTarget(image: string, serviceVersion: string): Required<RolloutTarget> {
-  return { image: { id: image, name: image, version: 'before', status: 'released' }, serviceVersion };
+export function toRollbackTarget(
+  image: string,
+  serviceVersion: string,
+  nodeTargets: readonly NodeTarget[] = [],
+): Required<RolloutTarget> {
+  return {
+    image: { id: image, name: image, version: 'before', status: 'released' },
+    serviceVersion,
+    nodeTargets,
+  };
 }
 
 /**

@@ -1,10 +1,20 @@
-import { type MemberSeen, type Observation, type Progress, warningsOf } from '@moult/rolling-upgrade';
+import {
+  diagnose,
+  type MemberSeen,
+  type Observation,
+  type Progress,
+  warningsOf,
+} from '@moult/rolling-upgrade';
 import { leadershipLine, leadershipOf } from '../render/leadership.js';
 import { cautionLine } from '../render/plan-lines.js';
+import type { Described } from '../rollout/managed-cluster.js';
 import { type AdoptedSession, observeAdopted } from './adopted-target.js';
 
 /** Prints the health of every member of an adopted cluster. Returns its record and the members' answers. */
-export async function describeMembers(session: AdoptedSession, { subjects }: Progress): Promise<object> {
+export async function describeMembers(
+  session: AdoptedSession,
+  { subjects, plan, phase }: Progress,
+): Promise<Described> {
   const { account, cluster } = session;
   const seen = await observeAdopted(session);
   const { members, cautions = [] } = seen.service;
@@ -17,7 +27,11 @@ export async function describeMembers(session: AdoptedSession, { subjects }: Pro
   const leadership = leadershipLine(null, leadershipOf(seen.service));
   if (leadership !== null) account.say(leadership);
   for (const caution of [...warningsOf(seen), ...cautions]) account.say(cautionLine(caution));
-  return { cluster, members };
+  const described: object = { cluster, members };
+  if (plan === null || phase.kind !== 'finished' || phase.left.length === 0) return described;
+  const { out, unreachable } = diagnose(plan, seen);
+  if (unreachable === undefined) return described;
+  return { ...described, repair: { out: [...new Set([...phase.left, ...out])], unreachable, problems: [] } };
 }
 
 function describeMember(node: string, answer: MemberSeen['answer']): string {

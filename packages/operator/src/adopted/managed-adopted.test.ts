@@ -1,7 +1,8 @@
-import { readdir, readFile, rm } from 'node:fs/promises';
+import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { parseReport, renderHtml, type RunReport } from '@moult/report';
+import { renderHtml, type RunReport } from '@moult/report';
 import { expect, test } from 'vitest';
+import { loadReport } from '../report/report-files.js';
 import { controlRun } from '../rollout/control-run.js';
 import { journalOf } from '../rollout/current-run.js';
 import type { Runner } from '../rollout/managed-cluster.js';
@@ -30,7 +31,7 @@ async function reportOf({ session }: AdoptedScenario, intent = 'upgrade'): Promi
   for (const run of await readdir(reports)) {
     const [first] = await journalOf(runRecordsOf(session.account, session.cluster), run).read(0);
     if (first?.fact.kind !== 'plan-accepted' || first.fact.plan.intent !== intent) continue;
-    const parsed = parseReport(await readFile(join(reports, run, 'report.json'), 'utf8'));
+    const parsed = await loadReport(join(reports, run, 'report.json'));
     if (parsed.kind === 'report') return parsed.report;
   }
   throw new Error(`the ${intent} has no report`);
@@ -156,11 +157,9 @@ test('a rollback updates the report of the run that it aborts', async () => {
   );
 });
 
-test('the nodes that an aborted rollback left out are restored by an upgrade to its image', async () => {
+test('the nodes that an aborted rollback left out are restored by repeating it', async () => {
   const { context } = await managedOf((await adoptedScenario('')).session);
-  expect(recoveryCommand({ intent: 'rollback', release: 'ami-1' }, context)).toMatch(
-    / upgrade --image ami-1$/,
-  );
+  expect(recoveryCommand({ intent: 'rollback', release: 'ami-1' }, context)).toMatch(/ rollback$/);
 });
 
 test('status prints the last run before it needs the nodes', async () => {

@@ -20,7 +20,7 @@ import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
 import { adoptableService } from './cluster/services.js';
 import { describeMembers } from './describe-members.js';
 import type { SeenAdopted } from './open-adopted.js';
-import { requireDowngradable } from './refuse-downgrade.js';
+import { requireDowngradable, requireOwnVersions } from './refuse-downgrade.js';
 import { refuseStranded } from './refuse-stranded.js';
 import { loadRollbackTarget } from './remembered-roots.js';
 import { previewImageCheck, requireSafeImage } from './require-safe-image.js';
@@ -94,8 +94,7 @@ export async function readManagedAdopted(
       environment: cluster.name,
       state: `s3://${records.place.bucket}/${records.place.prefix}`,
       typed,
-      // An unfinished rollback records its image's id as the release name, so `upgrade --image` with that id finishes it.
-      finishRollback: (image) => typed.other('upgrade', `--image ${image}`),
+      finishRollback: typed.other('rollback'),
     },
     preview: async () => ({
       hasChanges: false,
@@ -185,6 +184,7 @@ async function checkRollback(
 ): Promise<Target | null> {
   const { progress } = last;
   if (progress.phase.kind !== 'aborting') await requireDowngradable(session, progress, wanted.serviceVersion);
+  await requireOwnVersions(session, wanted);
   return runUnderWay(last) === null ? adoptedTarget(session, wanted) : null;
 }
 

@@ -24,6 +24,8 @@ test('a member that never ran the new version does not prevent a rollback', () =
 test.each([
   ['its machine reports writes', 'test-replacement', 'none', [['kv-1', '2']]],
   ['the journal saw it serve', 'prove', 'lost', [['kv-1', '2']]],
+  ['it is unreachable after its data was mounted', 'start-service', 'lost', [['kv-1', '2']]],
+  ['not if it never booted', 'test-replacement', 'lost', []],
   ['not if it never started', 'test-replacement', 'crashing', []],
 ] as const)('a member counts with the new version: %s', async (_, step, fault, expected) => {
   const scenario = new Scenario({ seed: 2, nodes: 3, strategy: 'replace-root-volume' });

@@ -1,13 +1,17 @@
 import {
   describeRefusal,
   gather,
+  type GuestSeen,
+  hasPassed,
   type LookPorts,
   type Progress,
   type ServiceRules,
   type ServiceSeen,
 } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
+import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
 import type { AdoptedSession } from './adopted-target.js';
+import type { RolloutTarget } from './choose-image.js';
 
 /**
  * Checks that the version `to` can read the data of every node after the run that `progress` describes.
@@ -31,28 +35,57 @@ export async function requireDowngradable(
 }
 
 /**
+ * Checks the downgrades of nodes that return to a version of their own. The planner checks only the common version.
+ * @throws {CommandFailed} (4) if such a version cannot read the data.
+ */
+export async function requireOwnVersions(
+  { cluster, opened }: AdoptedSession,
+  { serviceVersion, nodeTargets }: Required<RolloutTarget>,
+): Promise<void> {
+  for (const { node, serviceVersion: to } of nodeTargets.filter(
+    (one) => one.serviceVersion !== serviceVersion,
+  )) {
+    const seen = await opened.look.driver.look(cluster.nodes.map(({ name }) => name));
+    const members = seen.members.filter(
+      ({ answer }) => answer.kind === 'answered' && answer.version !== serviceVersion,
+    );
+    refuseDowngrade(opened.rules(seen, to), { ...seen, members }, { to, written: new Map() }, [
+      `${node} would return to ${to}.`,
+    ]);
+  }
+}
+
+/**
  * Finds the nodes that an unfinished upgrade left out of service on a new root volume, with the service version that may have written to
  * their data. The instance is queried too, because a member can serve and crash between two observations.
  */
 export async function writtenVersions(
   look: LookPorts,
-  { plan, subjects }: Pick<Progress, 'plan' | 'subjects'>,
+  progress: Progress,
 ): Promise<ReadonlyMap<string, string>> {
+  const { plan, subjects } = progress;
   const out = Object.entries(subjects).filter(
     ([, { stage, root }]) => stage === 'out' && root?.course === 'forth' && root.now !== null,
   );
   if (plan === null || out.length === 0) return new Map();
-  const { guests } = await gather(look, plan, new Set(out.map(([node]) => node)));
+  const first = await gather(look, plan, new Set(out.map(([node]) => node)));
+  const isComplete = first.guests.every(({ answer }) => answer.kind === 'answered');
+  const { guests } = isComplete ? first : await observeUntilHealthy(look, plan);
   const versions = new Map<string, string>();
   for (const [node, { steps }] of out) {
     const from = plan.moves.find((move) => move.node === node)?.from;
     const guest = guests.find(({ instance }) => instance === from)?.answer;
-    if (guest?.kind === 'answered' && guest.dataWritten === 'yes') versions.set(node, plan.serviceVersion);
+    if (mayHaveWritten(guest, progress, node)) versions.set(node, plan.serviceVersion);
     const start = steps['start-service'];
     if (start?.kind === 'passed' && 'served' in start.result)
       versions.set(node, String(start.result['served']));
   }
   return versions;
+}
+
+/** Safety rule: once the data was mounted, an instance that does not answer may have written to it. */
+function mayHaveWritten(guest: GuestSeen['answer'] | undefined, progress: Progress, node: string): boolean {
+  return guest?.kind === 'answered' ? guest.dataWritten === 'yes' : hasPassed(progress, node, 'mount-volume');
 }
 
 /**

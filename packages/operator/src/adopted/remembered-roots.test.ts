@@ -1,8 +1,11 @@
+import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { knownRoots } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
+import { controlRun } from '../rollout/control-run.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { rollBackCluster } from '../rollout/rollback.js';
 import { startRun } from '../rollout/run-rollout.js';
+import { clusterStatus } from '../rollout/status.js';
 import { adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
 import { clusterTags } from '../testing/recorded-session.js';
 import { instanceSurvey } from '../testing/surveys.js';
@@ -11,7 +14,7 @@ import { adoptedTarget } from './adopted-target.js';
 import { checkImage } from './check-image.js';
 import { imageFor } from './choose-image.js';
 import { listAdopted, type MemberNode } from './cluster/record.js';
-import { readRootHistory } from './cluster/root-history.js';
+import { readRootHistory, rootHistoryKey } from './cluster/root-history.js';
 import { releaseAdopted } from './commands.js';
 import { openPins } from './remembered-roots.js';
 
@@ -20,17 +23,18 @@ const hostKeys = [{ type: 'ssh-ed25519', blob: blob.toString('base64') }];
 const revoked = { ImageId: 'ami-2', State: 'available', Tags: [{ Key: 'moult:status', Value: 'revoked' }] };
 
 async function createWorld() {
-  const ec2 = { Snapshots: [] as object[], Images: [] as object[] };
+  const ec2 = { Snapshots: [] as object[], Images: [] as object[], ReplaceRootVolumeTasks: [] as object[] };
   const world = await adoptedScenario('', {
     DescribeSnapshotsCommand: () => ec2,
     DescribeImagesCommand: () => ec2,
+    DescribeReplaceRootVolumeTasksCommand: () => ec2,
   });
   const { scenario, session } = world;
   scenario.rules.wayBack = () => ({ kind: 'allowed' });
-  const upgrade = async (image = scenario.release('2').image): Promise<number> => {
+  const upgrade = async (image = scenario.release('2').image, serviceVersion = '2'): Promise<number> => {
     const cluster = await managedOf(session);
     const { last } = cluster;
-    const target = adoptedTarget(session, { image, serviceVersion: '2' });
+    const target = adoptedTarget(session, { image, serviceVersion });
     const planned = await planRollout(target, { intent: 'upgrade', last });
     if (planned.kind !== 'planned') throw new Error('nothing was planned');
     return startRun(cluster, { target, planned, last });
@@ -43,7 +47,29 @@ async function createWorld() {
     }
     await releaseAdopted(session.account, session.cluster, 'keep');
   };
-  return { ...world, ec2, upgrade, release, rollBack: async () => rollBackCluster(await managedOf(session)) };
+  /** Runs a command for one node, and aborts its run. */
+  const abortEarly = async (command: () => Promise<number>): Promise<void> => {
+    const { interrupts } = session.account;
+    const before = world.stopped.length;
+    const wish = () => (world.stopped.length > before ? 'safe-point' : 'none');
+    Object.assign(session.account, { interrupts: { ...interrupts, wish } });
+    await command();
+    Object.assign(session.account, { interrupts });
+    await controlRun(await managedOf(session), { kind: 'abort', because: 'test' });
+  };
+  const images = () => [...scenario.world.cloud.machines.values()].map(({ root }) => root?.image);
+  scenario.world.service.versions.set('ami-3', '2');
+  const third = { ...scenario.release('2').image, id: 'ami-3' };
+  return {
+    ...world,
+    abortEarly,
+    images,
+    third,
+    ec2,
+    upgrade,
+    release,
+    rollBack: async () => rollBackCluster(await managedOf(session)),
+  };
 }
 
 async function adoptAgain(
@@ -103,6 +129,86 @@ test.each([
   await world.release();
   if (change === 'deleted snapshots') world.ec2.Snapshots = [];
   expect((await adoptAgain(world, options)).map(({ image }) => image)).toEqual(Array(known).fill('ami-2'));
+});
+
+test.each(['at once', 'after release and adopt', 'after an aborted rollback'])(
+  'each node returns to its own image and version %s',
+  async (when) => {
+    const world = await createWorld();
+    await world.abortEarly(world.upgrade);
+    expect(await world.upgrade(world.third)).toBe(0);
+    if (when === 'after an aborted rollback') await world.abortEarly(world.rollBack);
+    if (when === 'after release and adopt') await world.release().then(() => adoptAgain(world));
+    expect(world.images()).toContain('ami-3');
+    expect([await world.rollBack(), world.images()]).toEqual([0, ['ami-2', 'ami-1', 'ami-1']]);
+  },
+);
+
+test('the downgrade rules apply to the version of each node', async () => {
+  const { scenario, abortEarly, upgrade, third, rollBack } = await createWorld();
+  await abortEarly(upgrade);
+  scenario.world.service.versions.set('ami-3', '3');
+  scenario.rules.versionPath = () => ({ kind: 'allowed' });
+  expect(await upgrade(third, '3')).toBe(0);
+  scenario.rules.wayBack = ({ to }) =>
+    to === '2' ? { kind: 'refused', because: 'no' } : { kind: 'allowed' };
+  await expect(rollBack()).rejects.toMatchObject({ reasons: ['no-way-back'] });
+});
+
+/** Leaves the first node unhealthy on the second image. */
+async function leaveNodeOut({ scenario, session, upgrade }: Awaited<ReturnType<typeof createWorld>>) {
+  scenario.world.service.sickImages.add('ami-2');
+  scenario.rules.wayBack = () => ({ kind: 'refused', because: 'no downgrades' });
+  await upgrade();
+  await controlRun(await managedOf(session), { kind: 'abort', because: 'test' });
+  scenario.rules.wayBack = () => ({ kind: 'allowed' });
+}
+
+test('a rollback passes over the faulty image of an aborted upgrade', async () => {
+  const world = await createWorld();
+  await leaveNodeOut(world);
+  expect(world.images()).toContain('ami-2');
+  expect([await world.upgrade(world.third), await world.rollBack()]).toEqual([0, 0]);
+  expect(world.images()).toEqual(Array(3).fill('ami-1'));
+});
+
+test('status advises no rollback while another adopted node is unreachable', async () => {
+  const world = await createWorld();
+  await leaveNodeOut(world);
+  world.scenario.world.lose('kv-3');
+  await clusterStatus(await managedOf(world.session), () => undefined);
+  expect(world.lines.at(-1)).toMatch(/^Decide whether to replace kv-3,/);
+});
+
+test('an alarm that blocks the rollback after an abort does not lead back to status', async () => {
+  const world = await createWorld();
+  await leaveNodeOut(world);
+  const { driver } = world.session.opened.look;
+  const look = driver.look.bind(driver);
+  const unsafe = [{ node: 'kv-2', setting: 'alarm', value: 'NOSPACE', because: 'full' }];
+  driver.look = async (nodes) => ({ ...(await look(nodes)), unsafe });
+  await expect(world.rollBack()).rejects.toMatchObject({ reasons: ['unsafe-setting'], next: undefined });
+});
+
+test('an unreadable history blocks only an adoption that may need it', async () => {
+  const world = await createWorld();
+  const { account } = world.session;
+  const Key = rootHistoryKey(account, 'other');
+  await account.clients.s3.send(new PutObjectCommand({ Bucket: account.stateBucket, Key, Body: '{' }));
+  await expect(adoptAgain(world, { name: 'other' })).rejects.toThrow(Key);
+  expect(await listAdopted(account.clients.s3, account.stateBucket)).toEqual([]);
+  expect(await adoptAgain(world)).toEqual([]);
+  expect(world.lines).toContainEqual(expect.stringContaining(Key));
+
+  await world.upgrade();
+  await world.release();
+  world.ec2.ReplaceRootVolumeTasks = [
+    { ReplaceRootVolumeTaskId: 'replacevol-1', InstanceId: 'i-1', TaskState: 'succeeded' },
+  ];
+  await expect(adoptAgain(world, { root: 'vol-9' })).rejects.toMatchObject({
+    reasons: ['previous-root-missing'],
+  });
+  expect(await adoptAgain(world)).toHaveLength(6);
 });
 
 test('a revoked image is neither planned nor checked', async () => {

@@ -1,6 +1,7 @@
-import { S3Pins } from '@moult/aws';
+import { listRootTasks, S3Pins } from '@moult/aws';
 import { type KnownRoot, knownRoots, type Progress } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
+import { cautionLine } from '../render/plan-lines.js';
 import { previousTarget, type RolloutTarget, toRollbackTarget } from './choose-image.js';
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
@@ -34,8 +35,8 @@ function findPrevious(progress: Progress): RootHistory['previous'] {
   // Only the journal shows which version has written to the data of a node that was left out.
   if (progress.phase.kind !== 'finished' || progress.phase.left.length > 0) return undefined;
   try {
-    const { image, serviceVersion } = previousTarget(progress);
-    return { image: image.id, serviceVersion };
+    const { image, serviceVersion, nodeTargets } = previousTarget(progress);
+    return { image: image.id, serviceVersion, nodeTargets };
   } catch (error) {
     if (error instanceof CommandFailed) return undefined;
     throw error;
@@ -51,9 +52,10 @@ export async function inheritRoots(
   cluster: AdoptedCluster,
   { instances }: Pick<ClusterSurvey, 'instances'>,
 ): Promise<void> {
-  const all = await readAllRoots(account);
-  if (all.length === 0) return;
+  const { roots: readable, errors } = await readAllRoots(account);
+  if (readable.length === 0 && errors.length === 0) return;
   const own = await readRootHistory(account, cluster.name);
+  const all = [...own.roots, ...readable];
   const snapshots = own.roots.length === 0 ? [] : await snapshotsOf(account, cluster);
   const roots = cluster.nodes.flatMap(
     ({ name: node, instance, volume: dataVolume }): readonly RememberedRoot[] => {
@@ -70,11 +72,30 @@ export async function inheritRoots(
       ];
     },
   );
+  const unknown = cluster.nodes.filter(({ name }) => !roots.some(({ node }) => node === name));
+  await requireOriginalRoots(account, unknown, errors);
   const restorable = roots.filter(({ snapshot }) => snapshot !== undefined);
   const pins = openPins(account, cluster.name);
   for (const { volume, hostKeys } of restorable) if (hostKeys.length > 0) await pins.pin(volume, hostKeys);
   const previous = restorable.length === 0 ? undefined : own.previous;
   await writeRootHistory(account, cluster.name, { version: 1, roots, previous });
+}
+
+/** Safety rule: an unreadable history is ignored only for nodes whose root volume was never replaced, because EC2 knows their image. */
+async function requireOriginalRoots(
+  { clients, say }: Account,
+  nodes: AdoptedCluster['nodes'],
+  errors: readonly string[],
+): Promise<void> {
+  if (errors.length === 0) return;
+  const ids = nodes.map(({ instance }) => instance);
+  const [task] = ids.length === 0 ? [] : await listRootTasks(clients.ec2Reads, ids);
+  if (task !== undefined)
+    throw CommandFailed.of('previous-root-missing', 4, [
+      ...errors,
+      `The root volume of ${task.instance} was replaced, and its image may be recorded there. Make the object readable, or delete it if it is of other instances.`,
+    ]);
+  for (const error of errors) say(cautionLine(`Ignoring the history of another cluster: ${error}`));
 }
 
 /** The root volumes for the next plan: from the last run, or else from before the adoption. */
@@ -105,7 +126,7 @@ export async function loadRollbackTarget(
   const previous = progress.plan === null ? (await readRootHistory(account, name)).previous : undefined;
   return previous === undefined
     ? previousTarget(progress)
-    : toRollbackTarget(previous.image, previous.serviceVersion);
+    : toRollbackTarget(previous.image, previous.serviceVersion, previous.nodeTargets);
 }
 
 /** Opens the store of an adopted cluster's SSH host keys. */

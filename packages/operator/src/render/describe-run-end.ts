@@ -10,7 +10,7 @@ export interface RunEnding {
   readonly exitCode: 0 | 1 | 3 | 130;
 }
 
-/** Prints how a run ended and returns its exit code. `recoveryHint` is the command that recovers nodes that an abort left out of service. */
+/** Prints how a run ended and returns its exit code. `recoveryHint` is the command that follows an abort. */
 export function reportRunEnd(
   { say, hints }: { readonly say: (line: string) => void; readonly hints: CommandHints },
   end: RunEnd,
@@ -28,8 +28,8 @@ export function isDone(end: RunEnd): boolean {
 }
 
 /**
- * Describes how a run ended. `hints` formats the next command; `recoveryHint` is the command that recovers nodes that an abort left out of
- * service; `entries` is the run's journal. Pure.
+ * Describes how a run ended. `hints` formats the next command; `recoveryHint` is the command that follows an abort;
+ * `entries` is the run's journal. Pure.
  */
 export function describeRunEnd(
   end: RunEnd,
@@ -78,7 +78,7 @@ function suggestCommands(end: RunEnd, hints: CommandHints, recoveryHint: string)
   switch (end.kind) {
     case 'finished':
       if (end.outcome === 'done') return [];
-      return [end.left.length === 0 ? hints.other('plan') : recoveryHint];
+      return [recoveryHint];
     case 'halted':
       return end.halt.next.map(({ command }) =>
         hints.other(command, command === 'rollback' ? '' : reasonPlaceholder),
@@ -126,7 +126,7 @@ function describeTakeover(by: string): string {
 }
 
 function describeAbort(left: readonly string[]): string {
-  return left.length === 0 ? 'aborted: every node is in service.' : `aborted; still out: ${left.join(', ')}.`;
+  return left.length === 0 ? 'aborted: the run left no node out.' : `aborted; still out: ${left.join(', ')}.`;
 }
 
 function describeHalt(halt: Halt): readonly string[] {

@@ -65,6 +65,8 @@ export interface ManagedCluster {
 export interface RepairAdvice {
   /** The nodes that are not healthy voters. */
   readonly out: readonly string[];
+  /** The nodes that a rollout would replace only because they do not answer. Absent if there are none. */
+  readonly unreachable?: readonly string[];
   readonly problems: readonly string[];
   /** The command for the next repair. Absent if a new instance would not help. */
   readonly next?: string;

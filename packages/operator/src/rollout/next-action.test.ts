@@ -56,11 +56,11 @@ const table: readonly (readonly [ActionCommand, Situation, Expected])[] = [
   ['create', created('infra-v1'), [v2('upgrade')]],
   ['create', created('infra-v1', 'infra-v2'), [v2('upgrade')]],
   ['create', left('create'), 'make'],
-  ['create', left('upgrade'), [v2('rollback')]],
-  ['create', left('rollback'), [v2('upgrade')]],
-  ['create', leftWithinRelease, [v2('rollback')]],
-  ['rollback', left('create'), [v2('create')]],
-  ['rollback', left('heal'), [v2('create')]],
+  ['create', left('upgrade'), [v2('status')]],
+  ['create', left('rollback'), [v2('status')]],
+  ['create', leftWithinRelease, [v2('status')]],
+  ['rollback', left('create'), [v2('status')]],
+  ['rollback', left('heal'), [v2('status')]],
   ['create', going('create'), 'resume'],
   ['create', going('heal'), 'resume'],
   ['create', halted('create'), 'resume'],
@@ -95,7 +95,7 @@ const table: readonly (readonly [ActionCommand, Situation, Expected])[] = [
   ['renew-certificates', created('infra-v2'), 'roll'],
   ['renew-certificates', created('infra-v1'), [v1('renew-certificates')]],
   ['renew-certificates', created('infra-v1', 'infra-v2'), [v2('upgrade')]],
-  ['renew-certificates', left('upgrade'), [v2('rollback')]],
+  ['renew-certificates', left('upgrade'), [v2('status')]],
   ['renew-certificates', going('upgrade'), 'resume'],
   ['renew-certificates', halted('upgrade'), 'resume'],
   ['renew-certificates', going('rollback', 'infra-v1'), [v2('rollback')]],
@@ -162,5 +162,16 @@ test('the first release cannot be rolled back', () => {
 test.each(['create', 'replace'] as const)('%s during a paused upgrade suggests an abort', (command) => {
   expect(nextAction(command, paused, who)).toMatchObject({
     next: expect.stringContaining('abort') as unknown,
+  });
+});
+
+test.each([
+  ['create', left('upgrade'), 'rollback'],
+  ['create', left('rollback'), 'upgrade'],
+  ['create', leftWithinRelease, 'rollback'],
+  ['rollback', left('heal'), 'create'],
+] as const)('a refused %s names the command that follows an abort (%#)', (command, situation, remedy) => {
+  expect(nextAction(command, situation, who)).toMatchObject({
+    because: expect.stringContaining(v2(remedy)) as unknown,
   });
 });

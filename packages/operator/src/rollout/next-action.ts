@@ -267,13 +267,13 @@ function underWay(record: RunRecord, context: CommandContext): RefusedAction {
   return refused('under-way', `${describeRun(record)} is under way.`, continueCommand(record, context));
 }
 
-/** The refusal while an aborted run has left nodes out of service. It suggests the command that restores them. */
+/** The refusal while an aborted run has left nodes out of service. Only `status` observes whether restoring them is safe. */
 function leftOut(
   { record, left }: Extract<Known, { readonly kind: 'aborted-incomplete' }>,
   context: CommandContext,
 ): RefusedAction {
-  const because = `${describeRun(record)} was aborted with ${left.join(', ')} still out.`;
-  return refused('aborted-incomplete', because, recoveryCommand(record, context));
+  const because = `${describeRun(record)} was aborted with ${left.join(', ')} still out. Run ${recoveryCommand(record, context)} unless a node is unreachable.`;
+  return refused('aborted-incomplete', because, context.typed.other('status'));
 }
 
 /** The command that continues a run. */

@@ -1,6 +1,6 @@
 import type { RunRecord } from '@moult/aws';
 import type { TestWrites } from '@moult/report';
-import { errorMessage, type Observation, type RunEnd } from '@moult/rolling-upgrade';
+import { diagnose, errorMessage, type Observation, type RunEnd } from '@moult/rolling-upgrade';
 import type { ExitCode } from '@moult/service';
 import { frontendOf } from '../program/frontend.js';
 import { isDone, reportRunEnd } from '../render/describe-run-end.js';
@@ -13,7 +13,7 @@ import { currentRun, entriesOf, newRun, type RunSeen, runToResume } from './curr
 import { executeRun, type RunToExecute } from './execute-run.js';
 import { sayPending } from './finalization-state.js';
 import type { Deployment, ManagedCluster, PlannedRollout, Target } from './managed-cluster.js';
-import { recoveryCommand } from './recovery-command.js';
+import { findUndecidedNodes, recoveryCommand } from './recovery-command.js';
 import { verifyConverged } from './verify-converged.js';
 
 /** A plan to begin. */
@@ -123,16 +123,18 @@ async function conclude(
   deployment: Deployment,
   { end, run, plan, record, precedesRollback }: CurrentRollout & { readonly end: RunEnd },
 ): Promise<{ readonly code: ExitCode; readonly after?: Observation }> {
-  const { runner, records, context } = cluster;
+  const { runner, records } = cluster;
   if (precedesRollback === true && end.kind === 'finished') {
     const out = end.left.length === 0 ? '' : `; still out: ${end.left.join(', ')}`;
     runner.say(`the ${record.intent} is aborted${out}`);
     return { code: 0 };
   }
+  if (end.kind === 'finished' && !isDone(end))
+    return concludeAbort(cluster, deployment, { end, plan, record });
   if (!isDone(end)) {
     // The journal only improves the advice, so the halt is printed even if it cannot be read.
     const entries = end.kind === 'halted' ? await entriesOf(records, run).catch(() => []) : [];
-    return { code: reportRunEnd(runner, end, recoveryCommand(record, context), entries) };
+    return { code: reportRunEnd(runner, end, runner.hints.other('status'), entries) };
   }
   const last = await currentRun(records);
   if (plan.intent !== 'create' && plan.intent !== 'heal') {
@@ -143,4 +145,26 @@ async function conclude(
   }
   await deployment.finish(plan, last);
   return { code: 0 };
+}
+
+/** Prints the end of an aborted run. The nodes are observed first, because the journal knows only those that the run has stopped. */
+async function concludeAbort(
+  { runner, records, context }: ManagedCluster,
+  deployment: Deployment,
+  {
+    end,
+    plan,
+    record,
+  }: Pick<CurrentRollout, 'plan' | 'record'> & { readonly end: RunEnd & { kind: 'finished' } },
+): ReturnType<typeof conclude> {
+  const status = runner.hints.other('status');
+  const known = await Promise.all([deployment.report.observe(), currentRun(records)]).catch(() => null);
+  if (known === null) return { code: reportRunEnd(runner, end, status) };
+  const [after, { progress }] = known;
+  const diagnosis = diagnose(plan, after);
+  const others = diagnosis.out.filter((node) => !end.left.includes(node));
+  if (others.length > 0) runner.say(`unhealthy or unreachable: ${others.join(', ')}`);
+  const isClear = others.length === 0 && findUndecidedNodes(progress, diagnosis).length === 0;
+  const next = end.left.length === 0 ? runner.hints.other('plan') : recoveryCommand(record, context);
+  return { code: reportRunEnd(runner, end, isClear ? next : status), after };
 }

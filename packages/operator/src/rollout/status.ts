@@ -6,7 +6,7 @@ import { type RunSeen, runUnderWay } from './current-run.js';
 import { type FinalizationStatus, reportFinalization } from './finalization-state.js';
 import type { Described, ManagedCluster, RepairAdvice } from './managed-cluster.js';
 import type { CommandContext } from './next-action.js';
-import { recoveryCommand } from './recovery-command.js';
+import { findUndecidedNodes, recoveryCommand } from './recovery-command.js';
 import { isOngoing, type Situation } from './situation.js';
 
 /** The fields of `status --json` that every kind of cluster has. */
@@ -29,7 +29,8 @@ export async function clusterStatus<Details extends Described>(
   const early = situation.kind === 'aborted-incomplete' ? [] : situationLines(situation, context);
   for (const line of [...runLines(last, runner.hints), ...early]) runner.say(line);
   const details = await cluster.describe();
-  for (const line of repairLines(situation, context, details.repair)) runner.say(line);
+  const undecided = findUndecidedNodes(progress, details.repair);
+  for (const line of repairLines(situation, context, details.repair, undecided)) runner.say(line);
   const finalization = await reportFinalization(cluster, details.repair);
   answer({
     situation: situation.kind,
@@ -44,22 +45,33 @@ export async function clusterStatus<Details extends Described>(
 
 /**
  * Returns the last lines of `status`: the nodes' problems and the next command. Empty during an unfinished run, whose own status has the
- * next command. Pure.
+ * next command. `undecided` are the unreachable nodes that a rollout must not replace without a decision. Pure.
  */
 export function repairLines(
   situation: Situation,
   context: Parameters<typeof situationLines>[1],
   repair: RepairAdvice | undefined,
+  undecided: readonly string[],
 ): readonly string[] {
   if (isOngoing(situation)) return [];
   const problems = repair?.problems ?? [];
   if (situation.kind === 'aborted-incomplete' && repair?.comesFirst !== true) {
     const left = situation.left.filter((node) => repair?.out.includes(node) ?? true);
-    if (left.length > 0) return [...problems, ...situationLines({ ...situation, left }, context)];
+    if (left.length > 0) return [...problems, ...abortLines({ ...situation, left }, context, undecided)];
   }
   if (situation.kind === 'no-machines')
     return [...problems, `next: ${context.typed.by(context.release, 'create')}`];
   return repair?.next === undefined ? problems : [...problems, `next: ${repair.next}`];
+}
+
+function abortLines(
+  { left, record }: Extract<Situation, { readonly kind: 'aborted-incomplete' }>,
+  context: Parameters<typeof situationLines>[1],
+  undecided: readonly string[],
+): readonly string[] {
+  const command = recoveryCommand(record, context);
+  const decision = `Decide whether to replace ${undecided.join(', ')}, which may still serve clients. Only then run: ${command}`;
+  return [`still out: ${left.join(', ')}`, undecided.length === 0 ? `next: ${command}` : decision];
 }
 
 /** The status lines for states that the journal does not show, such as a cluster that does not exist yet. Pure. */
@@ -80,10 +92,7 @@ export function situationLines(
     case 'created':
       return appliedLines(situation);
     case 'aborted-incomplete':
-      return [
-        `still out: ${situation.left.join(', ')}`,
-        `next: ${recoveryCommand(situation.record, context)}`,
-      ];
+      return abortLines(situation, context, []);
     case 'under-way':
     case 'aborting':
       return goneRunnerLines(situation, hints);

@@ -69,7 +69,7 @@ function endCauses({ entries, steps, expected }: VerdictParts): readonly Cause[]
 }
 
 function describeAbort(left: readonly string[]): string {
-  const out = left.length === 0 ? 'every node is in service' : `still out: ${left.join(', ')}`;
+  const out = left.length === 0 ? 'it left no node out' : `still out: ${left.join(', ')}`;
   return `The run was aborted; ${out}.`;
 }
 

@@ -66,10 +66,19 @@ function nextCommands(situation: Situation, { subject, step }: Stuck): readonly 
   // The node is already on its old root volume, so it needs no rollback plan.
   if (stage === 'proven' && root?.course === 'back')
     return [{ ...resume, when: `once the cause is fixed: ${subject} gets the new root volume again` }, abort];
-  const isCanary = plan.moves.some((move) => move.canary && move.node === subject);
+  const isSuspect = plan.moves.some(
+    (move) => move.canary && move.node === subject && othersAnswer(situation, subject),
+  );
   // If an upgrade halts while its first node tests the image, suggest a rollback first: resuming with a bad image would halt again.
-  const isOnTrial = isCanary && trialSteps.has(step) && plan.forms === 'no' && plan.intent === 'upgrade';
+  const isOnTrial = isSuspect && trialSteps.has(step) && plan.forms === 'no' && plan.intent === 'upgrade';
   return isOnTrial ? [rollback, resume, abort] : [resume, abort, rollback];
+}
+
+/** Safety rule: while another member does not answer, a halt says nothing about the image, and a rollback would replace that member too. */
+function othersAnswer({ observation }: Situation, subject: Subject): boolean {
+  return observation.service.members.every(
+    ({ node, answer }) => node === subject || answer.kind === 'answered',
+  );
 }
 
 /** The suggestion for a node that lost its instance during a data conversion and cannot get a new one. */

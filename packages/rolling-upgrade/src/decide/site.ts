@@ -1,4 +1,5 @@
 import { byInstance, groupByNode } from '../model/index-of.js';
+import { narrowToNode } from '../model/node-targets.js';
 import type { GuestSeen, InstanceSeen, Observation } from '../model/observation.js';
 import type { NodeSpec } from '../model/release.js';
 import { opening, type StepName, type Subject } from '../model/step-name.js';
@@ -81,6 +82,7 @@ export function nodeSite(situation: Situation, move: Move): NodeSite {
     throw new Error(`The plan replaces ${move.node}, which is not in its list of nodes.`);
   return {
     ...situation,
+    plan: narrowToNode(situation.plan, situation.plan.nodeTargets, move.node),
     subject: move.node,
     move,
     node,

@@ -1,4 +1,5 @@
 import { groupBy } from '../model/group-by.js';
+import { narrowToNode } from '../model/node-targets.js';
 import type { KnownRoot } from '../model/roots.js';
 import type { Move, Plan } from '../plan/plan.js';
 import { hasPassed, type Progress, subjectOf } from './progress.js';
@@ -19,7 +20,11 @@ export function knownRoots(progress: Progress): readonly KnownRoot[] {
     const distinct = roots.filter(({ volume }, at) => roots.findIndex((one) => one.volume === volume) === at);
     // Keep every record of an unfinished node, because its old root volumes may still have to be deleted.
     const isDone = hasPassed(progress, node, 'retire-old');
-    return isDone ? distinct.slice(0, remembered) : distinct;
+    // The previous root volume of a node that was unhealthy may be faulty, so a rollback needs the ones before it.
+    const wasUnhealthy =
+      plan.intent === 'upgrade' &&
+      plan.moves.some((move) => move.node === node && move.place === 'unhealthy');
+    return isDone && !wasUnhealthy ? distinct.slice(0, remembered) : distinct;
   });
 }
 
@@ -33,9 +38,10 @@ function rootsOf(progress: Progress, plan: Plan, { node, was }: Move): readonly 
     image,
     ...(was.member === undefined ? {} : { member: was.member }),
   });
+  const { image: target } = narrowToNode(plan, plan.nodeTargets, node);
   const kept = snapshot === null ? {} : { snapshot };
   return [
-    ...(now === null || now === old ? [] : [known(now, course === 'forth' ? plan.image.id : was.image)]),
+    ...(now === null || now === old ? [] : [known(now, course === 'forth' ? target.id : was.image)]),
     ...(old === null ? [] : [{ ...known(old, was.image), ...kept }]),
     ...replaced.map((volume) => known(volume, null)),
   ];

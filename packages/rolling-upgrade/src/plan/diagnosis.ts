@@ -20,6 +20,8 @@ export interface Diagnosis {
   readonly out: readonly string[];
   /** The unhealthy nodes that have lost their data. */
   readonly lost: readonly string[];
+  /** The nodes that a rollout would replace only because they do not answer. Omitted if there are none. */
+  readonly unreachable?: readonly string[];
   /** A sentence for each cause that is known. */
   readonly problems: readonly string[];
   /** Null if every node is healthy, or if a new instance would not help. */
@@ -33,7 +35,8 @@ export function diagnose(release: Pick<Release, 'nodes' | 'settings'>, observati
   const unreadable = out.filter((state) => isUnreadable(state, observation));
   const unknown = out.filter((state) => !unreadable.includes(state) && mayBeServing(state, observation));
   // An unfinished creation needs no repair: running `create` again completes it.
-  const next = isFounding(release.nodes, observation) ? null : nextRepair(states, out, unknown);
+  const founding = isFounding(release.nodes, observation);
+  const next = founding ? null : nextRepair(states, out, unknown, observation);
   const isCutOff = unknown.length > 0 && states.every(({ spec }) => isSilent(spec.name, observation));
   const problems = [
     ...(isCutOff ? [cutOff] : []),
@@ -41,7 +44,10 @@ export function diagnose(release: Pick<Release, 'nodes' | 'settings'>, observati
     ...out.flatMap(problemOf),
     ...(next === null || next.kind === 'replace' ? [] : [obstacles[next.kind]]),
   ];
-  return { out: namesOf(out), lost: namesOf(out.filter((state) => state.lost !== null)), problems, next };
+  const lost = namesOf(out.filter((state) => state.lost !== null));
+  // While nodes of an unfinished creation are down, `create` replaces only those.
+  const isSpared = unknown.length === 0 || (founding && out.some(({ isDown }) => isDown));
+  return { out: namesOf(out), lost, problems, next, ...(isSpared ? {} : { unreachable: namesOf(unknown) }) };
 }
 
 const cutOff =
@@ -74,6 +80,7 @@ function nextRepair(
   states: readonly NodeState[],
   out: readonly NodeState[],
   unknown: readonly NodeState[],
+  { service }: Observation,
 ): NextRepair | null {
   const quorum = quorumOf(states.length);
   const lost = out.filter((state) => state.lost !== null);
@@ -83,7 +90,9 @@ function nextRepair(
   const down = out.filter((state) => state.lost === null && state.isDown && state.history !== 'blank');
   if (down.length > 0) return { kind: 'replace', nodes: namesOf(down) };
   // Without a quorum, running members are unhealthy whatever the state of their instances, so replacing them would not help.
-  if (states.length - out.length < quorum) return null;
+  // An alarm makes them unhealthy too, but does not explain one that is silent.
+  const hangsDuringAlarm = unknown.length > 0 && service.unsafe.some(({ setting }) => setting === 'alarm');
+  if (states.length - out.length < quorum && !hangsDuringAlarm) return null;
   if (unknown.length > 0) return leaveToPerson(unknown);
   const [first] = [...out.filter((state) => state.lost === null), ...lost];
   return first === undefined ? null : { kind: 'replace', nodes: [first.spec.name] };

@@ -1,6 +1,7 @@
 import type { PlannedCheck } from '../model/check.js';
 import { groupBy } from '../model/group-by.js';
 import { toleranceOf } from '../model/quorum.js';
+import { narrowToNode, type NodeTarget } from '../model/node-targets.js';
 import type { Observation } from '../model/observation.js';
 import type { Release } from '../model/release.js';
 import type { KnownRoot } from '../model/roots.js';
@@ -28,6 +29,8 @@ export interface PlanRequest {
   readonly guardLeft?: Plan['guardLeft'] | null;
   /** The root volumes that the previous run recorded (`knownRoots` of its progress), if any. */
   readonly roots?: readonly KnownRoot[];
+  /** In a rollback of root volumes: the nodes with a target of their own. */
+  readonly nodeTargets?: readonly NodeTarget[];
   /** With the intent `heal`: the only nodes to replace. Defaults to every unhealthy or outdated node. */
   readonly only?: Selection;
   /** The checks between nodes. Ignored unless the plan is an upgrade. */
@@ -112,7 +115,11 @@ function courseOf(request: PlanRequest & { readonly states: readonly NodeState[]
   }
   const back = isRecreation(states);
   const forms = back || states.every((state) => state.health === 'absent') ? 'yes' : 'no';
-  const fates = states.map((state) => (back ? planReturn(state) : planNode(state, release, rules.traits)));
+  const fates = states.map((state) =>
+    back
+      ? planReturn(state)
+      : planNode(state, narrowToNode(release, request.nodeTargets, state.spec.name), rules.traits),
+  );
   return { refusals, fates, shape: { forms } };
 }
 
@@ -141,7 +148,7 @@ function idle(skipped: Plan['skipped'], refusals: readonly Refusal[], cautions: 
 
 /** The plan's optional fields. They are omitted when unused, because a field added to every plan would change the hash of stored ones. */
 function optionalFields(
-  { release: { convertsFrom, instanceType }, guardLeft, roots = [] }: PlanRequest,
+  { release: { convertsFrom, instanceType }, guardLeft, roots = [], nodeTargets = [] }: PlanRequest,
   conversion: Conversion | null,
 ): Partial<PlanContent> {
   return {
@@ -150,6 +157,7 @@ function optionalFields(
     ...(instanceType === undefined ? {} : { instanceType }),
     ...(guardLeft == null ? {} : { guardLeft }),
     ...(roots.length === 0 ? {} : { roots }),
+    ...(nodeTargets.length === 0 ? {} : { nodeTargets }),
   };
 }
 
@@ -178,7 +186,9 @@ function checksOf(
 function withPreviousState(move: Move, request: PlanRequest, states: readonly NodeState[]): Move {
   const state = states.find(({ spec }) => spec.name === move.node);
   if (state === undefined) return move;
-  if (request.release.strategy === 'replace-root-volume') return { ...move, was: nodeBefore(state, request) };
+  const release = narrowToNode(request.release, request.nodeTargets, move.node);
+  if (release.strategy === 'replace-root-volume')
+    return { ...move, was: nodeBefore(state, { ...request, release }) };
   // A leaderless service has no member list that would reveal a different member in the node's place, so record the member id.
   if (hasLeader(request.rules.traits) || state.member === null || move.rebuild === true) return move;
   return { ...move, was: { image: state.instance?.image ?? null, member: state.member } };
@@ -189,6 +199,10 @@ function cautionsOf(request: PlanRequest, states: readonly NodeState[]): readonl
   return [
     ...(hasLeader(request.rules.traits) ? zoneCautions(states) : []),
     ...versionCautions(request, states),
+    ...(request.nodeTargets ?? []).map(
+      ({ node, image, serviceVersion }) =>
+        `${node} will run another image: ${image}, with version ${serviceVersion}.`,
+    ),
     ...warningsOf(observation),
     ...(observation.service.cautions ?? []),
   ];

@@ -9,6 +9,7 @@ import {
   strategyNames,
   templateSchema,
 } from '../model/release.js';
+import { type NodeTarget, nodeTargetSchema } from '../model/node-targets.js';
 import type { KnownRoot } from '../model/roots.js';
 import { type Settings, settingsSchema } from '../model/settings.js';
 
@@ -117,6 +118,8 @@ export interface Plan {
   readonly guardLeft?: Readonly<Record<string, string>>;
   /** The root volumes that earlier runs have recorded, if any. */
   readonly roots?: readonly KnownRoot[];
+  /** In a rollback of root volumes: the nodes with a target of their own. */
+  readonly nodeTargets?: readonly NodeTarget[];
   /** The checks between nodes, in the order in which they run. Only upgrades have them. */
   readonly checks?: readonly PlannedCheck[];
 }
@@ -179,6 +182,7 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
   cautions: z.array(z.string()),
   checks: z.array(plannedCheckSchema).exactOptional(),
   guardLeft: z.record(z.string(), z.string()).exactOptional(),
+  nodeTargets: z.array(nodeTargetSchema).exactOptional(),
   roots: z
     .array(
       z.strictObject({

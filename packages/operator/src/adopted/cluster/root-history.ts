@@ -1,6 +1,6 @@
 import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
 import { type HostKey, objectText, removeObject } from '@moult/aws';
-import { errorMessage, type KnownRoot } from '@moult/rolling-upgrade';
+import { errorMessage, type KnownRoot, type NodeTarget, nodeTargetSchema } from '@moult/rolling-upgrade';
 import { z } from 'zod';
 import type { Account } from './account.js';
 import { adoptedPlace, listEverAdopted } from './record.js';
@@ -21,7 +21,13 @@ export interface RootHistory {
   readonly version: 1;
   readonly roots: readonly RememberedRoot[];
   /** The target of `rollback`, if the last run can be rolled back. */
-  readonly previous?: { readonly image: string; readonly serviceVersion: string } | undefined;
+  readonly previous?:
+    | {
+        readonly image: string;
+        readonly serviceVersion: string;
+        readonly nodeTargets?: readonly NodeTarget[];
+      }
+    | undefined;
 }
 
 const schema: z.ZodType<RootHistory> = z.object({
@@ -37,7 +43,13 @@ const schema: z.ZodType<RootHistory> = z.object({
       hostKeys: z.array(z.object({ type: z.string(), blob: z.string() })),
     }),
   ),
-  previous: z.object({ image: z.string(), serviceVersion: z.string() }).optional(),
+  previous: z
+    .object({
+      image: z.string(),
+      serviceVersion: z.string(),
+      nodeTargets: z.array(nodeTargetSchema).exactOptional(),
+    })
+    .optional(),
 });
 
 type Store = Pick<Account, 'clients' | 'stateBucket'>;
@@ -59,10 +71,16 @@ export async function readRootHistory(store: Store, name: string): Promise<RootH
   }
 }
 
-/** Reads the root volumes of all clusters, because instances may be adopted again under another name. */
-export async function readAllRoots(store: Store): Promise<readonly RememberedRoot[]> {
+/** Reads the root volumes of all clusters, because instances may be adopted again under another name. `errors` names unreadable histories. */
+export async function readAllRoots(
+  store: Store,
+): Promise<{ readonly roots: readonly RememberedRoot[]; readonly errors: readonly string[] }> {
   const names = await listEverAdopted(store.clients.s3, store.stateBucket);
-  return (await Promise.all(names.map((name) => readRootHistory(store, name)))).flatMap(({ roots }) => roots);
+  const read = await Promise.allSettled(names.map((name) => readRootHistory(store, name)));
+  return {
+    roots: read.flatMap((one) => (one.status === 'fulfilled' ? one.value.roots : [])),
+    errors: read.flatMap((one) => (one.status === 'rejected' ? errorMessage(one.reason) : [])),
+  };
 }
 
 /** Stores a cluster's history, or deletes an empty one. */

@@ -46,7 +46,7 @@ export async function openMachines(
 ): Promise<Opened> {
   const targets = await targetsOf(account, instances, asked);
   // A survey also works without access to the state bucket. The keys then need another source.
-  const roots = await readAllRoots(account).catch(() => []);
+  const { roots } = await readAllRoots(account).catch(() => ({ roots: [] }));
   const sources = new Map(instances.map((one) => [one.id, sourcesFor(account, one, roots)]));
   const signal = account.interrupts.first;
   const unknown: UnknownMachine[] = [];

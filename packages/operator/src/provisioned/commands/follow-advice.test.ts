@@ -38,9 +38,10 @@ async function arrange(
 
 /** Acts as the person who is asked to decide: stops the named instances that hang, or returns the command that ends a stuck run. */
 function decide({ scenario: { world } }: SimulatedOperator, said: string): string | undefined {
-  for (const instance of /Decide whether (.+) in \S+ hang/.exec(said)?.[1]?.split(', ') ?? [])
-    if (world.cloud.machines.get(instance)?.lost === true)
-      world.cloud.stop({ kind: 'stop-instance', instance });
+  const named = [...said.matchAll(/^Decide whether .+/gm)].flatMap(([line]) => line.split(/,? /));
+  for (const { id, node, lost, state } of world.cloud.machines.values())
+    if (lost && state === 'running' && (named.includes(id) || named.includes(node)))
+      world.cloud.stop({ kind: 'stop-instance', instance: id });
   return /^also: (.+ abort .+)/m.exec(said)?.[1];
 }
 
@@ -55,6 +56,13 @@ async function follow(operator: SimulatedOperator, first: string, log: string[])
       ...said.split('\n').filter((one) => /^([A-Z]|halted|abort|next| +seen|done)/.test(one)),
     );
     const next = /^next: (.*)/m.exec(said)?.[1];
+    if (/^(aborted|still out).*^next: npx \S+ (create|upgrade|rollback)$/ms.test(said)) {
+      const silent = [...cloud.machines.values()].filter(
+        ({ lost, state, root, service: unit }) =>
+          lost && state === 'running' && unit === 'running' && root?.image === 'ami-1',
+      );
+      expect(silent, log.join('\n')).toEqual([]);
+    }
     if (said.includes('restore --from-survivor')) {
       const intact = [...cloud.disks.values()].filter(
         ({ damage, history }) => damage === undefined && history !== 'blank',
@@ -113,3 +121,62 @@ test.each(cases)(
     expect(world.sampler.violations).toEqual([]);
   },
 );
+
+const five = { seed: 1, nodes: 5, strategy: 'swap', needs: 'quorum', canDowngrade: true } as const;
+
+/** The name of the command that `line` advises. */
+async function readNext(operator: SimulatedOperator, line: string): Promise<string | undefined> {
+  return /^next: npx \S+ (\w+)/m.exec((await operator.run(`npx ${line}`)).join('\n'))?.[1];
+}
+
+test.each([
+  ['infra-v1', 'replace kv-1', 'kv-1'],
+  ['infra-v1', 'replace kv-1', 'kv-4'],
+  ['infra-v2', 'upgrade', 'kv-3'],
+])('no advice replaces an unreachable node: %s %s is aborted without %s', async (release, command, node) => {
+  const operator = new SimulatedOperator(five);
+  const { world } = operator.scenario;
+  world.service.sickImages.add('ami-2');
+  operator.onStep = (step) => {
+    if (step !== 'start-service') return;
+    for (const machine of world.cloud.machines.values())
+      if (machine.node === node && machine.service === 'running') machine.lost = true;
+  };
+  expect(await readNext(operator, `${release} ${command}`)).toBe('resume');
+  operator.onStep = () => undefined;
+  expect(await readNext(operator, `${release} abort`)).toBe('status');
+  expect(await readNext(operator, `${release} status`)).toBeUndefined();
+  if (command === 'upgrade') {
+    operator.scenario.rules.versionPath = () => ({ kind: 'refused', because: 'a member is out' });
+    expect(await readNext(operator, `${release} upgrade`)).toBe('status');
+  }
+  expect(await follow(operator, `npx ${release} status`, [])).toBe(true);
+});
+
+test.each(['is unhealthy', 'never answers'])(
+  'rollback stays the advice after an image whose member %s',
+  async (fault) => {
+    const operator = new SimulatedOperator({ ...five, nodes: 3 });
+    const { service, cloud } = operator.scenario.world;
+    service.sickImages.add('ami-2');
+    operator.onStep = (step) => {
+      if (step !== 'start-service' || fault === 'is unhealthy') return;
+      for (const machine of cloud.machines.values()) if (machine.root?.image === 'ami-2') machine.lost = true;
+    };
+    for (const command of ['upgrade', 'abort', 'status'])
+      expect(await readNext(operator, `infra-v2 ${command}`), command).toBe('rollback');
+    expect(await follow(operator, 'npx infra-v2 rollback', [])).toBe(true);
+  },
+);
+
+test('an abort names a node that failed outside the run', async () => {
+  const operator = new SimulatedOperator(five);
+  operator.onStep = (step) => {
+    if (step === 'launch') operator.interrupt();
+  };
+  await operator.run('npx infra-v2 upgrade');
+  breakNode(operator.scenario, 'kv-4', 'terminated');
+  const said = await operator.run('npx infra-v2 abort');
+  expect(said).toContain('unhealthy or unreachable: kv-4');
+  expect(said).toContain('next: npx infra-v2 status');
+});

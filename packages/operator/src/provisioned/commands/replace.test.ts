@@ -99,10 +99,15 @@ test('after an abort, status does not report a recovered node as out, and lists 
     record: { intent: 'upgrade', release: 'infra-v2' },
   };
   const lines = (repair: object) =>
-    repairLines(situation as never, { environment: 'prod', release: 'infra-v2', typed }, {
-      problems: [],
-      ...repair,
-    } as never);
+    repairLines(
+      situation as never,
+      { environment: 'prod', release: 'infra-v2', typed },
+      {
+        problems: [],
+        ...repair,
+      } as never,
+      [],
+    );
   expect(lines({ out: [] })).toEqual([]);
   expect(lines({ out: ['b'], next: 'replace b' })).toEqual([
     'still out: b',

@@ -1,7 +1,12 @@
 import { describeRefusal, type Observation, type Refusal } from '@moult/rolling-upgrade';
 import type { CommandHints } from '../../render/command-hints.js';
 import type { RepairAdvice, RolloutRequest, Target } from '../../rollout/managed-cluster.js';
-import { recoveryCommand } from '../../rollout/recovery-command.js';
+import {
+  adviseIfBlocked,
+  findUndecidedNodes,
+  hasLeftNodesOut,
+  recoveryCommand,
+} from '../../rollout/recovery-command.js';
 import type { DesiredDeployment } from '../release/desired-deployment.js';
 import { adviseIntermediateVersion } from './intermediate-version.js';
 
@@ -39,11 +44,8 @@ export function adviseRefusal(
   refused: Refused,
 ): Awaited<ReturnType<Target['advise']>> {
   const { refusals, repair } = refused;
-  if (isBlockedAfterAbort(request, refused))
-    return {
-      sentences: ['This blocks both an upgrade and a rollback. Fix it, then repeat the command.'],
-      next: undefined,
-    };
+  const blocked = repair?.comesFirst === true ? null : adviseIfBlocked(request.last, refusals);
+  if (blocked !== null) return blocked;
   const isRepair = request.intent === 'create' || request.intent === 'heal';
   const needsRepair = refusals.some(
     ({ kind }) => curedByRepair.has(kind) || (isRepair && avoidedByReplace.has(kind)),
@@ -54,26 +56,18 @@ export function adviseRefusal(
   return { sentences: repair.problems.filter((one) => !said.includes(one)), next: repair.next };
 }
 
-/** After an abort, `status` advises a rollout. If an alarm or a setting blocks every rollout, advising a command would form a cycle. */
-function isBlockedAfterAbort({ last }: RolloutRequest, { refusals, repair }: Refused): boolean {
-  const isBlocked = refusals.some((one) => one.kind === 'unsafe-setting' && one.setting.by !== 'image');
-  if (!isBlocked || repair?.comesFirst === true) return false;
-  const { phase } = last.progress;
-  return phase.kind === 'finished' && phase.left.length > 0;
-}
-
 function adviseOtherwise(
   { release, typed, current }: Parameters<typeof adviseRefusal>[0],
   { intent, last }: RolloutRequest,
-  { refusals, seen }: Refused,
+  { refusals, seen, repair }: Refused,
 ): Awaited<ReturnType<Target['advise']>> {
-  if (intent !== 'upgrade') return { sentences: [], next: typed.other('status') };
+  if (intent !== 'upgrade' || findUndecidedNodes(last.progress, repair).length > 0)
+    return { sentences: [], next: typed.other('status') };
   const isMemberDown = seen.service.members.some(({ answer }) => answer.kind === 'silent');
   const version = adviseIntermediateVersion({ release, typed }, refusals, current);
   if (version !== null && !isMemberDown) return { sentences: [version.sentence], next: version.next };
   const { record } = last.pointer;
-  const { phase } = last.progress;
-  if (record !== null && phase.kind === 'finished' && phase.left.length > 0)
+  if (record !== null && hasLeftNodesOut(last.progress))
     return { sentences: [], next: recoveryCommand(record, { release: release.name, typed }) };
   // Some services change version only while all members are up, so the advice is to repair the cluster with the previous release first.
   const needsRepair = isMemberDown && refusals.every(({ kind }) => kind === 'version-path');

@@ -24,6 +24,10 @@ export function adviseWithoutRepair(
     recovery === null
       ? 'restore a backup.'
       : `rebuild the cluster: ${recovery.other('restore', '--from-survivor')}`;
-  const decision = `The running members have no quorum. Decide whether they can regain it: wait for an election, and stop any instance that hangs. If they cannot, ${remedy}`;
+  const isFull =
+    !lacksVoters && service.unsafe.some(({ setting, value }) => setting === 'alarm' && value === 'NOSPACE');
+  const decision = isFull
+    ? `No member can be rebuilt during the alarm. Decide whether you can shrink the data and clear it. If you cannot, ${remedy}`
+    : `The running members have no quorum. Decide whether they can regain it: wait for an election, and stop any instance that hangs. If they cannot, ${remedy}`;
   return { out, problems: [...problems, decision], comesFirst: true };
 }

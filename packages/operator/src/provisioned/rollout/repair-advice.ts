@@ -19,7 +19,12 @@ const copyFirst = 'Copy the remaining data if it is newer than your last backup.
 
 /** Names the broken nodes of a stack, and the command for the next repair. Pure. */
 export function repairAdvice(advised: Advised, stack: Stack, seen: Observation): RepairAdvice {
-  const { out, lost, problems, next } = diagnoseStack(advised.release.service, stack, seen);
+  const { unreachable, ...diagnosis } = diagnoseStack(advised.release.service, stack, seen);
+  return { ...chooseRepair(advised, stack, seen, diagnosis), ...(unreachable && { unreachable }) };
+}
+
+function chooseRepair(advised: Advised, stack: Stack, seen: Observation, diagnosis: Diagnosis): RepairAdvice {
+  const { out, lost, problems, next } = diagnosis;
   const recovery = canRecover(advised.release.service) ? advised.typed : null;
   if (next === null) return adviseWithoutRepair({ out, lost, problems }, seen, recovery);
   const comesFirst = lost.length > 0 || out.length > stack.nodes.length / 2;

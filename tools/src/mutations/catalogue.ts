@@ -9,6 +9,7 @@ import { definitionInvariants } from './data/definitions.js';
 import { carriedFileInvariants } from './data/carried-files.js';
 import { distanceInvariants } from './data/distance.js';
 import { emptyStartInvariants } from './data/empty-start.js';
+import { adviceInvariants } from './data/advice.js';
 import { evidenceInvariants } from './data/evidence.js';
 import { formattingInvariants } from './data/formatting.js';
 import { leaseInvariants } from './data/leases.js';
@@ -78,6 +79,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...stagedCopyInvariants,
   ...survivorInvariants,
   ...evidenceInvariants,
+  ...adviceInvariants,
   ...distanceInvariants,
 ];
 

@@ -40,7 +40,7 @@ export const survivorInvariants: readonly DataInvariant[] = [
       mutate(
         'a serving instance stays',
         recovery,
-        ['hasStarted(entry)', 'false'],
+        ['hasStarted(entry) ?', 'false ?'],
         'shuts down no unreachable',
       ),
       mutate('the most advanced wins', choice, ['comparePositions(other.position, one.position)', '0'], wins),

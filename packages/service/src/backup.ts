@@ -108,11 +108,16 @@ interface VolumeMethod extends VolumeSource {
 export type BackupSupport = (SnapshotMethod | VolumeMethod) & {
   /**
    * For a service with volume backups whose nodes each hold a part of the data: the sets of nodes that hold the same part. Every node then
-   * has its own snapshot in a backup. In a recovery the survivors keep their data, and `repairLogins` must copy it to the other nodes.
+   * has its own snapshot in a backup. In a recovery the survivors keep their data, and `admission.open` must copy it to the other nodes.
    */
   listReplicaSets?(nodes: ClusterLayout['nodes']): readonly (readonly string[])[];
-  /** An idempotent shell script that root runs on every node before a restore starts its member. */
-  readonly beforeStart?: string;
+  /** Keeps clients out while restored members could give wrong answers. Both parts must be idempotent. */
+  readonly admission?: {
+    /** A shell script that root runs on every node before its member starts. */
+    readonly closeScript: string;
+    /** Lets clients in once the members are ready. It is retried until it resolves. */
+    open(context: RestoreContext): Promise<void>;
+  };
   /** Versions of one series share a data format. Default: `MAJOR.MINOR`. */
   series?(version: string): string;
   /**

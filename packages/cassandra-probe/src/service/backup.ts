@@ -18,13 +18,18 @@ const closedDropIn = `${dropIns}/zz-restore.conf`;
 /** Marker files in the data directory: the node has only the schema, or it may lack writes that only other replicas had at the backup. */
 type Marker = 'empty' | 'unrepaired';
 
+/** In a recovery, the source holds another node's ranges, unless the survivor itself has lost its volume since. */
+function needsOnlySchema({ node, survivor = node }: LoadInput): boolean {
+  return survivor !== node;
+}
+
 /**
  * Safety rule: a node loses the identity and the peers of its source, so that a copy never contacts the original cluster. The commit log
  * would bring them back, and holds no write from before the flush.
  */
-function buildLoadScript({ volume, survivor }: LoadInput): string {
-  const marker: Marker = survivor === undefined ? 'unrepaired' : 'empty';
-  return `cd ${volume}
+function buildLoadScript(input: LoadInput): string {
+  const marker: Marker = needsOnlySchema(input) ? 'empty' : 'unrepaired';
+  return `cd ${input.volume}
 rm -rf ${streamDirectory} ${rebuildDropIn} version log-of-5.0
 rm -rf cassandra.restored/system/local-* cassandra.restored/system/peer* cassandra.restored/system/repairs-*
 mkdir -p cassandra/data
@@ -114,18 +119,21 @@ export const backup: BackupSupport = {
   loader: {
     kind: 'offline',
     directory: 'cassandra',
-    selectData: ({ source, survivor }) =>
-      `${source}/cassandra/data${survivor === undefined ? '' : '/system_schema'}`,
+    selectData: (input) => `${input.source}/cassandra/data${needsOnlySchema(input) ? '/system_schema' : ''}`,
     script: buildLoadScript,
   },
-  beforeStart: closeScript,
-  repairLogins: async (context) => {
-    const { reach, operators, saved } = context;
-    await runInTurn(reach, buildRingScript(reach.nodes.length));
-    // Safety rule: two empty replicas could answer a read at QUORUM, so they are filled before any client connects.
-    await runInTurn(reach, buildRepairScript('empty'));
-    await runInTurn(reach, openScript);
-    await resetPasswords(context);
+  admission: {
+    closeScript,
+    open: async (context) => {
+      const { reach } = context;
+      await runInTurn(reach, buildRingScript(reach.nodes.length));
+      // Safety rule: two empty replicas could answer a read at QUORUM, so they are filled before any client connects.
+      await runInTurn(reach, buildRepairScript('empty'));
+      await runInTurn(reach, openScript);
+      await resetPasswords(context);
+    },
+  },
+  repairLogins: async ({ reach, operators, saved }) => {
     await runInTurn(reach, buildRepairScript('unrepaired'));
     for (const [name, keyspace] of saved)
       if (name.startsWith(grantPrefix)) await operators.ensure(name, () => keyspace);

@@ -59,6 +59,8 @@ if ! has_data; then
   done
   nodetool repair --full || die 'the repair has failed'
   nodetool join
+  # After max_hint_window, nothing else brings the writes that have arrived since the first repair began.
+  nodetool repair --full || die 'the second repair has failed'
   nodetool drain
   kill $server
   wait $server || :

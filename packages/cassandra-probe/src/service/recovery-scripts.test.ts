@@ -58,7 +58,7 @@ exec /bin/sleep 60`,
 }
 
 test('a rebuilt node joins after its repair', () => {
-  expect(rebuild('none')).toEqual([0, ['repair', 'join', 'drain'], ['rows']]);
+  expect(rebuild('none')).toEqual([0, ['repair', 'join', 'repair', 'drain'], ['rows']]);
 });
 
 test('a node whose repair fails stays out, with an empty data directory', () => {
@@ -78,12 +78,12 @@ test.each([
 ])('clients stay out while %s', async (_, state, marker, message) => {
   put('nodetool', `echo $1 >>calls; printf 'UN 1\\n${state} 2\\n\\t${'a'.repeat(36)}: [1, 2]\\n'`);
   put(`cassandra/${marker}`, '');
-  run(backup.beforeStart ?? '');
+  run(backup.admission?.closeScript ?? '');
   const reach = {
     nodes: ['a', 'b'],
     run: (_node: string, { text }: { text: string }) => Promise.resolve(run(text)),
   };
-  await expect(backup.repairLogins({ reach } as never)).rejects.toThrow(message);
+  await expect(backup.admission?.open({ reach } as never)).rejects.toThrow(message);
   expect(readCalls()).not.toContain('enablebinary');
 });
 

@@ -193,9 +193,13 @@ test('the snapshot of a node that was out is not offered as a copy', async () =>
   for (const node of ['kv-1', 'kv-2'])
     account.snapshots.set(node, { ...own, Tags: clusterTags({ node, plan: plan.hash }) });
   expect((await ids(account)).slice(1)).toEqual([expect.stringMatching(/-kv-1$/)]);
-  // If each node holds only a part of the data, no snapshot is.
+  // If each node holds only a part of the data, only a restore's complete set is.
   Object.assign(account.session.release.service.backup ?? {}, { listReplicaSets: () => [] });
-  expect((await ids(account)).slice(1)).toEqual([]);
+  for (const node of ['kv-1', 'kv-2', 'kv-3']) {
+    expect(await ids(account)).toHaveLength(1);
+    account.snapshots.set(`${node}-stopped`, { ...own, Tags: clusterTags({ node, plan: 'restore-1' }) });
+  }
+  expect(await ids(account)).toHaveLength(2);
 });
 
 test.each([

@@ -11,7 +11,7 @@ function createAccount(sets: readonly (readonly string[])[] = [nodes]) {
   const account = new FailingAccount();
   Object.assign(account.session.release.service.backup ?? {}, {
     listReplicaSets: () => sets,
-    beforeStart: '#verify',
+    admission: { closeScript: '#verify', open: () => Promise.resolve(account.onStep('open')) },
   });
   for (const [at, node] of nodes.entries())
     account.contents.set(node, { history: 'original', position: at + 1 });
@@ -62,6 +62,24 @@ test('a recovery leaves the survivor its data, after a snapshot of every volume'
   await expect(refuseDuringRestore(account.session, 'replace')).resolves.toBeUndefined();
 });
 
+test('a survivor that loses its data during the recovery loads its own snapshot', async () => {
+  const account = createAccount();
+  for (const node of nodes.slice(0, 2)) account.loseData(node);
+  account.onStep = (step) => step !== 'load i-1';
+  await expect(recover(account)).rejects.toThrow('A script failed');
+  account.loseData('consul-3');
+  account.findMachine('consul-3').isMounted = true;
+  account.onStep = () => true;
+  await recover(account);
+  expect(positions(account)).toEqual([3, 3, 3]);
+});
+
+test('lost neighbours are recovered, although they share no replica set', async () => {
+  const account = createAccount([['consul-2']]);
+  for (const node of ['consul-1', 'consul-3']) account.loseData(node);
+  expect(await recover(account)).toBe(0);
+});
+
 test('a recovery is refused while a rebuild loses nothing', async () => {
   const account = createAccount();
   account.loseData('consul-1');
@@ -79,7 +97,7 @@ test('a recovery that is abandoned before its nodes are filled blocks other chan
   const account = createAccount();
   for (const node of nodes.slice(0, 2)) account.loseData(node);
   account.onStep = (step) => {
-    if (step === 'logins') throw CommandFailed.of('restore-unfinished', 3, 'the repair fails');
+    if (step === 'open') throw CommandFailed.of('restore-unfinished', 3, 'the repair fails');
   };
   await expect(recover(account)).rejects.toThrow('the repair fails');
   await abandonRestore(account.session);

@@ -100,8 +100,8 @@ async function runStages(
       0,
     ),
   );
-  // Beside survivors that keep their data, the other nodes are empty until they have started and copied it.
-  const mixedStages = job.kept === undefined ? ['load'] : ['load', 'start'];
+  // Members that do not admit clients yet may lack data, and only a restore lets clients in.
+  const mixedStages = nodes.target.service.backup?.admission === undefined ? ['load'] : ['load', 'start'];
   const members = new RestoreStages(nodes, job);
   for (const stage of remaining) {
     // A recovery has stopped the members and taken their snapshots in order to choose its source.

@@ -58,11 +58,13 @@ export class RestoreStages {
   /** Starts every member, and loads the snapshot if the service does that online. */
   async start(): Promise<void> {
     await this.#shareMarkers();
-    await this.#startMembers();
+    const { admission } = this.#support;
+    await this.#startMembers(admission?.closeScript);
     const loader = chooseLoader(this.#support, this.#job.manifest);
     if (loader.kind === 'online')
       await this.#nodes.retry('the backup to load', () => loader.load(this.#buildContext()));
-    if (this.#job.kept !== undefined) await this.#formCluster();
+    if (admission !== undefined)
+      await this.#nodes.retry('the members to admit clients', () => admission.open(this.#buildContext()));
     this.#nodes.leased.session.say('the members are running with the data of the backup');
   }
 
@@ -72,7 +74,9 @@ export class RestoreStages {
     const { description } = nodes.target;
     // A resumed restore may have launched an instance, whose member is stopped.
     if (!this.#isStarted) await this.#startMembers();
-    await this.#formCluster();
+    await nodes.retry('the members to form the cluster', () =>
+      this.#support.repairLogins(this.#buildContext()),
+    );
     await nodes.perform('the original settings', (call) =>
       undoRunSettings(nodes.cluster.ports.driver, this.#job.manifest, call),
     );
@@ -91,14 +95,7 @@ export class RestoreStages {
     });
   }
 
-  #formCluster(): Promise<void> {
-    return this.#nodes.retry('the members to form the cluster', () =>
-      this.#support.repairLogins(this.#buildContext()),
-    );
-  }
-
-  async #startMembers(): Promise<void> {
-    const { beforeStart } = this.#support;
+  async #startMembers(beforeStart?: string): Promise<void> {
     for (const member of this.#nodes.members) {
       if (beforeStart !== undefined)
         await this.#nodes.retry(`${member.name} to prepare its start`, () =>

@@ -23,9 +23,17 @@ export function sayRecoveryDowntime(
     nodes: stack.nodes.length,
     isNew: false,
   });
-  // The survivor copies the data only after the other nodes have.
-  const duration = formatDuration(initialize + 2 * transfer + restart);
-  say(`Estimated downtime: ${duration} for ${sizeGiB.toFixed(1)} GiB, plus two rounds of EBS snapshots.`);
+  // The survivor copies the data only after the other nodes have. A repair reads the data, streams it, and compacts it.
+  const [seconds, more] =
+    support.listReplicaSets === undefined
+      ? [initialize + 2 * transfer, 'two rounds of EBS snapshots']
+      : [
+          3 * transfer * (stack.nodes.length - candidates.length),
+          'EBS snapshots, if no setting throttles the repair of each lost node',
+        ];
+  say(
+    `Estimated downtime: ${formatDuration(seconds + restart)} for ${sizeGiB.toFixed(1)} GiB, plus ${more}.`,
+  );
   say('Snapshots usually take minutes, but the first one of a large volume can take hours.');
 }
 

@@ -241,7 +241,7 @@ async function runRecovery(
     findJob,
   });
   session.say(
-    `done: ${clusterLabel(session.config)} has the data of ${(kept ?? [source?.node]).join(', ')}, and every member is healthy`,
+    `done: ${clusterLabel(session.config)} has the data of ${[...new Set([source?.node, ...(kept ?? [])])].join(', ')}, and every member is healthy`,
   );
   frontendOf(session).onResult({ survivor: source?.node });
   sayServiceSteps(session, cautions);

@@ -12,7 +12,7 @@ import { completeOrHalt } from './survivor-choice.js';
 
 /**
  * Plans the recovery of a partitioned service, in which every survivor keeps its data. Safety rule: it needs a surviving replica of each
- * part, and is refused while a rebuild would lose nothing. Pure.
+ * part, and is refused for a single node, whose rebuild needs no downtime. Pure.
  */
 export function planReplicaRecovery(
   { typed, release: { service } }: ClusterSession,
@@ -31,19 +31,15 @@ export function planReplicaRecovery(
   if (hasStarted(entry)) return earlier;
   const { lost } = diagnoseStack(service, stack, seen);
   const survivors = earlier.survivors.filter((name) => !lost.includes(name));
-  const loss = classifyLoss(
-    service,
-    stack,
-    names.filter((name) => !survivors.includes(name)),
-  );
-  if (loss === 'majority') return { ...earlier, survivors };
-  if (loss === 'minority')
-    throw CommandFailed.of(
-      'recovery-refused',
-      4,
+  // The source's own snapshot takes the place of its volume.
+  const gone = names.filter((name) => !survivors.includes(name) && name !== earlier.source?.node);
+  const isPossible = classifyLoss(service, stack, gone) !== 'all';
+  if (isPossible && gone.length > 1) return { ...earlier, survivors };
+  if (isPossible)
+    throw CommandFailed.of('recovery-refused', 4, [
       'Most replicas may still have their data, so a repair would lose no write.',
-      typed.other('status'),
-    );
+      'Decide whether the data of several nodes is damaged. If so, snapshot and delete their volumes, and repeat this command.',
+    ]);
   const abandon = entry === null ? '' : `${typed.other('restore', '--abandon')}, then `;
   throw CommandFailed.of('recovery-refused', 4, [
     'A part of the data has lost all its replicas.',

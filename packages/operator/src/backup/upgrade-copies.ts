@@ -18,6 +18,7 @@ interface Copy {
   /** When the copy was taken, in milliseconds since the epoch. */
   readonly at: number;
   readonly data: BackupManifest['data'];
+  readonly volumes?: BackupManifest['volumes'];
   readonly path?: string;
 }
 
@@ -90,13 +91,14 @@ export async function findCopy(
  * but the version that the run installed can read the copy too. Pure.
  */
 function describeCopy(
-  { plan, node, at, data }: Copy,
+  { plan, node, at, data, volumes }: Copy,
   plans: readonly AcceptedPlan[],
   cluster: Pick<BackupManifest, 'environment' | 'requiresLogin' | 'service'>,
 ): Omit<Restorable, 'read'> | null {
   const earlier = plans.filter((one) => one.at <= at);
   const before = earlier.findLast((one) => one.plan.hash !== plan)?.plan;
   if (before === undefined) return null;
+  if (before.nodes.some(({ name }) => volumes !== undefined && !(name in volumes))) return null;
   const own = earlier.findLast((one) => one.plan.hash === plan)?.plan;
   // Safety rule: the volume snapshot of a node that was already down is not offered, because its data may be days older than the snapshot.
   const wasOut = own?.moves.some((one) => one.node === node && isOut(one)) === true;
@@ -111,14 +113,14 @@ function describeCopy(
     at: new Date(at).toISOString(),
     expires: new Date(at + keptMs).toISOString(),
     data,
+    ...(volumes && { volumes }),
   };
   return { manifest, isCopy: true, ...(own === undefined ? {} : { upgradedTo: own.serviceVersion }) };
 }
 
 async function listCopies(session: ClusterSession, environment: string): Promise<readonly Copy[]> {
   const support = requireCapability(session.release.service, 'backup');
-  // Safety rule: one node's volume is no copy of a partitioned service's data.
-  if (support.listReplicaSets !== undefined) return [];
+  if (support.listReplicaSets !== undefined) return groupByRestore(await volumeCopies(session, environment));
   if (support.method === 'volume') return volumeCopies(session, environment);
   // A volume also holds keys of its own cluster, so these services load it only in the same environment.
   const isLoadable = support.fromVolume !== undefined && environment === session.config.environment;
@@ -127,6 +129,18 @@ async function listCopies(session: ClusterSession, environment: string): Promise
     ...(await localCopies(session, environment)),
     ...volumes.filter(({ plan }) => plan.startsWith('restore-')),
   ];
+}
+
+/** Safety rule: one volume is no copy of a partitioned service. Only a restore takes snapshots of all, while the members are stopped. Pure. */
+function groupByRestore(copies: readonly Copy[]): readonly Copy[] {
+  const sets = new Map<string, Copy>();
+  for (const copy of copies.toSorted((one, other) => one.at - other.at)) {
+    const { plan, node, data } = copy;
+    const first = sets.get(plan) ?? copy;
+    if (plan.startsWith('restore-') && data.kind === 'volume')
+      sets.set(plan, { ...first, volumes: { [node]: data.snapshot, ...first.volumes } });
+  }
+  return [...sets.values()];
 }
 
 async function volumeCopies(session: ClusterSession, environment: string): Promise<readonly Copy[]> {

@@ -44,7 +44,7 @@ export const backupInvariants: readonly DataInvariant[] = [
       without(
         'the volume is flushed',
         'volume-backup.ts',
-        ['await support.flush(opened.reach, node);'],
+        ['for (const { name } of sources) await support.flush(opened.reach, name);'],
         'a backup flushes',
       ),
       without(

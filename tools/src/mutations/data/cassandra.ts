@@ -51,8 +51,8 @@ export const cassandraInvariants: readonly DataInvariant[] = [
       {
         rule: 'a recovery needs a replica of every range',
         file: `${operator}/survivor-replicas.ts`,
-        find: "loss === 'majority'",
-        put: "loss !== 'minority'",
+        find: "classifyLoss(service, stack, gone) !== 'all'",
+        put: 'true',
         test: [ring, 'lost all its replicas'],
       },
       {

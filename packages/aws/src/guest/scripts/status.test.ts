@@ -113,6 +113,8 @@ test('a data directory without a file is reported, unless the service runs', () 
   rmSync(join(folder, 'data/demo/raft.db'));
   expect(status('').volume).toMatchObject({ empty: true });
   expect(status('', undefined, well.replace('inactive', 'active')).volume).not.toHaveProperty('empty');
+  mkdirSync(join(folder, 'data/demo.streamed'));
+  expect(status('', undefined, well.replace('inactive', 'active')).volume).toMatchObject({ empty: true });
 });
 
 test('a missing data directory is empty', () => {

@@ -75,7 +75,8 @@ if mountpoint -q "$data"; then
   fi
   if [ -z "$node" ] && read_fails cat "$data/identity"; then
     data_of=',"unreadable":true'
-  elif [ "$service_active" != active ]; then
+  # A member that still streams into a second directory has no usable data, although its unit runs.
+  elif [ "$service_active" != active ] || [ -d "$data/$service.streamed" ]; then
     if read_fails find "$data/$service" -type f -print -quit; then
       data_of=',"unreadable":true'
     elif [ -z "$said" ]; then

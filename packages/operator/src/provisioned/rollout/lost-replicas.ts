@@ -16,5 +16,9 @@ export function classifyLoss(
   );
   const worst = Math.max(0, ...shares);
   if (worst === 1) return 'all';
-  return worst > 0.5 ? 'majority' : 'minority';
+  // Neighbours in the ring also share the service's own tables, which have only two replicas.
+  const hasNeighbours =
+    shares.length > 0 &&
+    nodes.some(({ name }, at) => lost.includes(name) && lost.includes(nodes.at(at - 1)?.name ?? ''));
+  return worst > 0.5 || hasNeighbours ? 'majority' : 'minority';
 }

@@ -6,6 +6,7 @@ import type { RepairAdvice } from '../../rollout/managed-cluster.js';
 import { nodesOf } from '../engine/release-of.js';
 import type { DesiredDeployment } from '../release/desired-deployment.js';
 import { adviseWithoutRepair } from './lost-quorum.js';
+import { classifyLoss, isPartitioned } from './lost-replicas.js';
 
 /** The release that the advice is for, and its commands. */
 interface Advised {
@@ -36,26 +37,36 @@ function chooseRepair(advised: Advised, stack: Stack, seen: Observation, diagnos
     return { out, problems: [...problems, decision], comesFirst };
   }
   const survivors = stack.nodes.map(({ name }) => name).filter((name) => !lost.includes(name));
-  const advice = adviseRestore(advised, survivors);
+  const advice = adviseRestore(
+    advised,
+    classifyLoss(advised.release.service, stack, lost) === 'all' ? [] : survivors,
+  );
   return { ...advice, out, problems: [...problems, ...advice.problems], comesFirst };
 }
 
 /** Diagnoses the nodes. Unlike the engine, it knows that some services cannot rebuild a member while another has lost its data too. Pure. */
 export function diagnoseStack(
-  { name, rebuild }: ServiceDefinition,
+  service: ServiceDefinition,
   stack: Pick<Stack, 'nodes'>,
   seen: Observation,
 ): Diagnosis {
   const diagnosis = diagnose({ nodes: nodesOf(stack), settings: defaultSettings }, seen);
   const { lost, next, problems } = diagnosis;
+  const { name, rebuild } = service;
+  if (next?.kind !== 'restore' && classifyLoss(service, stack, lost) !== 'minority') {
+    const cause = 'A part of the data has lost most of its replicas, so this repair needs downtime.';
+    return { ...diagnosis, problems: [...problems, cause], next: { kind: 'restore' } };
+  }
   const isRebuild = next?.kind === 'replace' && next.nodes.some((node) => lost.includes(node));
   if (!isRebuild || rebuild?.needs !== 'all' || lost.length < 2) return diagnosis;
   const obstacle = `${name} rebuilds a member only while all others are healthy, so this repair needs downtime.`;
   return { ...diagnosis, problems: [...problems, obstacle], next: { kind: 'restore' } };
 }
 
-/** Whether a service's cluster can be rebuilt from one member's volume. Pure. */
-export function canRecover({ backup }: Pick<ServiceDefinition, 'backup'>): boolean {
+/** Whether a service's cluster can be rebuilt from its survivors' volumes. Pure. */
+export function canRecover(service: Pick<ServiceDefinition, 'backup'>): boolean {
+  const { backup } = service;
+  if (isPartitioned(service)) return true;
   return (
     backup?.readPosition !== undefined && (backup.method === 'volume' || backup.fromVolume !== undefined)
   );

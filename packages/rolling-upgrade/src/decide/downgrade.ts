@@ -32,10 +32,10 @@ function versionThatWrote(here: NodeSite): string | null {
   return answerOf(observation, subject, plan.settings.freshMs)?.version ?? plan.serviceVersion;
 }
 
-/** Whether the service on the new root volume may have written to the data. An unreachable instance is treated as never booted. */
+/** Whether the service on the new root volume may have written to the data. Without a report, it may once the data was seen mounted. */
 function mayHaveWritten(here: NodeSite): boolean {
   const guest = rootGuest(here);
-  if (guest === null) return false;
-  if (guest.volume.kind === 'unmounted') return hasPassed(here.progress, here.subject, 'mount-volume');
+  if (guest === null || guest.volume.kind === 'unmounted')
+    return hasPassed(here.progress, here.subject, 'mount-volume');
   return guest.dataWritten !== 'no';
 }

@@ -91,8 +91,24 @@ test('a unit that never started returns to its old root although the service all
   expect(rootOf(scenario)).toBe(oldRoot);
 });
 
-test('a member that was seen serving is not downgraded after its machine fails', async () => {
-  const scenario = threeNodes(noDowngrade);
+test.each(['start-service', 'prove'] as const)(
+  'a member is not downgraded after its machine fails in %s',
+  async (step) => {
+    const scenario = threeNodes(noDowngrade);
+    await stopAt(scenario, step);
+    scenario.world.lose('kv-1');
+    scenario.world.time.pass(120_000);
+    await abort(scenario);
+    expect(rootOf(scenario)).toBe(newRoot);
+  },
+);
+
+test('a member whose machine fails is judged by the version that it reported', async () => {
+  const scenario = threeNodes({
+    ...simRules(),
+    wayBack: (way) => (way.from === '3' ? noDowngrade : simRules()).wayBack(way),
+  });
+  scenario.world.service.versions.set('ami-2', '3');
   await stopAt(scenario, 'prove');
   scenario.world.lose('kv-1');
   scenario.world.time.pass(120_000);

@@ -3,7 +3,7 @@ import { decide } from '../decide/decide.js';
 import type { Fact } from '../journal/fact.js';
 import type { GuestSeen, Observation } from '../model/observation.js';
 import type { StepName } from '../model/step-name.js';
-import { aftermath, type Ended, Scenario } from '../simulator/index.js';
+import { aftermath, type Ended, Scenario, simRules } from '../simulator/index.js';
 import { atStep, longWatched, silence, type Writable } from '../test-support/at-step.js';
 
 const strategy = 'replace-root-volume';
@@ -205,7 +205,14 @@ describe('an abort', () => {
     for (const member of seen.service.members) member.at = seen.at;
     silence(seen, 'kv-1');
     const aborting = { ...progress, phase: { kind: 'aborting', because: 'no', after: null } } as const;
-    const input = { plan, progress: aborting, observation: seen, watch: {}, wish: 'none' } as const;
+    const input = {
+      plan,
+      rules: simRules(),
+      progress: aborting,
+      observation: seen,
+      watch: {},
+      wish: 'none',
+    } as const;
     expect(decide(input).decision).toMatchObject({ kind: 'wait', waits: [{ step: 'replace-root' }] });
   });
 });

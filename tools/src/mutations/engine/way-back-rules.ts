@@ -142,11 +142,18 @@ export const wayBackRules: readonly Mutation[] = [
     test: [limits, 'a unit that never started'],
   },
   {
+    rule: 'an unreachable instance that had the data mounted counts against a downgrade',
+    file: 'decide/downgrade.ts',
+    find: "hasPassed(here.progress, here.subject, 'mount-volume')",
+    put: 'false',
+    test: [limits, 'after its machine fails'],
+  },
+  {
     rule: 'a version that was seen serving counts against a downgrade',
     file: 'decide/downgrade.ts',
     find: 'served !== undefined',
     put: 'false',
-    test: [limits, 'after its machine fails'],
+    test: [limits, 'version that it reported'],
   },
   {
     rule: 'a downgrade is judged by the versions that members report',

@@ -106,10 +106,11 @@ test(
   async () => {
     // Only a repair brings these writes to cassandra-2.
     await lab.root(coordinator, 'nodetool disablehandoff');
-    await lab.root('cassandra-2', 'nodetool disablegossip');
+    await lab.root('cassandra-2', 'systemctl stop cassandra');
     keys.push(...(await write('missed')));
+    await lab.root('cassandra-2', 'systemctl start cassandra');
+    await expect.poll(() => findIncomplete(['first-0']), slowly).toEqual([]);
     await lab.root(coordinator, 'nodetool enablehandoff');
-    await lab.root('cassandra-2', 'nodetool enablegossip');
     expect(await findIncomplete()).toHaveLength(3);
 
     await underTraffic('seed', async () => {

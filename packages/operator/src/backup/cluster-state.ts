@@ -97,7 +97,7 @@ export async function chooseBackupSource(
   const newest = members.find(({ version: to }) =>
     members.every(
       ({ version }) =>
-        version === to || service.rules(noMembersSeen, to).versionPath(version, to).kind === 'allowed',
+        version === to || service.rules(noMembersSeen, to).versionPath(version, to, []).kind === 'allowed',
     ),
   );
   if (newest !== undefined && members.length === stack.nodes.length) return newest;

@@ -167,18 +167,23 @@ async function checkTarget(
   const creator = (isNew ? await request.creator?.() : undefined) ?? buildReleaseCreator(session, backup);
   const { clients, release, config, typed } = creator.session;
   const { serviceVersion } = await chooseImage(clients.ec2Reads, release, config.imageId ?? null, typed);
-  const volumeGiB = config.dataVolumeGiB ?? defaults.dataVolumeGiB;
   // The authentication setting is not compared when a restore resumes, because an interrupted creation may have written only some of its
   // secrets.
   const login = request.unfinished === null ? { requiresLogin: await willRequireLogin(creator.session) } : {};
   refuseIncompatible(creator.session, backup, {
     serviceVersion,
-    volumeGiB,
-    nodes: config.nodes ?? defaults.nodes,
+    ...chooseSize(config),
     isNew,
     ...login,
   });
   return { ...creator, isNew };
+}
+
+function chooseSize({
+  dataVolumeGiB,
+  nodes,
+}: ClusterSession['config']): Record<'nodes' | 'volumeGiB', number> {
+  return { volumeGiB: dataVolumeGiB ?? defaults.dataVolumeGiB, nodes: nodes ?? defaults.nodes };
 }
 
 /**

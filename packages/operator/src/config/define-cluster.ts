@@ -153,6 +153,12 @@ export interface ClusterOptions {
   readonly tags?: Readonly<Record<string, string>>;
   /** ARNs of IAM policies for the instance role, and ports to open. */
   readonly monitoring?: { readonly policies?: readonly string[]; readonly ports?: readonly MonitoringPort[] };
+  /** PostgreSQL: parameters for the whole cluster, such as `max_connections`. They change in place, and others keep their values. */
+  readonly clusterSettings?: Readonly<Record<string, boolean | number | string>>;
+  /** PostgreSQL: archives WAL and base backups for `restore --to`. `true` keeps 14 days, with a base backup every 24 hours. */
+  readonly pointInTimeRecovery?:
+    | boolean
+    | { readonly retentionDays?: number; readonly baseBackupHours?: number };
   /** Whether a new cluster requires clients to authenticate. Default: true. */
   readonly authentication?: boolean;
   /** `swap` (default): a new instance boots before the old one stops. `replace`: afterwards. */

@@ -138,6 +138,19 @@ function withDefaults(options: ClusterDefinition, image: ResolvedImage): Resolve
     authentication,
     strategy,
     ...(permissionsBoundary === undefined ? {} : { permissionsBoundary }),
+    ...resolveDatabaseKeys(options),
+  };
+}
+
+/** A key that is empty or turned off is left out, so that it changes no digest. */
+function resolveDatabaseKeys({
+  clusterSettings = {},
+  pointInTimeRecovery: recovery = false,
+}: ClusterDefinition): Pick<ResolvedCluster, 'clusterSettings' | 'pointInTimeRecovery'> {
+  const defaults = { retentionDays: 14, baseBackupHours: 24 };
+  return {
+    ...(Object.keys(clusterSettings).length > 0 && { clusterSettings }),
+    ...(recovery !== false && { pointInTimeRecovery: { ...defaults, ...(recovery !== true && recovery) } }),
   };
 }
 

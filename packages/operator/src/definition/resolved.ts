@@ -48,6 +48,8 @@ export interface ResolvedCluster {
   readonly authentication: boolean;
   readonly strategy: 'swap' | 'replace';
   readonly permissionsBoundary?: string;
+  readonly clusterSettings?: Readonly<Record<string, boolean | number | string>>;
+  readonly pointInTimeRecovery?: { readonly retentionDays: number; readonly baseBackupHours: number };
 }
 
 /** A definition with the contents of its files, by checksum. */
@@ -109,6 +111,8 @@ export const resolvedSchema: z.ZodType<ResolvedCluster> = z.object({
   authentication: z.boolean(),
   strategy: z.enum(['swap', 'replace']),
   permissionsBoundary: z.string().exactOptional(),
+  clusterSettings: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])).exactOptional(),
+  pointInTimeRecovery: z.object({ retentionDays: z.int(), baseBackupHours: z.int() }).exactOptional(),
 });
 
 /** The SHA-256 of a value's JSON, whatever the order of its keys. Pure. */

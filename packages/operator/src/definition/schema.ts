@@ -91,6 +91,25 @@ const options = {
       }),
     ).exactOptional(),
   }).exactOptional(),
+  clusterSettings: z
+    .record(
+      z.string().toLowerCase(),
+      z.union([z.string(), z.number(), z.boolean()], 'must be a string, a number or a boolean'),
+      'must be an object',
+    )
+    .exactOptional(),
+  pointInTimeRecovery: z
+    .union(
+      [
+        yesOrNo,
+        keys({
+          retentionDays: z.int('must be a whole number').min(1).max(3650).exactOptional(),
+          baseBackupHours: z.int('must be a whole number').min(1).max(168).exactOptional(),
+        }),
+      ],
+      'must be true, false, or an object with the whole numbers retentionDays and baseBackupHours',
+    )
+    .exactOptional(),
   authentication: yesOrNo.exactOptional(),
   strategy: z.enum(['swap', 'replace'], 'must be swap or replace').exactOptional(),
   permissionsBoundary: boundarySchema.exactOptional(),

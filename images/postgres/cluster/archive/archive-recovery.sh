@@ -1,0 +1,113 @@
+# Sourced by archive: recovers a point in time into a folder beside the live data, which stays untouched.
+
+has_room() { # folder, bytes to add, percentage that must remain free
+  df -PB1 "$1" | awk -v bytes="$2" -v percent="$3" 'NR == 2 { ok = $4 - bytes >= $2 * percent / 100 } END { exit !ok }'
+}
+no_room='the data volume has no room for a second copy: raise volume.sizeGiB, or run destroy without --delete-data and restore again'
+
+# Prints `working`, `failed` or `done`, and a description. After `done`, a second line has Patroni's state for the recovered data.
+poll_recovery() { # folder, time, major version
+  unit=moult-recovery.service
+  if [ ! -d "$1" ]; then
+    systemctl stop "$unit" 2>/dev/null || :
+    systemctl reset-failed "$unit" 2>/dev/null || :
+    rm -rf "${1%/*}"
+    install -d -m 711 "${1%/*}"
+    install -d -m 700 -o postgres -g postgres "$1"
+  fi
+  if systemctl is-active -q "$unit"; then
+    has_room "$1" 0 10 || { systemctl stop "$unit"; rm -rf "$1"; echo "failed $no_room"; return; }
+    wal=$(tail -n 50 "$1/postgres.log" 2>/dev/null | sed -n 's/.*restored log file "\([0-9A-F]*\)".*/, WAL up to \1/p' | tail -n 1)
+    echo "working $(du -sm "$1" 2>/dev/null | cut -f 1) MiB$wal"
+  elif [ -e "$1/done" ]; then
+    echo "done $(cat "$1/done")"
+    base64 -w 0 "$1/patroni.db"
+  elif systemctl is-failed -q "$unit"; then
+    echo "failed $(sed 's/^archive: //' "$1/errors" | tr '\n' ' ' | cut -c -600)"
+    rm -rf "$1"
+  else
+    write_configuration
+    [ -e "$run/pgbackrest.conf" ] || { echo 'failed its instance was launched without pointInTimeRecovery'; return; }
+    # Safety rule: everything else is read-only, because a tablespace would be restored over the live one.
+    systemd-run -q --unit="$unit" --uid=postgres -p ProtectSystem=strict -p ReadWritePaths="$1" -p PrivateTmp=yes \
+      -p BindsTo=moult-data.service -p After=moult-data.service -p StandardError="truncate:$1/errors" "$0" replay "$@"
+    echo 'working started'
+  fi
+}
+
+# The last backup that ended before a time belongs to the history that the cluster had then.
+choose_backup() { # seconds since the epoch; the backups on standard input
+  jq -r --argjson time "$1" '(map(select(.at <= $time)) | last) as $chosen
+    | if $chosen != null then $chosen | "\(.stanza) \(.label) \(.major) \(.bytes)"
+      elif length == 0 then "the archive has no base backup yet\n" | halt_error
+      else "the earliest time in the archive is \(first.at | todate)\n" | halt_error end'
+}
+
+replay_archive() { # folder, time, major version
+  . "$run/settings"
+  cd "$1"
+  rm -rf data spool etcd postgres.log
+  export PGBACKREST_SPOOL_PATH="$1/spool" PGBACKREST_LOCK_PATH=/tmp
+  backups=$(list_backups)
+  chosen=$(printf '%s' "$backups" | choose_backup "$(date -d "$2" +%s)")
+  read -r stanza label major bytes <<EOF
+$chosen
+EOF
+  [ "$major" = "$3" ] || die "the cluster ran PostgreSQL $major then: run destroy without --delete-data, set that version, and restore again"
+  has_room . "$bytes" 20 || die "$no_room"
+  backrest --stanza="$stanza" --pg1-path="$1/data" --set="$label" --type=none --process-max=4 --log-level-stderr=error restore
+  # Patroni leaves a standby's empty recovery targets in the file, and PostgreSQL accepts only one kind.
+  sed -i '/^recovery_target/d' data/postgresql.conf
+  : >data/recovery.signal
+  programs=/usr/lib/postgresql/$major/bin
+  replay_wal -c "restore_command=$0 get $stanza %f %p" -c "recovery_target_time=$(date -ud "$2" '+%F %T.%6N+00')" || finish_at_end "$2"
+  build_patroni_state
+  echo "from the base backup $label$(read_last_commit | sed 's/^/, with the last commit at /')" >summary
+  sync -f .
+  mv summary done
+}
+
+# Runs PostgreSQL until it has recovered. It has no clients and no background workers, so subscriptions and scheduled jobs do not run twice.
+replay_wal() { # options...
+  for setting in listen_addresses= unix_socket_directories=/tmp ssl=off hot_standby=off archive_mode=off autovacuum=off \
+    max_worker_processes=0 shared_buffers=128MB huge_pages=off wal_keep_size=0 recovery_target_action=promote \
+    hba_file="$PWD/data/pg_hba.conf" ident_file="$PWD/data/pg_ident.conf" \
+    logging_collector=off log_destination=stderr log_min_messages=warning lc_messages=C; do
+    set -- "$@" -c "$setting"
+  done
+  "$programs/postgres" -D "$PWD/data" "$@" >>postgres.log 2>&1 &
+  server=$!
+  until grep -qs '^ready' data/postmaster.pid; do
+    kill -0 "$server" 2>/dev/null || return 1
+    sleep 0.5
+  done
+  kill -INT "$server"
+  wait "$server" && [ ! -e data/recovery.signal ]
+}
+
+read_last_commit() { sed -n 's/.*last completed transaction was at log time //p' postgres.log | tail -n 1 | date -uf - '+%FT%T.%6NZ'; }
+fail_with_log() { die "PostgreSQL cannot recover the archive: $(grep -E 'ERROR|FATAL|PANIC' postgres.log | tail -n 2)"; }
+
+# Safety rule: an archive that ends before the target may lack commits. It is accepted only if the target is its last commit.
+finish_at_end() { # time
+  grep -q 'recovery ended before configured recovery target' postgres.log || fail_with_log
+  last=$(read_last_commit)
+  [ -n "$last" ] || die "the archive has no commit after the base backup $label: choose an earlier time"
+  [ "$(date -d "$last" +%s%N)" = "$(date -d "$1" +%s%N)" ] ||
+    die "the archive ends before that time, so commits may be missing. To accept that, restore to its last commit: --to $last"
+  replay_wal -c restore_command=false || fail_with_log
+}
+
+# An etcd snapshot with the cluster's current settings and the recovered data's identifier, which keeps empty members from creating a database.
+build_patroni_state() {
+  settings=$(cat "$data/$major/patroni.dynamic.json" 2>/dev/null || jq '.synchronous_mode_strict = true' data/patroni.dynamic.json)
+  settings=$(printf '%s' "$settings" | jq -ce 'del(.pause)')
+  url=http://127.0.0.1:23790
+  etcd --data-dir etcd --listen-client-urls "$url" --advertise-client-urls "$url" --listen-peer-urls http://127.0.0.1:23800 2>etcd.log &
+  server=$!
+  key=/service/$(scope_of "$major")
+  printf '%s' "$settings" | etcdctl --endpoints "$url" --command-timeout 60s put "$key/config"
+  etcdctl --endpoints "$url" --command-timeout 60s put "$key/initialize" "${stanza%%-*}"
+  etcdctl --endpoints "$url" snapshot save patroni.db 2>>etcd.log
+  kill "$server"
+}

@@ -1,0 +1,87 @@
+# Sourced by archive: base backups and retention.
+
+query() { PGOPTIONS='-c synchronous_commit=local' /usr/bin/psql -XAtq -h /run/postgres -U postgres -d postgres -c "$1"; }
+
+# Fails on a standby.
+read_timeline() { query 'select left(pg_walfile_name(pg_current_wal_lsn()), 8) where not pg_is_in_recovery()' 2>/dev/null | grep .; }
+
+run_on_primary() { run_in_stanza "$data/$(major_here)" --pg1-socket-path=/run/postgres "$@"; }
+
+# The base backups of all histories as JSON, oldest first. pgBackRest truncates times to seconds, so `at` is rounded up.
+# Safety rule: an unreadable archive is not an empty one, although `info` succeeds and only reports the status 99.
+list_backups() {
+  listed=$(backrest --output=json info) || return 1
+  printf '%s' "$listed" | jq -c '[.[] | if .status.code == 99 then "the archive is unreadable: \(.repo[0].status.message)\n" | halt_error else . end
+    | . as $stanza | .backup[] | {
+      stanza: $stanza.name, major: $stanza.db[0].version, "label": .label, type, at: (.timestamp.stop + 1), timeline: .archive.stop[:8], bytes: .info.size
+    }] | sort_by(.at)'
+}
+
+# Prints `full` or `diff`, or the time at which the next backup is due. A new timeline gets a backup at once, because a primary that failed
+# may not have archived its last WAL, and a recovery cannot pass that gap.
+plan_backup() { # stanza, timeline, now, hours; the backups on standard input
+  jq -r --arg stanza "$1" --arg timeline "$2" --argjson now "$3" --argjson hours "$4" '
+    ((last.at // 0) + $hours * 3600) as $due
+    | if last.stanza == $stanza and last.timeline == $timeline and $now < $due then $due
+      elif any(.stanza == $stanza and .type == "full" and .at > $now - 7 * 86400) then "diff"
+      else "full" end'
+}
+
+# Safety rule: a history is deleted only if a backup of a later one is older than the retention, so that no time within it is lost.
+list_expired() { # current stanza, start of the retention; the backups on standard input
+  jq -r --arg stanza "$1" --argjson start "$2" '(map(.at | select(. <= $start)) | max // 0) as $needed
+    | group_by(.stanza)[] | max_by(.at) | select(.stanza != $stanza and .at < $needed) | .stanza'
+}
+
+# Prints the time at which to call it again.
+back_up_if_due() { # timeline
+  . "$run/settings"
+  own=$(read_stanza "$data/$(major_here)")
+  backups=$(list_backups)
+  now=$(date +%s)
+  plan=$(printf '%s' "$backups" | plan_backup "$own" "$1" "$now" "$hours")
+  case $plan in
+  full | diff)
+    run_on_primary --type="$plan" backup
+    sleep 1
+    commit_marker
+    plan=$now
+    ;;
+  esac
+  for expired in $(printf '%s' "$backups" | list_expired "$own" $((now - days * 86400))); do
+    backrest --stanza="$expired" stop
+    backrest --stanza="$expired" --pg1-path="$run/work" stanza-delete
+  done
+  echo "$plan"
+}
+
+# `moult status` shows the file `problem`. A failed backup is repeated after five minutes.
+schedule_backups() {
+  known=
+  due=0
+  while :; do
+    if ! timeline=$(read_timeline); then
+      known=
+      rm -f "$run/work/problem"
+    elif [ "$timeline" != "$known" ] || [ "$(date +%s)" -ge "$due" ]; then
+      known=$timeline
+      if due=$("$0" back-up "$timeline" 2>"$run/work/backup.log"); then
+        rm -f "$run/work/problem"
+      else
+        due=$(($(date +%s) + 300))
+        { grep -m 1 ERROR "$run/work/backup.log" || head -n 1 "$run/work/backup.log"; } >"$run/work/problem"
+      fi
+      cat "$run/work/backup.log"
+    fi
+    sleep 10
+  done
+}
+
+# A recovery reaches its target only at a later commit, which an idle database lacks.
+commit_marker() { query 'select pg_current_xact_id()' >/dev/null; }
+
+flush_wal() {
+  read_timeline >/dev/null || return 0
+  commit_marker
+  run_on_primary check
+}

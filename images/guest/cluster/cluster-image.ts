@@ -8,33 +8,65 @@ import {
 /** The SHA-256 of Debian's arm64 packages, by `PACKAGE VERSION`. `all` marks a package that is the same file on every architecture. */
 export type Arm64Packages = Readonly<Record<string, string>>;
 
-/** The name pattern of the requested base image, by default that of the given Debian version. */
-export function baseName({ base, architecture }: ServiceImageRequest, debian: number): string {
+/** The name pattern of the requested base image, by default that of the Debian release `usual`. */
+export function baseName(request: ServiceImageRequest, usual: number): string {
+  const { base, architecture, debian = usual } = request;
   return base?.name ?? `debian-${String(debian)}-${architecture === 'arm64' ? 'arm64' : 'amd64'}-*`;
 }
 
 /**
- * Adapts a service's x86-64 recipe to a request: the owners of the base, the architecture and the settings.
+ * Adapts a service's x86-64 recipe to a request: the owners of the base, the architecture, the archive and the settings.
  *
  * The settings are stored as `/usr/lib/moult/settings.json`. `folder` has two scripts: `apply-settings` merges them into the service's
- * configuration before every start, and `test-settings.sh` validates them on the booted image.
+ * configuration before every start, and `test-settings.sh` validates them on the booted image. With `kernel`, it also has
+ * `kernel.conf`, which `tune-kernel` applies before every start.
  */
 export function clusterImage(
   recipe: ImageDefinitionInput,
   request: ServiceImageRequest,
-  service: { readonly folder: string; readonly arm64: Arm64Packages },
+  service: { readonly folder: string; readonly arm64: Arm64Packages; readonly kernel?: boolean },
 ): ImageDefinitionInput {
   const { base, architecture, settings } = request;
   const owners = base === undefined ? recipe.base.owners : (base.owners ?? [...recipe.base.owners, 'self']);
   const image: ImageDefinitionInput = {
     ...recipe,
     base: { name: recipe.base.name, owners },
+    folders: { ...recipe.folders, guest: recipeFolder(import.meta.dirname), service: service.folder },
     ...(architecture === 'arm64' && {
       instanceType: 't4g.small',
       sources: (recipe.sources ?? []).map((source) => forArm64(source, service.arm64)),
     }),
   };
-  return Object.keys(settings).length === 0 ? image : withSettings(image, settings, service.folder);
+  const sourced = withSource(image, request);
+  const tuned = service.kernel === true ? withKernelSettings(sourced) : sourced;
+  return Object.keys(settings).length === 0 ? tuned : withSettings(tuned, settings);
+}
+
+/** Replaces the publisher's archive with `service.source` in every source that uses it. No fallback remains. */
+export function withSource(
+  image: ImageDefinitionInput,
+  { source, version }: ServiceImageRequest,
+): ImageDefinitionInput {
+  const { sources = [] } = image;
+  const published = sources.find(({ name }) => name === image.name)?.release?.url;
+  if (source === undefined || published === undefined) return image;
+  const variants = [{ kind: 'url', version, ...source }] as const;
+  return {
+    ...image,
+    sources: sources.map((one) => (one.release?.url === published ? { name: one.name, variants } : one)),
+  };
+}
+
+function withKernelSettings(image: ImageDefinitionInput): ImageDefinitionInput {
+  return {
+    ...image,
+    files: [
+      ...(image.files ?? []),
+      { from: 'service/kernel.conf', to: '/usr/lib/moult/kernel.conf' },
+      { from: 'guest/tune-kernel', to: '/usr/lib/moult/tune-kernel', mode: 0o755 },
+      { from: 'guest/tune-kernel.conf', to: `/etc/systemd/system/${image.name}.service.d/moult-kernel.conf` },
+    ],
+  };
 }
 
 function forArm64({ name, release, variants }: Source, packages: Arm64Packages): Source {
@@ -53,12 +85,10 @@ function forArm64({ name, release, variants }: Source, packages: Arm64Packages):
 function withSettings(
   image: ImageDefinitionInput,
   settings: ServiceImageRequest['settings'],
-  folder: string,
 ): ImageDefinitionInput {
   return {
     ...image,
     parameters: { ...image.parameters, SETTINGS: sortedJson(settings) },
-    folders: { ...image.folders, guest: recipeFolder(import.meta.dirname), service: folder },
     files: [
       ...(image.files ?? []),
       { from: 'service/apply-settings', to: '/usr/lib/moult/apply-settings', mode: 0o755 },

@@ -7,6 +7,14 @@ export interface ServiceImageRequest {
   readonly version: string;
   /** Entries of the service's own configuration. */
   readonly settings: Readonly<Record<string, unknown>>;
+  /** Replaces the publisher's archive. A local file has a `file:` URL. */
+  readonly source?: { readonly url: string; readonly sha256: string } | undefined;
+  /** The names of the extensions to install: lower case, sorted and distinct. */
+  readonly extensions?: readonly string[] | undefined;
+  /** The major version whose data the image can convert. */
+  readonly upgradeFrom?: number | undefined;
+  /** The Debian release. With `base`, it is the release from which that image derives. */
+  readonly debian?: number | undefined;
   readonly architecture: 'x86_64' | 'arm64';
   /** Default: the Debian release that this version is tested on. */
   readonly base?: { readonly name: string; readonly owners?: readonly string[] | undefined } | undefined;
@@ -14,10 +22,33 @@ export interface ServiceImageRequest {
   readonly authentication?: boolean;
 }
 
+/** The support status of a release series. */
+interface SeriesStatus {
+  /** Whether Moult's tests have run a server of this series. */
+  readonly ran: boolean;
+  /** The last day of the publisher's support (`YYYY-MM-DD`), or `past` if it has ended on an unknown day. Omit if none is announced. */
+  readonly endOfLife?: string;
+}
+
+/** The size of a production node. */
+interface ProductionSize {
+  /** `moult init` writes this instance type and `volumeGiB`. */
+  readonly instanceType: string;
+  readonly volumeGiB: number;
+  /** `moult plan` warns of a production node with less memory, or with a volume below `minVolumeGiB`. */
+  readonly minMemoryGiB: number;
+  readonly minVolumeGiB: number;
+}
+
 /** The image recipe of a service, for any of its versions. An images package exports it as `images` from `./cluster`. */
 export interface ServiceImages {
   /** The version that `moult init` writes. */
   readonly defaultVersion: string;
+  /** The optional keys of a request that the recipe supports. A definition with any other is refused. */
+  readonly supports?: readonly ('debian' | 'extensions' | 'source' | 'upgradeFrom')[];
+  /** Release series by version prefix, such as `3.6` or `17`. A series that is not listed has never run. */
+  readonly series?: Readonly<Record<string, SeriesStatus>>;
+  readonly production?: ProductionSize;
   /** Checksums of the publisher's files that ship with the recipe. They take precedence over a team's `sources.lock.json`. */
   readonly checksums?: SourceLock['files'];
   /** Validates a request and returns its problems. `key` is the offending key in the cluster definition, such as `service.version`. */

@@ -16,6 +16,14 @@ export interface ServiceOptions {
   readonly version: string;
   /** Entries of the service's own configuration. They are built into the image, so they must not contain secrets. */
   readonly settings?: Readonly<Record<string, SettingValue>>;
+  /** Replaces the publisher's download with a mirror's URL, or with a file relative to `image.folder`. It must hold `version`. */
+  readonly source?:
+    | { readonly url: string; readonly sha256: string }
+    | { readonly file: string; readonly sha256: string };
+  /** PostgreSQL: the extensions to install, such as `pgvector`. */
+  readonly extensions?: readonly string[];
+  /** PostgreSQL: the major version to upgrade from. The image then also has its programs. */
+  readonly upgradeFrom?: number;
 }
 
 /** A file to add to the image. */
@@ -32,6 +40,8 @@ export interface ImageFileOptions {
 export interface ImageOptions {
   /** The base image: a name pattern, and the accounts that may own it. Default: the Debian release that the service version is tested on. */
   readonly base?: { readonly name: string; readonly owners?: readonly string[] };
+  /** The Debian release, such as 13. Default: the one that the service version is tested on. */
+  readonly debian?: number;
   /** The CPU architecture. Default: `x86_64`. */
   readonly architecture?: 'x86_64' | 'arm64';
   readonly files?: readonly ImageFileOptions[];
@@ -145,6 +155,8 @@ export interface ClusterOptions {
     readonly sizeGiB?: number;
     readonly type?: 'gp2' | 'gp3' | 'io1' | 'io2';
     readonly iops?: number;
+    /** In MiB/s, for `gp3` only. Default: 125. */
+    readonly throughput?: number;
   };
   readonly network?: NetworkOptions;
   /** Security groups, prefix lists and CIDR blocks that may connect, in addition to the clients' security group. `none` closes all client ports. */

@@ -19,6 +19,7 @@ import { accessSettings, settingsOf } from '../definition/settings.js';
 import type { CommandHints } from '../render/command-hints.js';
 import { noMembersSeen } from '../rollout/members.js';
 import { type CommandLine, definedHints } from './hints.js';
+import { requestProblems, toImageRequest } from './image-definition.js';
 
 /** The invocation of a command for clusters that are defined in `moult.config.ts`. */
 export interface DefinedInvocation extends CommandLine {
@@ -115,9 +116,9 @@ function requireServiceEntry(
 
 async function requireServiceImages(
   entry: ServiceEntry,
-  { definition, environment }: ClusterTarget,
+  { definition, environment, imageFolder }: ClusterTarget,
 ): Promise<ServiceImages> {
-  const { name, service, image, authentication } = definition;
+  const { name, service, authentication } = definition;
   if (entry.images === undefined)
     throw invalidDefinition(name, [
       { key: 'service.name', message: 'has no image recipe, so its clusters can only be adopted' },
@@ -127,7 +128,7 @@ async function requireServiceImages(
   const size = hasLeader(traits) ? quorumSizeProblem(definition.nodes) : null;
   const problems = [
     ...(size === null ? [] : [{ key: 'nodes', message: size }]),
-    ...images.problems({ ...service, architecture: image.architecture, base: image.base, authentication }),
+    ...requestProblems(images, { ...toImageRequest(definition, imageFolder), authentication }),
   ];
   if (problems.length === 0) return images;
   throw invalidDefinition(environment === null ? name : `${name} in ${environment}`, problems);

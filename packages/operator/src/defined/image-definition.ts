@@ -1,20 +1,49 @@
-import { posix } from 'node:path';
+import { posix, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import {
   checkDefinition,
   type ImageDefinitionInput,
   type LoadedDefinition,
+  type ServiceImageRequest,
   type ServiceImages,
 } from '@moult/image-builder';
-import { invalidDefinition } from '../definition/problems.js';
+import { invalidDefinition, type Problem } from '../definition/problems.js';
 import {
   type ClusterSource,
   imageIdentity,
+  type ResolvedCluster,
   type ResolvedFile,
   type ResolvedImage,
 } from '../definition/resolved.js';
 
 /** The folder on the image for Moult's scripts and their generated files. The user's files may not be placed there. */
 const reservedFolder = '/usr/lib/moult/';
+
+/** Converts a definition to the request for its service's recipe. The file of `service.source` is relative to `folder`. */
+export function toImageRequest({ service, image }: ResolvedCluster, folder: string): ServiceImageRequest {
+  const { source } = service;
+  return {
+    ...service,
+    source: source && {
+      url: 'url' in source ? source.url : pathToFileURL(resolve(folder, source.file)).href,
+      sha256: source.sha256,
+    },
+    architecture: image.architecture,
+    base: image.base,
+    debian: image.debian,
+  };
+}
+
+/** The problems of a request: the optional keys that the recipe does not support, and the recipe's own findings. Pure. */
+export function requestProblems(images: ServiceImages, request: ServiceImageRequest): readonly Problem[] {
+  const unsupported = (['source', 'extensions', 'upgradeFrom', 'debian'] as const)
+    .filter((key) => request[key] !== undefined && images.supports?.includes(key) !== true)
+    .map((key) => ({
+      key: `${key === 'debian' ? 'image' : 'service'}.${key}`,
+      message: 'is not supported for this service: remove it',
+    }));
+  return [...unsupported, ...images.problems(request)];
+}
 
 /**
  * Builds the image builder's input for a cluster: the service's recipe, followed by the user's files, scripts and tests from
@@ -28,9 +57,9 @@ export async function imageDefinition(
   options: { readonly folder: string; readonly substitute: boolean },
 ): Promise<LoadedDefinition> {
   const { name, service, image } = source.definition;
-  const request = { ...service, architecture: image.architecture, base: image.base };
+  const request = toImageRequest(source.definition, options.folder);
   // The definition is validated again, because a stored one may have been accepted by a Moult version with other rules.
-  const problems = images.problems(request);
+  const problems = requestProblems(images, request);
   if (problems.length > 0) throw invalidDefinition(name, problems);
   const recipe = images.image(request);
   const conflicts = conflictsWith(recipe, image);
@@ -71,10 +100,7 @@ export async function imageDefinition(
   };
 }
 
-function conflictsWith(
-  recipe: ImageDefinitionInput,
-  { files }: ResolvedImage,
-): readonly { readonly key: string; readonly message: string }[] {
+function conflictsWith(recipe: ImageDefinitionInput, { files }: ResolvedImage): readonly Problem[] {
   const taken = new Set(recipe.files?.map(({ to }) => to));
   return files.flatMap(({ to }, index) => {
     // On Debian, /lib is a link to /usr/lib.

@@ -5,7 +5,7 @@ import { readableBy, readerAt } from '@moult/image-builder';
 import { errorMessage } from '@moult/rolling-upgrade';
 import type { ClusterDefinition, ImageOptions } from '../config/define-cluster.js';
 import { type PinnedImage, readLockFile } from './lock-file.js';
-import { invalidDefinition, resolvedProblems } from './problems.js';
+import { invalidDefinition, type Problem, resolvedProblems } from './problems.js';
 import {
   type ClusterSource,
   recipeDigest,
@@ -53,7 +53,7 @@ export async function resolveCluster(
   const { access, adopted, requireRehearsal } = placeOf(options);
   const plain = withDefaults(options, image);
   const place = { environment: environment ?? 'default', access, isAdopted: adopted !== null };
-  const problems = resolvedProblems(plain, place);
+  const problems = [...resolvedProblems(plain, place), ...inheritedSourceProblems(written, options)];
   if (problems.length > 0) throw invalidDefinition(where, problems);
   return {
     ...(await withPin(plain, imageFolder)),
@@ -64,6 +64,18 @@ export async function resolveCluster(
     adopted,
     imageFolder,
   };
+}
+
+/** An archive holds one version, so an environment with another version cannot inherit it. */
+function inheritedSourceProblems(
+  { service: base }: ClusterDefinition,
+  { service }: ClusterDefinition,
+): readonly Problem[] {
+  // A suffix may select a mode of the same release.
+  const isSameRelease = base.version.split('+')[0] === service.version.split('+')[0];
+  if (isSameRelease || base.source === undefined || base.source !== service.source) return [];
+  const message = `is the archive of ${base.version}: give this environment one for ${service.version}`;
+  return [{ key: 'service.source', message }];
 }
 
 async function withPin(
@@ -107,11 +119,11 @@ function placeOf(options: ClusterDefinition): Pick<ClusterTarget, 'access' | 'ad
   return { access, adopted, requireRehearsal };
 }
 
-/** Objects are merged key by key. Any other override replaces the value. */
-function merge(base: unknown, override: unknown): unknown {
-  if (!isPlainObject(base) || !isPlainObject(override)) return override ?? base;
+/** Objects are merged key by key, except `service.source`. Any other override replaces the value. */
+function merge(base: unknown, override: unknown, path = ''): unknown {
+  if (path === '.service.source' || !isPlainObject(base) || !isPlainObject(override)) return override ?? base;
   const keys = Object.keys({ ...base, ...override });
-  return Object.fromEntries(keys.map((key) => [key, merge(base[key], override[key])]));
+  return Object.fromEntries(keys.map((key) => [key, merge(base[key], override[key], `${path}.${key}`)]));
 }
 
 function withDefaults(options: ClusterDefinition, image: ResolvedImage): ResolvedCluster {
@@ -126,7 +138,7 @@ function withDefaults(options: ClusterDefinition, image: ResolvedImage): Resolve
   } = options;
   return {
     name,
-    service: { settings: {}, ...service },
+    service: resolveService(service),
     image,
     nodes,
     instanceType: options.instanceType ?? (image.architecture === 'arm64' ? 't4g.small' : 't3.small'),
@@ -139,6 +151,18 @@ function withDefaults(options: ClusterDefinition, image: ResolvedImage): Resolve
     strategy,
     ...(permissionsBoundary === undefined ? {} : { permissionsBoundary }),
     ...resolveDatabaseKeys(options),
+  };
+}
+
+/** Neither an empty list of extensions nor their order changes a digest. */
+function resolveService({
+  extensions = [],
+  ...service
+}: ClusterDefinition['service']): ResolvedCluster['service'] {
+  return {
+    settings: {},
+    ...service,
+    ...(extensions.length > 0 && { extensions: [...new Set(extensions)].sort() }),
   };
 }
 
@@ -166,7 +190,7 @@ async function readImage(
   folder: string,
   where: string,
 ): Promise<{ readonly image: ResolvedImage; readonly contents: ClusterSource['contents'] }> {
-  const { base, id, architecture = 'x86_64', files = [], scripts = [], tests = [] } = options;
+  const { base, debian, id, architecture = 'x86_64', files = [], scripts = [], tests = [] } = options;
   const contents = new Map<string, Buffer>();
   const read = async (from: string, key: string, to?: string): Promise<ResolvedFile> => {
     const saved = await readLimited(resolve(folder, from)).catch((error: unknown) => {
@@ -182,6 +206,7 @@ async function readImage(
     Promise.all(paths.map((from, at) => read(from, `image.${key}[${String(at)}]`)));
   const image: ResolvedImage = {
     ...(base === undefined ? {} : { base }),
+    ...(debian === undefined ? {} : { debian }),
     ...(id === undefined ? {} : { id }),
     architecture,
     files: await Promise.all(

@@ -1,6 +1,11 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
-import type { MonitoringPort, NetworkOptions, SettingValue } from '../config/define-cluster.js';
+import type {
+  MonitoringPort,
+  NetworkOptions,
+  ServiceOptions,
+  SettingValue,
+} from '../config/define-cluster.js';
 
 /** A file or script of an image. Its content is stored separately, by checksum. */
 export interface ResolvedFile {
@@ -12,6 +17,7 @@ export interface ResolvedFile {
 /** The inputs of an image other than the service: base image, architecture, files, scripts and tests. */
 export interface ResolvedImage {
   readonly base?: { readonly name: string; readonly owners?: readonly string[] };
+  readonly debian?: number;
   readonly architecture: 'x86_64' | 'arm64';
   readonly files: readonly (ResolvedFile & { readonly to: string; readonly mode: number })[];
   readonly scripts: readonly ResolvedFile[];
@@ -25,11 +31,7 @@ export interface ResolvedImage {
 /** A cluster in one environment as plain data, with overrides and defaults applied. This is a stored format. */
 export interface ResolvedCluster {
   readonly name: string;
-  readonly service: {
-    readonly name: string;
-    readonly version: string;
-    readonly settings: Readonly<Record<string, SettingValue>>;
-  };
+  readonly service: ServiceOptions & { readonly settings: Readonly<Record<string, SettingValue>> };
   readonly image: ResolvedImage;
   readonly nodes: number;
   readonly instanceType: string;
@@ -37,6 +39,7 @@ export interface ResolvedCluster {
     readonly sizeGiB: number;
     readonly type: 'gp2' | 'gp3' | 'io1' | 'io2';
     readonly iops?: number;
+    readonly throughput?: number;
   };
   readonly network: NetworkOptions;
   readonly clients: readonly string[] | 'none';
@@ -81,12 +84,26 @@ export const networkSchema: z.ZodType<NetworkOptions> = z.strictObject({
   domain: z.string().exactOptional(),
 });
 
+/** Validates the types of `service.source`. */
+export const archiveSchema: z.ZodType<NonNullable<ServiceOptions['source']>, { sha256: string }> = z.union([
+  z.object({ url: z.string(), sha256: file.sha256 }),
+  z.object({ file: z.string(), sha256: file.sha256 }),
+]);
+
 /** Reads a stored definition. */
 export const resolvedSchema: z.ZodType<ResolvedCluster> = z.object({
   name: z.string(),
-  service: z.object({ name: z.string(), version: z.string(), settings: z.record(z.string(), settingSchema) }),
+  service: z.object({
+    name: z.string(),
+    version: z.string(),
+    settings: z.record(z.string(), settingSchema),
+    source: archiveSchema.exactOptional(),
+    extensions: strings.exactOptional(),
+    upgradeFrom: z.int().exactOptional(),
+  }),
   image: z.object({
     base: z.object({ name: z.string(), owners: strings.exactOptional() }).exactOptional(),
+    debian: z.int().exactOptional(),
     architecture: z.enum(['x86_64', 'arm64']),
     files: z.array(z.object({ ...file, to: z.string(), mode: z.int() })),
     scripts: z.array(z.object(file)),
@@ -100,6 +117,7 @@ export const resolvedSchema: z.ZodType<ResolvedCluster> = z.object({
     sizeGiB: z.int(),
     type: z.enum(['gp2', 'gp3', 'io1', 'io2']),
     iops: z.int().exactOptional(),
+    throughput: z.int().exactOptional(),
   }),
   network: networkSchema,
   clients: z.union([strings, z.literal('none')]),
@@ -127,10 +145,12 @@ export function digestOf(value: unknown): string {
 
 /** A digest of an image's inputs, which is its key in the lock file. Source paths and the time of the last `--refresh` are excluded. Pure. */
 export function recipeDigest({ service, image }: Pick<ResolvedCluster, 'image' | 'service'>): string {
-  const { base, architecture, id, files, scripts, tests } = image;
+  const { base, debian, architecture, id, files, scripts, tests } = image;
   return digestOf({
-    service,
+    // Only the archive's content counts, so that a move to another mirror replaces no node.
+    service: { ...service, source: service.source?.sha256 },
     base,
+    debian,
     architecture,
     id,
     files: files.map(({ to, mode, sha256 }) => ({ to, mode, sha256 })),

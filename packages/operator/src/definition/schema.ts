@@ -2,7 +2,7 @@ import { boundarySchema, clientSourceSchema } from '@moult/cluster-stack';
 import { z } from 'zod';
 import { clusterNameSchema } from '../config/cluster-name.js';
 import type { CheckOptions, ClusterDefinition } from '../config/define-cluster.js';
-import { networkSchema, settingSchema } from './resolved.js';
+import { archiveSchema, networkSchema, settingSchema } from './resolved.js';
 
 /** The maximum number of user tags. EC2 allows 50 per resource, and Moult needs some itself. */
 const maxTags = 30;
@@ -53,9 +53,39 @@ const version = z
   .pipe(z.string().regex(/^\d+(\.\d+){1,2}([-+][0-9A-Za-z.+-]+)?$/, 'must be an exact version like 1.2.3'));
 const settings = z.record(z.string(), settingSchema, 'must be an object');
 
+/** A release number, which may be written as `17` or `'17'`. */
+const major = z
+  .union([z.int().min(1), text.regex(/^[1-9]\d?$/, 'must be a whole number')], 'must be a whole number')
+  .transform(Number);
+
+const archive = keys({
+  // Plain HTTP is allowed, because the checksum authenticates the content.
+  url: z
+    .url({ protocol: /^https?$/, error: 'must be an HTTP or HTTPS URL; use file for a local path' })
+    .refine(
+      (url) => !/^\w+:\/\/[^/]*@/.test(url),
+      'must not contain credentials, because the definition is stored: download the archive, and use file',
+    )
+    .exactOptional(),
+  file: path.exactOptional(),
+  sha256: text.toLowerCase().regex(/^[0-9a-f]{64}$/, 'must be 64 hexadecimal digits'),
+})
+  .refine(({ url, file }) => (url === undefined) !== (file === undefined), 'must have either url or file')
+  .pipe(archiveSchema);
+
+const serviceOptions = {
+  settings: settings.exactOptional(),
+  source: archive.exactOptional(),
+  extensions: list(
+    text.toLowerCase().regex(/^[a-z][a-z0-9_-]*$/, 'must be the name of an extension'),
+  ).exactOptional(),
+  upgradeFrom: major.exactOptional(),
+};
+
 const options = {
   image: keys({
     base: keys({ name: text, owners: list(text).exactOptional() }).exactOptional(),
+    debian: major.exactOptional(),
     architecture: z.enum(['x86_64', 'arm64'], 'must be x86_64 or arm64').exactOptional(),
     files: list(
       keys({
@@ -75,6 +105,7 @@ const options = {
     sizeGiB: z.int('must be a whole number').min(1).max(16_384).exactOptional(),
     type: z.enum(['gp2', 'gp3', 'io1', 'io2'], 'must be gp2, gp3, io1 or io2').exactOptional(),
     iops: z.int('must be a whole number').min(100).max(256_000).exactOptional(),
+    throughput: z.int('must be a whole number of MiB/s').exactOptional(),
   }).exactOptional(),
   network: networkSchema.exactOptional(),
   clients: z
@@ -130,14 +161,14 @@ const options = {
 };
 
 const environment = keys({
-  service: keys({ version: version.exactOptional(), settings: settings.exactOptional() }).exactOptional(),
+  service: keys({ version: version.exactOptional(), ...serviceOptions }).exactOptional(),
   ...options,
 });
 
 /** Validates a definition as it is written. Every issue has the path of its key. */
 export const definitionSchema: z.ZodType<ClusterDefinition> = keys({
   name: z.string('must be a string').pipe(clusterNameSchema),
-  service: keys({ name: text.toLowerCase(), version, settings: settings.exactOptional() }),
+  service: keys({ name: text.toLowerCase(), version, ...serviceOptions }),
   ...options,
   environments: z
     .record(z.string(), environment, 'must be an object like { staging: {}, prod: {} }')

@@ -1,6 +1,7 @@
 import type { ResolvedCluster } from './resolved.js';
 
 type Volume = ResolvedCluster['volume'];
+type VolumeProblem = { readonly key: string; readonly message: string } | null;
 
 /**
  * EBS's limits for the types with provisioned IOPS. The smallest number of IOPS is allowed at any size.
@@ -13,11 +14,24 @@ const limits = {
 } as const;
 
 /** The first setting of a data volume that EC2 would refuse, with its key in the definition. Null if there is none. Pure. */
-export function volumeProblem({
-  type,
-  sizeGiB,
-  iops,
-}: Volume): { readonly key: string; readonly message: string } | null {
+export function volumeProblem(volume: Volume): VolumeProblem {
+  return iopsProblem(volume) ?? throughputProblem(volume);
+}
+
+/** gp3 allows 125 to 2,000 MiB/s, and at most 0.25 MiB/s for each provisioned IOPS. */
+function throughputProblem({ type, throughput, iops = limits.gp3.minIops }: Volume): VolumeProblem {
+  const key = 'volume.throughput';
+  if (throughput === undefined) return null;
+  if (type !== 'gp3') return { key, message: `cannot be set for ${type}: remove it, or use gp3` };
+  if (throughput < 125 || throughput > 2_000) return { key, message: 'must be from 125 to 2000 MiB/s' };
+  if (throughput * 4 <= iops) return null;
+  return {
+    key,
+    message: `can be at most ${String(Math.floor(iops / 4))} with ${String(iops)} IOPS: lower it, or raise volume.iops to ${String(throughput * 4)}`,
+  };
+}
+
+function iopsProblem({ type, sizeGiB, iops }: Volume): VolumeProblem {
   const key = 'volume.iops';
   if (type === 'gp2')
     return iops === undefined ? null : { key, message: 'cannot be set for gp2: remove it, or use gp3' };

@@ -92,6 +92,8 @@ const fingerprint = z.string().regex(/^[0-9A-F]{40}$/, 'must be 40 upper-case he
 const coordinates = z.string().regex(/^\w[\w.-]*(:\w[\w.-]*){2,3}$/, 'must be GROUP:ARTIFACT:VERSION');
 
 const url = z.url({ protocol: /^https$/ });
+/** A pinned checksum protects the file on any transport. */
+const pinnedUrl = z.url({ protocol: /^(https?|file)$/ });
 
 const releaseSchema: z.ZodType<PublishedRelease> = z.strictObject({
   version: word,
@@ -121,7 +123,7 @@ export const sourceSchema: z.ZodType<Source> = z
     release: releaseSchema.optional(),
     variants: z.array(
       z.discriminatedUnion('kind', [
-        z.strictObject({ kind: z.literal('url'), version: word, url, sha256 }),
+        z.strictObject({ kind: z.literal('url'), version: word, url: pinnedUrl, sha256 }),
         z.strictObject({
           kind: z.literal('debian'),
           version: word,

@@ -4,7 +4,7 @@ import type { SourceVariant } from '../definition/source.js';
 export function originOf(
   variant: { readonly kind: 'url'; readonly url: string } | { readonly kind: 'debian' | 'conda' | 'maven' },
 ): string {
-  if (variant.kind === 'url') return new URL(variant.url).host;
+  if (variant.kind === 'url') return new URL(variant.url).host || 'a local file';
   return { debian: 'Debian', conda: 'conda-forge', maven: 'Maven Central' }[variant.kind];
 }
 

@@ -1,4 +1,7 @@
+import { fileURLToPath } from 'node:url';
 import { fetchOutside } from '@moult/aws';
+import { errorMessage } from '@moult/rolling-upgrade';
+import { readLimited } from '../definition/read-limited.js';
 import { Unreachable } from './unreachable.js';
 
 /** The time and size limits of a download. */
@@ -13,11 +16,23 @@ export interface DownloadLimits {
 
 const usual: DownloadLimits = { answerMs: 10_000, silenceMs: 30_000, bytes: 512 * 1024 * 1024 };
 
-/** Downloads a file. Throws {@link Unreachable} for anything but a complete, successful response. */
+/** Downloads a file, or reads a `file:` URL. Throws {@link Unreachable} for anything but a complete, successful response. */
 export async function fetchUrl(
   { url }: { readonly url: string },
   signal?: AbortSignal,
   limits: DownloadLimits = usual,
+): Promise<Buffer> {
+  if (!url.startsWith('file:')) return download(url, signal, limits);
+  const path = fileURLToPath(url);
+  return readLimited(path, limits.bytes).catch((cause: unknown) => {
+    throw new Unreachable(`${path} cannot be read: ${errorMessage(cause)}`, { cause });
+  });
+}
+
+async function download(
+  url: string,
+  signal: AbortSignal | undefined,
+  limits: DownloadLimits,
 ): Promise<Buffer> {
   using patience = new DownloadTimeout();
   const signals = signal === undefined ? patience.signal : AbortSignal.any([signal, patience.signal]);

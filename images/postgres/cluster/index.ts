@@ -9,6 +9,7 @@ import {
 } from '@moult/guest-files/cluster';
 import { recipeFolder, type ServiceImageRequest, type ServiceImages } from '@moult/image-builder';
 import { debianPostgres, postgresImage } from '../shared-1/index.js';
+import { addArchive } from './archive.js';
 
 type Version = keyof typeof debianPostgres;
 
@@ -28,10 +29,8 @@ const reserved: readonly ReservedSettings[] = [
       'track_commit_timestamp',
       'wal_keep_size',
       'wal_level',
-      'wal_log_hints',
     ],
-    message:
-      'must be the same on all nodes, so Patroni reads it only from its DCS: remove it, and run "patronictl -c /run/postgres/patroni.json edit-config" on a node',
+    message: 'must be the same on all nodes: move it to clusterSettings',
   },
   {
     keys: ['listen_addresses', 'port', 'unix_socket_*', 'cluster_name'],
@@ -49,6 +48,7 @@ const reserved: readonly ReservedSettings[] = [
   {
     keys: [
       'hot_standby',
+      'wal_log_hints',
       'synchronous_commit',
       'synchronous_standby_names',
       'primary_*',
@@ -101,7 +101,7 @@ export const images: ServiceImages = {
     if (!isSupported(version)) throw new Error(`PostgreSQL ${version} is not supported.`);
     const base = baseName(request, debianRelease[version]);
     const recipe = postgresImage({ version, base, sources: debianPostgres[version] });
-    return clusterImage(recipe, request, {
+    return clusterImage(addArchive(recipe), request, {
       folder: recipeFolder(import.meta.dirname),
       arm64,
     });

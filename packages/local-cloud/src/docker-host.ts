@@ -2,6 +2,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { imdsOnBridge } from './imds/imds-service.js';
 import type { FactsBySource, RoleCredentials } from './imds-facts.js';
+import { createCertificates } from './machines/endpoint-certificate.js';
 import { endpointProxy } from './machines/endpoint-proxy.js';
 import { engineFacts, openEngine } from './machines/engine.js';
 import type { HostContext } from './machines/host-context.js';
@@ -83,10 +84,13 @@ async function assemble(options: DockerHostOptions, given: Ground): Promise<Mach
   const { engine, cloudId, registryDir } = given;
   const { endpointPort, region } = options;
   const has = (vpcId: string, address: string) => options.facts(vpcId, address) !== undefined;
+  const certify = createCertificates();
   const networks = createNetworks(given, [
     imdsOnBridge({ cloudId, facts: options.facts, credentials: options.credentials }),
     timeOnBridge(cloudId),
-    ...(endpointPort === undefined ? [] : [endpointProxy(cloudId, endpointPort, options.directEndpointPort)]),
+    ...(endpointPort === undefined
+      ? []
+      : [endpointProxy(cloudId, certify, endpointPort, options.directEndpointPort)]),
     ...(region === undefined ? [] : [resolverOnBridge({ cloudId, region, has })]),
   ]);
   const endpointForMachines = (vpcId: string): string | undefined =>
@@ -104,6 +108,7 @@ async function assemble(options: DockerHostOptions, given: Ground): Promise<Mach
     resolverLines: region === undefined ? '' : resolverLines(region),
     speeds: createSpeedLimits(given.engineFacts.cgroup),
     weights: createProcessorWeights(engine, cloudId),
+    certify,
     environmentOf: (vpcId) => ({ endpoint: endpointForMachines(vpcId), region: options.region }),
   };
   const machines = await createMachineControl(host);

@@ -25,7 +25,11 @@ export async function createMachine(host: HostContext, spec: MachineSpec): Promi
   await writeFile(join(bootDir, deviceUnitFile), deviceUnit(bootDirectory));
   await writeFile(join(bootDir, fstabGeneratorFile), fstabGenerator, { mode: 0o755 });
   await writeFile(join(bootDir, resolverFile), host.resolverLines);
-  await writeFile(join(bootDir, environmentFile), environmentLines(host.environmentOf(spec.vpcId)));
+  await writeFile(join(bootDir, 'ca.pem'), (await host.certify(network.gateway)).cert);
+  await writeFile(
+    join(bootDir, environmentFile),
+    environmentLines(host.environmentOf(spec.vpcId), `${bootDirectory}/ca.pem`),
+  );
   const minors = await host.minors.reserve(id);
   const options = containerFor(spec, {
     cloudId: host.cloudId,

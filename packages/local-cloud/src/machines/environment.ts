@@ -15,8 +15,13 @@ export interface CloudEnvironment {
  * Renders the cloud's lines for /etc/environment, each preceded by the marker comment. The region is set twice, because botocore reads
  * `AWS_DEFAULT_REGION` and other SDKs read `AWS_REGION`: https://docs.aws.amazon.com/sdkref/latest/guide/feature-region.html
  */
-export function environmentLines({ endpoint, region }: CloudEnvironment): string {
-  const variables = { AWS_ENDPOINT_URL: endpoint, AWS_REGION: region, AWS_DEFAULT_REGION: region };
+export function environmentLines({ endpoint, region }: CloudEnvironment, caFile?: string): string {
+  const variables = {
+    AWS_ENDPOINT_URL: endpoint,
+    AWS_CA_BUNDLE: endpoint && caFile,
+    AWS_REGION: region,
+    AWS_DEFAULT_REGION: region,
+  };
   return Object.entries(variables)
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `${environmentMark}\n${name}=${value}\n`)

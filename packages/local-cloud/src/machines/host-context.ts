@@ -30,4 +30,6 @@ export interface HostContext {
   readonly resolverLines: string;
   /** Returns the cloud settings that a VPC's instances receive at each boot. */
   environmentOf(vpcId: string): CloudEnvironment;
+  /** The certificate of the endpoint at a VPC's router address. */
+  certify(address: string): Promise<{ readonly cert: string }>;
 }

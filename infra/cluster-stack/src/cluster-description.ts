@@ -18,6 +18,8 @@ export interface ClusterDescription {
   /** The ports and sources of allowed client connections. Omitted if the cluster has never allowed clients. */
   readonly clients?: DescribedClients;
   readonly names?: DescribedNames;
+  /** Present if the instances may use the cluster's archive. */
+  readonly archiveAccess?: true;
   readonly imageId: string;
   readonly launchTemplate: { readonly id: string; readonly version: number };
   /** The settings that the cluster was created with; omitted by older stacks. */
@@ -43,6 +45,7 @@ export const clusterDescriptionSchema: z.ZodType<ClusterDescription> = z.object(
   securityGroupId: z.string().startsWith('sg-'),
   clients: describedClientsSchema.exactOptional(),
   names: describedNamesSchema.exactOptional(),
+  archiveAccess: z.literal(true).exactOptional(),
   imageId: z.string().startsWith('ami-'),
   launchTemplate: z.object({ id: z.string().startsWith('lt-'), version: z.coerce.number().int().positive() }),
   choices: describedChoicesSchema.exactOptional(),

@@ -144,6 +144,8 @@ const fields = z.strictObject({
   tags: z.record(z.string(), z.string()).exactOptional(),
   volumeType: z.enum(['gp2', 'gp3', 'io1', 'io2']).exactOptional(),
   volumeIops: z.int().positive().exactOptional(),
+  volumeThroughput: z.int().positive().exactOptional(),
+  archiveAccess: z.literal(true).exactOptional(),
   rolePolicies: z.array(boundarySchema).exactOptional(),
   monitoringPorts: z
     .array(

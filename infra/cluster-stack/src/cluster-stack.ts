@@ -48,6 +48,7 @@ export class ClusterStack extends TerraformStack {
       sizeGiB: spec.dataVolumeGiB,
       type: spec.volumeType,
       iops: spec.volumeIops,
+      throughput: spec.volumeThroughput,
       sizes: spec.volumeSizes ?? {},
       protect,
       adopt: spec.adopt ?? {},
@@ -120,10 +121,11 @@ export class ClusterStack extends TerraformStack {
 
   /** Adds the optional resources: network interfaces that hold unused service addresses, security group rules for clients, and DNS records. */
   #optional(
-    { network, clients, names }: ClusterSpec,
+    { network, clients, names, archiveAccess }: ClusterSpec,
     { nodes, securityGroupId, ...where }: Surroundings,
-  ): Pick<ClusterDescription, 'network' | 'clients' | 'names'> {
+  ): Pick<ClusterDescription, 'network' | 'clients' | 'names' | 'archiveAccess'> {
     return {
+      ...(archiveAccess && { archiveAccess }),
       ...(network === undefined
         ? {}
         : {

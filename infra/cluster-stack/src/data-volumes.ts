@@ -19,6 +19,7 @@ export class DataVolumes extends Construct {
       /** The EBS volume type. If set, Terraform manages the type and the IOPS; otherwise it preserves manual changes to them. */
       type: ClusterSpec['volumeType'];
       iops: number | undefined;
+      throughput: number | undefined;
       sizes: Readonly<Record<string, number>>;
       protect: boolean;
       adopt: Readonly<Record<string, string>>;
@@ -30,8 +31,9 @@ export class DataVolumes extends Construct {
     super(scope, id);
     const { nodes, sizeGiB, sizes, protect, adopt, cidr, subnets } = props;
     // Set gp3's baseline of 3,000 IOPS explicitly, so that removing the `iops` setting returns a volume to that baseline.
-    const { type, iops = type === 'gp3' ? 3_000 : undefined } = props;
+    const { type, throughput, iops = type === 'gp3' ? 3_000 : undefined } = props;
     const managed = type === undefined ? [] : ['type', 'iops'];
+    if (throughput !== undefined) managed.push('throughput');
     this.ids = Object.fromEntries(
       nodes.map(({ name, zone, serviceAddress }) => {
         const subnet = subnets?.[zone];
@@ -40,6 +42,7 @@ export class DataVolumes extends Construct {
           size: Math.max(sizeGiB, sizes[name] ?? 0),
           type: type ?? 'gp3',
           ...(iops === undefined ? {} : { iops }),
+          ...(throughput === undefined ? {} : { throughput }),
           encrypted: true,
           tags: {
             Name: `${name}-data`,

@@ -19,7 +19,7 @@ export function regionalRole({
   return `${environment}-${cluster}-${region}`;
 }
 
-/** The instance role. It is read-only: an instance may find its peers and read its own cluster's secrets. */
+/** The instance role. An instance may find its peers, read its own cluster's secrets, and use its archive. */
 export class InstanceRole extends Construct {
   readonly profileName: string;
 
@@ -32,6 +32,8 @@ export class InstanceRole extends Construct {
       cluster: string;
       region: string;
       permissionsBoundary?: string;
+      stateBucket: string;
+      archiveAccess?: true;
       rolePolicies?: readonly string[];
     },
   ) {
@@ -47,10 +49,19 @@ export class InstanceRole extends Construct {
       ...(permissionsBoundary === undefined ? {} : { permissionsBoundary }),
       lifecycle: { ignoreChanges: [...ignoredChanges.role] },
     });
+    const archive = props.archiveAccess
+      ? buildArchiveStatements(
+          `arn:${partitionOf(region)}:s3:::${props.stateBucket}`,
+          `${own.slice(1)}archive`,
+        )
+      : [];
     new IamRolePolicy(this, 'policy', {
       name,
       role: role.id,
-      policy: JSON.stringify({ Version: '2012-10-17', Statement: instanceStatements(props) }),
+      policy: JSON.stringify({
+        Version: '2012-10-17',
+        Statement: [...instanceStatements(props), ...archive],
+      }),
     });
     for (const policyArn of props.rolePolicies ?? [])
       new IamRolePolicyAttachment(this, `attached-${policyArn}`, { role: role.name, policyArn });
@@ -61,6 +72,16 @@ export class InstanceRole extends Construct {
       lifecycle: { ignoreChanges: [...ignoredChanges.tagged] },
     }).name;
   }
+}
+
+/** Safety rule: instances can neither list nor read anything else in the state bucket, nor delete earlier versions of their objects. */
+function buildArchiveStatements(bucket: string, folder: string): readonly object[] {
+  const Condition = { StringLike: { 's3:prefix': `${folder}/*` } };
+  const Action = ['s3:GetObject', 's3:PutObject', 's3:DeleteObject'];
+  return [
+    { Sid: 'ListOwnArchive', Effect: 'Allow', Action: 's3:ListBucket', Resource: bucket, Condition },
+    { Sid: 'UseOwnArchive', Effect: 'Allow', Action, Resource: `${bucket}/${folder}/*` },
+  ];
 }
 
 /**

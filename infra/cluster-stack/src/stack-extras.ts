@@ -6,6 +6,10 @@ export interface StackExtras {
   readonly volumeType?: 'gp2' | 'gp3' | 'io1' | 'io2';
   /** Provisioned IOPS of the data volumes. */
   readonly volumeIops?: number;
+  /** Provisioned throughput of gp3 data volumes (MiB/s). Without it, they keep the one that they have. */
+  readonly volumeThroughput?: number;
+  /** Lets the instances use the cluster's folder `archive` in the state bucket. */
+  readonly archiveAccess?: true;
   /** ARNs of managed policies to attach to the instance role. */
   readonly rolePolicies?: readonly string[];
   /** Further ports on the members, and the security groups, prefix lists or CIDR blocks that may connect to each. */

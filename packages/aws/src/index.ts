@@ -108,6 +108,7 @@ export { type BackupContent, type BackupManifest, BackupStore } from './backup/b
 export { keepImageUntil } from './backup/keep-image.js';
 export { type AcceptedPlan, acceptedPlans } from './backup/accepted-plans.js';
 export {
+  buildStoppedGuard,
   discardStagedSnapshot,
   loadSnapshot,
   runAsRoot,
@@ -116,7 +117,7 @@ export {
   stageSnapshot,
   withSource,
 } from './backup/load-snapshot.js';
-export { stagingPath } from './backup/staging-scripts.js';
+export { stagedPath, stagingPath } from './backup/staging-scripts.js';
 export { initializationMiBps, SourceVolumes } from './backup/source-volumes.js';
 export { startSnapshot, type VolumeSnapshot, volumeSnapshots } from './backup/volume-snapshots.js';
 export {

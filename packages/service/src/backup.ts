@@ -31,6 +31,8 @@ export interface LoadInput {
   readonly origin?: string;
   /** In a recovery: the node whose own data is the source. It loads last, so another node should prove that the data is usable. */
   readonly survivor?: string | undefined;
+  /** Whether this cluster has point-in-time recovery, and so an archive of its own. */
+  readonly hasArchive?: boolean;
 }
 
 /** A restore method in which every member is stopped and loads its own copy of the backup. */
@@ -104,6 +106,30 @@ interface VolumeMethod extends VolumeSource {
   flush(connection: ClusterConnection, node: string): Promise<void>;
 }
 
+/** The recovery of one point in time on one node. */
+interface ArchiveRecovery {
+  /** A folder beside the live data on the data volume. */
+  readonly folder: string;
+  /** ISO 8601 in UTC, with up to six decimals. */
+  readonly time: string;
+  readonly serviceVersion: string;
+}
+
+/** Point-in-time recovery from an archive that the nodes write. One node recovers the data, and the others copy it. Root runs the scripts. */
+export interface ArchiveSupport {
+  /** The service settings that archiving sets. */
+  readonly reservedSettings: readonly string[];
+  /** Archives all writes up to now, if this member is the leader. */
+  readonly flushScript: string;
+  /**
+   * Starts the recovery in the background unless it has begun. It prints `working`, `failed` or `done` with a description, which must change
+   * while there is progress. After `done`, a second line has a small snapshot for all nodes, in Base64.
+   */
+  buildRecoveryScript(recovery: ArchiveRecovery): string;
+  /** Replaces a stopped member's data. `source` is the small snapshot, and `hasFolder` marks the recovering node. Idempotent. */
+  buildLoadScript(input: LoadInput, recovery: ArchiveRecovery, hasFolder: boolean): string;
+}
+
 /** The capability to back up and restore a cluster. */
 export type BackupSupport = (SnapshotMethod | VolumeMethod) & {
   /**
@@ -111,6 +137,7 @@ export type BackupSupport = (SnapshotMethod | VolumeMethod) & {
    * has its own snapshot in a backup. In a recovery the survivors keep their data, and `admission.open` must copy it to the other nodes.
    */
   listReplicaSets?(nodes: ClusterLayout['nodes']): readonly (readonly string[])[];
+  readonly archive?: ArchiveSupport;
   /** Keeps clients out while restored members could give wrong answers. Both parts must be idempotent. */
   readonly admission?: {
     /** A shell script that root runs on every node before its member starts. */

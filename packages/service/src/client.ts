@@ -35,6 +35,8 @@ export interface ClientSupport {
     readonly port: number;
     /** Name of the secret with the CA certificates that verify the members. */
     readonly authority: string;
+    /** For a service without an HTTPS API: the connection string for these `HOST:PORT` addresses, without credentials. */
+    buildConnectionString?(addresses: readonly string[], cluster: string): string;
   };
 }
 

@@ -18,6 +18,7 @@ export type {
   UserDataHazard,
 } from './adoption.js';
 export type {
+  ArchiveSupport,
   BackupStores,
   BackupSupport,
   LoadInput,
@@ -29,6 +30,7 @@ export type {
 } from './backup.js';
 export { type Capability, requireCapability } from './capability.js';
 export type { ClientSettings, ClientSupport, ClientValue, KeyValueClient, RequestLimits } from './client.js';
+export type { ClusterSettingsSupport } from './cluster-settings.js';
 export type { ClusterLayout, SecretStore } from './cluster.js';
 export { CommandFailed, type ExitCode } from './command-failed.js';
 export type {

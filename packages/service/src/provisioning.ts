@@ -1,3 +1,4 @@
+import type { ClusterSettingsSupport } from './cluster-settings.js';
 import type { ClusterLayout, SecretStore } from './cluster.js';
 import type { ClusterConnection } from './connection.js';
 import type { DataLimits } from './data-limits.js';
@@ -86,6 +87,8 @@ export interface Provisioning {
   missingFeatures?(secrets: SecretStore, operators?: SecretStore): Promise<readonly SecurityFeature[]>;
   /** Omit if no setting limits the size of the data. */
   readonly limits?: DataLimits;
+  /** Omit if a definition cannot have `clusterSettings`. */
+  readonly clusterSettings?: ClusterSettingsSupport;
   /** Lets `renew-certificates` replace expired certificates. */
   readonly certificates?: CertificateSupport;
   /** A command that shows the cluster's state on a node, and its form if members require authentication. */

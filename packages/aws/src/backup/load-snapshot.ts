@@ -72,11 +72,16 @@ export async function discardStagedSnapshot(target: ScriptTarget): Promise<void>
   await runAsRoot(target, discardScript);
 }
 
+/** Shell code that fails unless the data volume is mounted and the service is stopped. */
+export function buildStoppedGuard(service: string): string {
+  return `mountpoint -q ${dataPath} || { echo 'the data volume is not mounted' >&2; exit 1; }
+if systemctl is-active -q ${service}.service; then echo '${service} is running' >&2; exit 1; fi`;
+}
+
 /** Replaces a stopped member's data by a backup. Idempotent. */
 export async function loadSnapshot(target: ScriptTarget, load: SnapshotLoad): Promise<void> {
   const { service, loader, data } = load;
-  const guard = `mountpoint -q ${dataPath} || { echo 'the data volume is not mounted' >&2; exit 1; }
-if systemctl is-active -q ${service}.service; then echo '${service} is running' >&2; exit 1; fi`;
+  const guard = buildStoppedGuard(service);
   const [live, staged] = [`${dataPath}/${quoted(loader.directory)}`, stagedPath(load.restore)];
   const copy = typeof data === 'string' ? `${live}.restored` : file;
   // Delete the old data before copying the backup, because the volume may be full. The staged copy is used only once, because the loader

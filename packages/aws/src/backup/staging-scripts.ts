@@ -59,7 +59,8 @@ wait $copier || skip 'the copy failed'
 ${buildEndScript(restore)}`;
 }
 
-/** A script that removes the copy. A stopped member's volume has to be mounted for that. */
+/** A script that removes the copy, and stops a point-in-time recovery that writes it. A stopped member's volume has to be mounted for that. */
 export const discardScript: string = `
 mountpoint -q ${dataPath} || systemctl start moult-data.service
+systemctl stop moult-recovery.service 2>/dev/null || :
 rm -rf ${stagingPath}`.trimStart();

@@ -9,8 +9,8 @@ import {
 } from '@aws-sdk/client-ec2';
 import { ifReadable } from './instance-settings.js';
 
-/** An AWS API that instances call at boot: `ssm` for their secrets, `ec2` for their peers. */
-export type CalledService = 'ec2' | 'ssm';
+/** An AWS API that instances call: `ssm` for their secrets, `ec2` for their peers, `s3` for their archive. */
+export type CalledService = 'ec2' | 's3' | 'ssm';
 
 /** A VPC's route tables and endpoints, which determine its access to AWS APIs. */
 export interface VpcRoutes {
@@ -86,7 +86,15 @@ export function subnetRoute(
   const route = routes.find(({ DestinationCidrBlock }) => DestinationCidrBlock === '0.0.0.0/0');
   const way = route === undefined ? undefined : targetOf(route, publicAddress);
   if (way !== undefined) return { kind: 'way', says: `a route to ${way}` };
-  const end = endpointsFor(call, ways);
+  // A gateway endpoint of S3 is a route to a prefix list.
+  const hasGateway = routes.some(
+    ({ GatewayId, DestinationPrefixListId }) =>
+      GatewayId?.startsWith('vpce-') === true && DestinationPrefixListId !== undefined,
+  );
+  const end = endpointsFor(
+    call.filter((one) => one !== 's3' || !hasGateway),
+    ways,
+  );
   if (end.kind === 'way' || end.through !== undefined) return end;
   const through = otherNetwork(routes, publicAddress);
   return through === undefined ? end : { ...end, through };

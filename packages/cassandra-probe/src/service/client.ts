@@ -28,5 +28,5 @@ export const client: ClientSupport = {
     };
   },
   example: 'cqlsh --ssl --credentials "$CQLSH_CREDENTIALS"',
-  served: { port, authority: secretNames.ca },
+  served: { port, authority: secretNames.ca, buildConnectionString: (addresses) => addresses.join(',') },
 };

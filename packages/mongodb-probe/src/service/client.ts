@@ -26,5 +26,10 @@ export const client: ClientSupport = {
   },
   // The example reads the connection string from the environment, which keeps the password out of the process list.
   example: `mongosh --nodb --shell --eval 'db = connect(process.env.MONGODB_URI)'`,
-  served: { port, authority: secretNames.ca },
+  served: {
+    port,
+    authority: secretNames.ca,
+    buildConnectionString: (addresses, cluster) =>
+      `mongodb://${addresses.join(',')}/?replicaSet=${cluster}&tls=true&tlsCAFile=ca.pem`,
+  },
 };

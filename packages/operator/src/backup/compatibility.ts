@@ -22,6 +22,22 @@ interface Target {
  * @throws {CommandFailed} (4)
  */
 export function refuseIncompatible(
+  session: Pick<ClusterSession, 'release' | 'typed'>,
+  backup: Omit<Restorable, 'read'>,
+  target: Target,
+): void {
+  // The node that recovers a point in time checks its version and size.
+  if (backup.time === undefined) refuseIncompatibleBackup(session, backup, target);
+  else if (session.release.archive === undefined)
+    throw CommandFailed.of(
+      'not-supported',
+      4,
+      '--to needs a cluster whose applied definition has pointInTimeRecovery.',
+      session.typed.other('backup', 'list'),
+    );
+}
+
+function refuseIncompatibleBackup(
   { release, typed }: Pick<ClusterSession, 'release' | 'typed'>,
   { manifest: backup, upgradedTo }: Omit<Restorable, 'read'>,
   target: Target,

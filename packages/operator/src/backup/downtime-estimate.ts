@@ -42,6 +42,23 @@ export async function sayDowntime(
   for (const line of lines) session.say(line);
 }
 
+/** Prints an upper limit for a point in time, whose data is recovered before the members stop, and has a size that only the archive knows. */
+export function sayArchiveDowntime({ config, release, say }: ClusterSession): void {
+  const { dataVolumeGiB = defaults.dataVolumeGiB, nodes = defaults.nodes } = config;
+  const { loader } = requireCapability(release.service, 'backup');
+  const { restart } = estimateSeconds({
+    kind: 'volume',
+    loader,
+    sizeMiB: dataVolumeGiB * 1024,
+    nodes,
+    isNew: false,
+  });
+  say(
+    `Estimated downtime: up to ${formatDuration(restart)}, after the recovery, during which the members run.`,
+  );
+  say(`This assumes full volumes, and ${String(volumeMiBps)} MiB/s for each.`);
+}
+
 /** For an EBS snapshot this is an upper limit, because it includes the blocks of deleted files. */
 async function readBytes(session: ClusterSession, { data, environment }: BackupManifest): Promise<number> {
   if (data.kind === 'snapshot') return data.bytes;

@@ -11,13 +11,14 @@ import { upgradeCopies } from './upgrade-copies.js';
 /** Says which writes the restore of a backup loses, and names the sources that would lose fewer. */
 export async function sayLostWrites(
   session: ClusterSession,
-  { manifest, isCopy }: Restorable,
+  { manifest, isCopy, time }: Restorable,
 ): Promise<void> {
   const { say, typed, config, release } = session;
   const earlier = isCopy === true ? ', and earlier ones that had not reached this copy' : '';
-  say(`backup ${manifest.id} of ${manifest.environment}: ${manifest.service} ${manifest.serviceVersion}`);
+  if (time === undefined)
+    say(`backup ${manifest.id} of ${manifest.environment}: ${manifest.service} ${manifest.serviceVersion}`);
   say(`All data of ${clusterLabel(config)} is replaced. Writes after ${manifest.at} are lost${earlier}.`);
-  if (manifest.environment !== config.environment) return;
+  if (manifest.environment !== config.environment || time !== undefined) return;
   // Only the copies of runs count, because a restore also takes snapshots of empty and damaged volumes.
   const newest = (await upgradeCopies(session, manifest.environment)).findLast(
     ({ upgradedTo }) => upgradedTo !== undefined,

@@ -4,6 +4,7 @@ import { nodesOf } from '../provisioned/engine/release-of.js';
 import { secretsOf } from '../provisioned/session/cluster-session.js';
 import { accessContext } from '../provisioned/stack/cluster-secrets.js';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
+import { ArchiveData } from './archive-data.js';
 import { undoRunSettings } from './backup-content.js';
 import { chooseLoader, RestoreData, type RestoreJob } from './restore-data.js';
 import type { RestoreNodes } from './restore-nodes.js';
@@ -26,14 +27,15 @@ export class RestoreStages {
   cautions: readonly string[] = [];
   readonly #nodes: RestoreNodes;
   readonly #job: RestoreJob;
-  readonly #data: RestoreData;
+  readonly #data: ArchiveData | RestoreData;
   readonly #support: BackupSupport;
   #isStarted = false;
 
   constructor(nodes: RestoreNodes, job: RestoreJob) {
     this.#nodes = nodes;
     this.#job = job;
-    this.#data = new RestoreData(nodes, job);
+    this.#data =
+      job.time === undefined ? new RestoreData(nodes, job) : new ArchiveData(nodes, job.restore, job.time);
     this.#support = requireCapability(nodes.target.service, 'backup');
   }
 

@@ -16,20 +16,20 @@ import {
   unfinishedRestore,
 } from '../provisioned/session/unfinished-restore.js';
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
-import { readBackup } from './backup-content.js';
+import { chooseBackup } from './choose-backup.js';
 import { observeMembers, openSsh, settledStack } from './cluster-state.js';
 import { refuseIncompatible } from './compatibility.js';
 import { replaceVolumes } from './discard-volumes.js';
-import { sayDowntime } from './downtime-estimate.js';
+import { sayArchiveDowntime, sayDowntime } from './downtime-estimate.js';
+import { parsePointInTime } from './point-in-time.js';
 import { checkCertificates, checkCredentials } from './restore-checks.js';
 import { chooseLoader, type RestoreJob } from './restore-data.js';
 import { remountVolumes } from './restore-instances.js';
 import { sayApplicationSteps, sayLostWrites, sayServiceSteps } from './restore-notices.js';
 import { findVolumeLosses, recordStage, runRestore } from './restore-run.js';
 import { removeRestoreLeftovers } from './staged-copies.js';
-import { findBackup, type Restorable } from './stored-backups.js';
+import type { Restorable } from './stored-backups.js';
 import { recoverFromSurvivor } from './survivor-recovery.js';
-import { findCopy } from './upgrade-copies.js';
 
 /** The operand and options of `restore`. */
 export interface RestoreRequest {
@@ -37,6 +37,8 @@ export interface RestoreRequest {
   readonly id: string | undefined;
   /** The environment that has the backup. Default: the session's. */
   readonly from: string | undefined;
+  /** A point in time to restore from the cluster's archive, instead of a backup. */
+  readonly to?: string | undefined;
   /** Rebuilds the cluster from a surviving member instead. `id` then names its node. Default: the most advanced one. */
   readonly fromSurvivor?: boolean | undefined;
   readonly confirm: (question: string) => Promise<boolean>;
@@ -54,8 +56,9 @@ interface Creator {
  * Replaces all data of a cluster by a backup, and creates the cluster first if there is none; or rebuilds it from a survivor. It resumes an
  * unfinished restore.
  */
-export async function restore(session: ClusterSession, request: RestoreRequest): Promise<ExitCode> {
+export async function restore(session: ClusterSession, given: RestoreRequest): Promise<ExitCode> {
   requireCapability(session.release.service, 'backup');
+  const request = resolveTime(given, session);
   const { id, from, fromSurvivor, confirm } = request;
   if (fromSurvivor === true && from !== undefined)
     throw CommandFailed.of(
@@ -68,6 +71,14 @@ export async function restore(session: ClusterSession, request: RestoreRequest):
   if (unfinished?.recovery === undefined) return restoreBackup(session, request, unfinished);
   if (id !== undefined || from !== undefined) throw restoreUnfinished(session, unfinished);
   return recoverFromSurvivor(session, { node: undefined, confirm });
+}
+
+/** A point in time takes the place of a backup's id, also in the journal. */
+function resolveTime({ to, ...request }: RestoreRequest, { now }: ClusterSession): RestoreRequest {
+  if (to === undefined) return request;
+  if ((request.id ?? request.from) !== undefined || request.fromSurvivor === true)
+    throw CommandFailed.of('invalid-input', 1, "--to uses this cluster's archive: name no other source.");
+  return { ...request, id: parsePointInTime(to, now()) };
 }
 
 async function restoreBackup(
@@ -84,8 +95,7 @@ async function restoreBackup(
   const label = clusterLabel(session.config);
   const stack = creator === null ? await settledStack(session) : null;
   const losses = stack === null ? [] : await findVolumeLosses(session, stack, unfinished);
-  await sayLostWrites(session, chosen);
-  await sayDowntime(session, manifest, stack);
+  await sayEffects(session, chosen, stack);
   await checkCredentials(session, unfinished);
   if (!(await request.confirm(`${creator?.isNew === true ? 'Create' : 'Stop'} ${label} and restore it?`))) {
     session.say('nothing was changed');
@@ -106,12 +116,24 @@ async function restoreBackup(
   const cautions = await session.interrupts.until('before the next step of the restore', () =>
     withClusterLease(creator?.session ?? session, (leased) => loadBackup(leased, job)),
   );
-  session.say(`done: ${label} has the data of backup ${manifest.id}, and every member is healthy`);
+  session.say(`done: ${label} has the data of ${nameSource(chosen)}, and every member is healthy`);
   frontendOf(session).onResult({ backup });
   await sayApplicationSteps(session, manifest, job.restore);
   sayServiceSteps(session, cautions);
   return 0;
 }
+
+async function sayEffects(
+  session: ClusterSession,
+  chosen: Restorable,
+  stack: ClusterDescription | null,
+): Promise<void> {
+  await sayLostWrites(session, chosen);
+  if (chosen.time === undefined) await sayDowntime(session, chosen.manifest, stack);
+  else sayArchiveDowntime(session);
+}
+
+const nameSource = ({ time, manifest }: Restorable): string => time ?? `backup ${manifest.id}`;
 
 /** Ends an unfinished restore where it is, so that another source can be restored or the cluster repaired. */
 export async function abandonRestore(session: ClusterSession): Promise<ExitCode> {
@@ -132,21 +154,6 @@ export async function abandonRestore(session: ClusterSession): Promise<ExitCode>
       : restoreUnfinished(session, blocker).message,
   );
   return 0;
-}
-
-async function chooseBackup(
-  session: ClusterSession,
-  { id, from }: RestoreRequest,
-  unfinished: RestoreEntry | null,
-): Promise<Restorable> {
-  const usual = unfinished?.backup ?? { environment: session.config.environment, id: undefined };
-  const wanted = { environment: from ?? usual.environment, id: id ?? usual.id };
-  if (unfinished !== null && (wanted.id !== usual.id || wanted.environment !== usual.environment))
-    throw restoreUnfinished(session, unfinished);
-  const copy = wanted.id === undefined ? undefined : await findCopy(session, wanted.environment, wanted.id);
-  if (copy !== undefined) return copy;
-  const manifest = await findBackup(session, wanted);
-  return { manifest, read: () => readBackup(session, manifest) };
 }
 
 /** Refuses a backup that the cluster's image cannot load. Returns null if the cluster exists. */
@@ -240,7 +247,8 @@ async function loadBackup(
   const stage = (await unfinishedRestore(session))?.stage ?? 'create';
   if (stage === 'create' || stage === 'prepare') await requireLoadable(session, stack, job);
   const { data } = job.manifest;
-  const sizeGiB = data.kind === 'volume' ? data.sizeGiB : Math.ceil(data.bytes / 2 ** 30);
+  const backupGiB = data.kind === 'volume' ? data.sizeGiB : Math.ceil(data.bytes / 2 ** 30);
+  const sizeGiB = job.time === undefined ? backupGiB : chooseSize(session.config).volumeGiB;
   return runRestore(leased, {
     restore: job.restore,
     stack,

@@ -1,20 +1,21 @@
 import {
   type BackupContent,
-  backupKeyFolder,
   type BackupManifest,
   BackupStore,
-  ClusterSecrets,
   removeResource,
   volumeSnapshots,
 } from '@moult/aws';
 import { CommandFailed, requireCapability } from '@moult/service';
 import { clusterPrefix } from '../provisioned/engine/open-cluster.js';
 import { clusterId, type ClusterSession } from '../provisioned/session/cluster-session.js';
+import { openBackupKeys } from '../provisioned/stack/archive.js';
 
 /** Data that can be restored: a backup, or a safety copy that an upgrade took before replacing a node. */
 export interface Restorable {
   readonly manifest: BackupManifest;
   readonly isCopy?: true;
+  /** For a point in time of the archive: that time. The manifest's version and size are unknown then. */
+  readonly time?: string;
   /** For an upgrade's safety copy: the service version that the upgrade installed. */
   readonly upgradedTo?: string;
   /** Reads the backup's content. Rejects if it is damaged or inaccessible. */
@@ -26,10 +27,9 @@ export function backupsOf(
   session: ClusterSession,
   environment: string = session.config.environment,
 ): BackupStore {
-  const { clients, stateBucket: bucket, release } = session;
+  const { clients, stateBucket: bucket } = session;
   const { cluster } = clusterId(session);
-  const folder = { environment, cluster: backupKeyFolder(cluster) };
-  const keys = new ClusterSecrets(clients.ssm, folder, null, release.stack?.tags);
+  const keys = openBackupKeys(session, environment);
   return new BackupStore(clients.s3, { bucket, prefix: clusterPrefix({ environment, cluster }) }, keys);
 }
 

@@ -10,7 +10,14 @@ export function toDeployment(
   service: ServiceDefinition,
   name: string,
 ): DesiredDeployment {
-  const { tags, volume, monitoring, authentication } = definition;
+  const {
+    tags,
+    volume,
+    monitoring,
+    authentication,
+    clusterSettings,
+    pointInTimeRecovery: archive,
+  } = definition;
   const { clientPorts } = requireCapability(service, 'provisioning');
   return {
     source: 'definition',
@@ -19,12 +26,15 @@ export function toDeployment(
     service,
     image: imageIdentity(definition),
     serviceSettings: definition.service.settings,
+    ...(clusterSettings && { clusterSettings }),
+    ...(archive && { archive }),
     userData: '#!/bin/sh\n',
     synthesise: synthesiseCluster,
     stack: {
       tags,
       volumeType: volume.type,
       ...(volume.iops === undefined ? {} : { volumeIops: volume.iops }),
+      ...(volume.throughput === undefined ? {} : { volumeThroughput: volume.throughput }),
       rolePolicies: monitoring.policies,
       monitoringPorts: monitoring.ports,
     },

@@ -57,8 +57,8 @@ const schema: z.ZodType<DeploymentRecord> = z.object({
  * depends only on settings that need new instances. Pure.
  */
 export function releaseName({ definition, imageId, variant }: Deployed): string {
-  const { name, service, instanceType } = definition;
-  const release = `${name}-${service.version}-${digestOf({ imageId, instanceType }).slice(0, 8)}`;
+  const { name, service, instanceType, pointInTimeRecovery } = definition;
+  const release = `${name}-${service.version}-${digestOf({ imageId, instanceType, pointInTimeRecovery }).slice(0, 8)}`;
   return variant === undefined ? release : `${release}-${variant}`;
 }
 

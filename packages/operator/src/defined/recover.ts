@@ -11,6 +11,7 @@ import { hasBusyVolume } from '../provisioned/stack/volume-changes.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
 import { finalizeCluster } from '../rollout/finalize.js';
 import { isOngoing } from '../rollout/situation.js';
+import { applyClusterSettings } from './cluster-settings.js';
 import type { DefinedCluster } from './context.js';
 import { type DeploymentRecord, keepsInstances, readDeployment, releaseName } from './deployment-record.js';
 import { recordDeployment } from './record-deployment.js';
@@ -53,7 +54,7 @@ export async function rollBackDefined(
   const { sizeGiB } = current.definition.volume;
   if (sizeGiB > previous.definition.volume.sizeGiB)
     opened.say(`keep volume.sizeGiB at ${String(sizeGiB)}, because volumes cannot shrink`);
-  return code;
+  return applyClusterSettings({ ...session, release: session.release.previous ?? session.release }, code);
 }
 
 /** Keeps the data volumes as they are while EC2 would refuse to modify them, because a rollback must not wait hours for that. */

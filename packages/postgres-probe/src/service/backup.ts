@@ -1,5 +1,5 @@
 import { etcdLoadScript } from '@moult/etcd-probe';
-import type { BackupSupport, LoadInput } from '@moult/service';
+import type { ArchiveSupport, BackupSupport, LoadInput } from '@moult/service';
 import { databaseAccess, passwordNames } from '../client/member.js';
 import { inSession } from '../client/session.js';
 import { readPosition } from './recovery.js';
@@ -17,10 +17,31 @@ const findMajor = (source: string): string =>
   `major=${readMajor(source)}
 programs=/usr/lib/postgresql/$major/bin`;
 
+const parseMajor = (version: string): string => version.split('.')[0] ?? version;
+
+const archive: ArchiveSupport = {
+  reservedSettings: ['archive_mode', 'archive_command', 'archive_library'],
+  flushScript: 'timeout 120 runuser -u postgres -- /usr/lib/moult/archive flush',
+  buildRecoveryScript: ({ folder, time, serviceVersion }) =>
+    `/usr/lib/moult/archive recover ${folder} ${time} ${parseMajor(serviceVersion)}`,
+  // The recovered data is moved last, so that a repeated load finds it in one of the two places, and need not recover it again.
+  buildLoadScript: (
+    input,
+    { folder, serviceVersion },
+    hasFolder,
+  ) => `${hasFolder ? `[ -d ${folder}/data ] || exit 0` : ''}
+rm -rf ${input.volume}/postgres
+major=${parseMajor(serviceVersion)}
+programs=/usr/lib/postgresql/$major/bin
+${buildStateScript(input)}
+${hasFolder ? seedScript(input, `${folder}/data`) : ''}`,
+};
+
 /** Backups of PostgreSQL as snapshots of the primary's volume. One member starts from the copy, and Patroni clones the others from it. */
 export const postgresBackup: BackupSupport = {
   method: 'volume',
-  series: (version) => version.split('.')[0] ?? version,
+  series: parseMajor,
+  archive,
   // A checkpoint flushes asynchronous commits too, and shortens the recovery.
   flush: async (connection, node) => {
     const options = { asked: { member: node, question: 'PostgreSQL, checkpoint' }, deadlineMs: flushMs };
@@ -43,7 +64,7 @@ case $control in *WARNING* | *warning*) echo 'the control file of PostgreSQL is 
   },
   readPosition,
   afterRestore:
-    'If WAL archiving was on, it is off now, because the restored data needs a new archive. The PostgreSQL page of the manual says how to turn it on.',
+    'The restored data needs a new WAL archive. With pointInTimeRecovery it has one, and a base backup follows; an archive_command of your own is off now.',
   repairLogins: async ({ reach }) => {
     await allowPromotion(restoredMembers(reach));
     await keepArchivingOff(restoredMembers(reach));
@@ -62,21 +83,27 @@ function isSeed({ node, origin, survivor, cluster }: LoadInput): boolean {
  */
 function loadScript(input: LoadInput): string {
   const { source, volume } = input;
+  return `${findMajor(source)}
+${buildStateScript({ ...input, source: `${source}/etcd/member/snap/db` })}
+${isSeed(input) ? seedScript(input, `${volume}/postgres.restored`) : ''}`;
+}
+
+/** The script that loads Patroni's state from `source`, and records the major version. */
+function buildStateScript(input: LoadInput): string {
+  const { volume } = input;
   return `rm -rf ${volume}/etcd
-${etcdLoadScript({ ...input, source: `${source}/etcd/member/snap/db` }, '--skip-hash-check')}
-${findMajor(source)}
+${etcdLoadScript(input, '--skip-hash-check')}
 install -d -m 700 ${volume}/postgres
 echo "$major" >${volume}/postgres/major
-${isSeed(input) ? seedScript(input) : ''}
 chown -R postgres: ${volume}/postgres`;
 }
 
 /**
  * The script that prepares the first member from a backup. It recovers the data in single-user mode and sets this cluster's passwords, so
- * that the backup's are never valid here. Safety rule: it turns WAL archiving off, because the restored WAL files have the same names as
- * the original cluster's.
+ * that the backup's are never valid here. Safety rule: the restored WAL files have the same names as the original cluster's, so it starts a
+ * new history in Moult's archive, and turns any other archiving off.
  */
-function seedScript({ volume }: LoadInput): string {
+function seedScript({ volume, restore, hasArchive = false }: LoadInput, copy: string): string {
   const { superuser, replication } = passwordNames;
   const settings = [
     'exit_on_error=on',
@@ -89,21 +116,24 @@ function seedScript({ volume }: LoadInput): string {
     'log_min_error_statement=panic',
     'log_min_duration_statement=-1',
   ];
-  return `copy=${volume}/postgres/restored
-mv -T ${volume}/postgres.restored $copy
+  return `copy=${copy}
+echo ${restore} >$copy/moult-history
 rm -f $copy/postmaster.pid
 # A standby's data needs archive recovery, because crash recovery would ignore a timeline that its control file does not name yet.
 [ ! -e $copy/standby.signal ] || mv $copy/standby.signal $copy/recovery.signal
-chown -R postgres: ${volume}/postgres
-if [ "$(runuser -u postgres -- "$programs/postgres" -D $copy -C archive_mode)" != off ]; then
+chown -R postgres: $copy
+if ${String(hasArchive)}; then
+  sed -i '/^archive_/d' $copy/postgresql.auto.conf
+elif [ "$(runuser -u postgres -- "$programs/postgres" -D $copy -C archive_mode)" != off ]; then
   echo "archive_mode = 'off'" >>$copy/postgresql.auto.conf
-  rm -f $copy/pg_wal/archive_status/*.ready
 fi
+rm -f $copy/pg_wal/archive_status/*.ready
 secrets=$(mktemp -d /run/moult-secrets.XXXXXX)
 trap 'rm -rf "$secrets"' EXIT
 /usr/lib/moult/secrets "$secrets" root ${superuser} ${replication}
 password() { printf "alter role %s password '%s'\\n" "$1" "$(sed "s/'/''/g" "$secrets/$2")"; }
 { password postgres ${superuser}; password replicator ${replication}; } |
   runuser -u postgres -- "$programs/postgres" --single -D $copy ${settings.map((one) => `-c ${one}`).join(' ')} postgres >/dev/null
+sync -f $copy
 mv -T $copy ${volume}/postgres/"$major"`;
 }

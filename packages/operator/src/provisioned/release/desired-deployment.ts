@@ -20,6 +20,10 @@ export interface DesiredDeployment {
   readonly image: { readonly name: string; readonly version: string };
   /** The service settings in the image. Absent for a ready-made release, which cannot change them. */
   readonly serviceSettings?: ConfiguredSettings;
+  /** The settings that the running cluster stores itself. */
+  readonly clusterSettings?: ConfiguredSettings;
+  /** The schedule of point-in-time recovery. Absent if that is off. */
+  readonly archive?: { readonly retentionDays: number; readonly baseBackupHours: number };
   /** Name pattern of the public base image. Default: `debian-12-amd64-*`. */
   readonly baseImage?: string;
   /** The user data of every instance, unchanged. It must not contain secrets. */

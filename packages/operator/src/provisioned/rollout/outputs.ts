@@ -1,6 +1,6 @@
 import { type ClusterSecrets, parameterFolders } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import type { ServiceDefinition } from '@moult/service';
+import type { ClientSupport, ServiceDefinition } from '@moult/service';
 import { columnLines } from '../../render/column-lines.js';
 import { type CommandHints, nameSetting } from '../../render/command-hints.js';
 
@@ -13,8 +13,10 @@ export interface Outputs {
   readonly vpcId: string;
   /** Service addresses by node: they stay through every upgrade. */
   readonly addresses: Readonly<Record<string, string>>;
-  /** URLs of the service's interface; empty where it is not open to clients. */
+  /** URLs of the service's HTTPS API, or else `HOST:PORT`; empty where it is not open to clients. */
   readonly endpoints: readonly string[];
+  /** For a database that is open to clients: all members in its drivers' format, without credentials. */
+  readonly connectionString?: string;
   /** The CA certificates (PEM) with which clients verify the members. Null if there are none. */
   readonly authority: string | null;
   /** The allowed clients. Null if there are none. */
@@ -30,7 +32,6 @@ export function outputsOf(
   authority: string | null,
 ): Outputs {
   const { environment, cluster, release, region, vpcId, nodes, clients, names } = description;
-  const port = client?.served?.port;
   return {
     environment,
     cluster,
@@ -38,13 +39,22 @@ export function outputsOf(
     region,
     vpcId,
     addresses: Object.fromEntries(nodes.map(({ name, serviceAddress }) => [name, serviceAddress])),
-    endpoints: isPortOpen(description, port)
-      ? nodes.map(({ serviceAddress }) => `https://${serviceAddress}:${String(port)}`)
-      : [],
+    ...listEndpoints(description, client?.served),
     authority: authority === null ? null : extractCertificates(authority),
     clients: clients ?? null,
     names: names ?? null,
   };
+}
+
+function listEndpoints(
+  description: ClusterDescription,
+  served: ClientSupport['served'],
+): Pick<Outputs, 'connectionString' | 'endpoints'> {
+  if (served === undefined || !isPortOpen(description, served.port)) return { endpoints: [] };
+  const endpoints = description.nodes.map(({ serviceAddress }) => `${serviceAddress}:${String(served.port)}`);
+  return served.buildConnectionString === undefined
+    ? { endpoints: endpoints.map((one) => `https://${one}`) }
+    : { endpoints, connectionString: served.buildConnectionString(endpoints, description.cluster) };
 }
 
 /** Whether applications may connect to a port of the members. Pure. */
@@ -66,6 +76,7 @@ export function parametersOf({
   vpcId,
   addresses,
   endpoints,
+  connectionString = '',
   authority,
   clients,
   names,
@@ -74,6 +85,7 @@ export function parametersOf({
     'vpc-id': vpcId,
     addresses: Object.values(addresses).join(','),
     endpoints: endpoints.join(','),
+    'connection-string': connectionString,
     authority: authority ?? '',
     'clients-security-group': clients?.securityGroupId ?? '',
     name: names?.cluster ?? '',
@@ -106,7 +118,7 @@ export function outputLines(found: Outputs, hints?: CommandHints): readonly stri
     ...Object.entries(addresses).map(([node, address]) => [node, address]),
     ...Object.entries(parameters)
       .filter(([name]) => name !== 'addresses' && name !== 'authority')
-      .map(([name, value]) => [name, value.replaceAll(',', ' ')]),
+      .map(([name, value]) => [name, name === 'connection-string' ? value : value.replaceAll(',', ' ')]),
   ];
   return [
     `${environment}/${cluster} in ${region}`,

@@ -5,6 +5,7 @@ import type { StrategyName } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import type { Config } from '../../config/config.js';
 import { sources, typedIn } from '../../config/sources.js';
+import { addArchive, listAwsCalls } from './archive.js';
 import { readSecretsNote, userDataOf } from './secrets-note.js';
 import { chooseImage, type ChosenImage, secondaryBlockCautions } from '../session/choose-image.js';
 import { choosePlacement, type KnownPlacement } from '../session/choose-placement.js';
@@ -67,7 +68,7 @@ export async function chooseSpec(
   const { cautions, ...place } = await choosePlacement(
     context,
     { current: existing, kept, nodes },
-    { cloud: session.cloud.kind, account: session.account, calls: requireProvisioning(release).awsCalls },
+    { cloud: session.cloud.kind, account: session.account, calls: listAwsCalls(release) },
   );
   const living = zonesIn(place, settled);
   const { architecture = null } = image;
@@ -99,7 +100,7 @@ export async function chooseSpec(
   };
   refuseMalformed(spec, session);
   return {
-    spec,
+    spec: addArchive(spec, release, existing),
     image,
     strategy,
     changes,

@@ -3,6 +3,7 @@ import { clusterInstances, secretLagMs } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { CommandFailed } from '@moult/service';
 import { type ClusterSession, storesOf, secretsOf } from '../session/cluster-session.js';
+import { ensureArchiveKey } from './archive.js';
 import { allowedOperatorSecrets } from './cluster-secrets.js';
 import { isSettled, readSecretsNote } from './secrets-note.js';
 import { withClusterLease } from './with-cluster-lease.js';
@@ -11,14 +12,15 @@ import type { ClusterStores } from '../session/cluster-stores.js';
 
 /** Ensures that the release's secrets exist before instances read them at boot. Holds the lease, because nothing may be added during a rotation. */
 export async function ensureSecrets(from: ClusterSession, description: ClusterDescription): Promise<void> {
-  await withClusterLease(from, ({ session }) =>
-    ensureUnderLease(session, description).catch(async (error: unknown) => {
+  await withClusterLease(from, async ({ session }) => {
+    await ensureUnderLease(session, description).catch(async (error: unknown) => {
       if (!isSecretMissing(error)) throw error;
       // Parameter Store's listing may lag behind a secret that was just stored again.
       await sleep(secretLagMs);
       await ensureUnderLease(session, description);
-    }),
-  );
+    });
+    await ensureArchiveKey(session);
+  });
 }
 
 function isSecretMissing(error: unknown): boolean {

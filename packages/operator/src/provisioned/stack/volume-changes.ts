@@ -26,11 +26,11 @@ export function fitToVolumes(
   return grown.length === 0 ? spec : { ...spec, volumeSizes: Object.fromEntries(grown) };
 }
 
-/** Takes the size, type and IOPS from the existing volumes. A volume that has to be created again gets them too. */
+/** Takes the size, type, IOPS and throughput from the existing volumes. A volume that has to be created again gets them too. */
 function withSettingsOf(wanted: ClusterSpec, volumes: readonly Volume[]): ClusterSpec {
   const [first] = volumes;
   if (first === undefined) return wanted;
-  const { volumeType: _type, volumeIops: _iops, ...rest } = wanted;
+  const { volumeType: _type, volumeIops: _iops, volumeThroughput: _throughput, ...rest } = wanted;
   const sizes = volumes.flatMap(({ Size }) => Size ?? []);
   const sized = { ...rest, dataVolumeGiB: Math.min(wanted.dataVolumeGiB, ...sizes) };
   // EC2 reports IOPS for gp2 too, but refuses a request that sets them.
@@ -40,7 +40,15 @@ function withSettingsOf(wanted: ClusterSpec, volumes: readonly Volume[]): Cluste
   const areAlike = volumes.every((one) => one.VolumeType === volumeType && iopsOf(one) === volumeIops);
   // Without a type in its input, Terraform ignores the type and the IOPS of existing volumes.
   if (!areAlike || volumeType === undefined) return sized;
-  return { ...sized, volumeType, ...(volumeIops === undefined ? {} : { volumeIops }) };
+  const volumeThroughput = volumes.every((one) => one.Throughput === first.Throughput)
+    ? first.Throughput
+    : undefined;
+  return {
+    ...sized,
+    volumeType,
+    ...(volumeIops === undefined ? {} : { volumeIops }),
+    ...(volumeThroughput !== undefined && wanted.volumeThroughput !== undefined && { volumeThroughput }),
+  };
 }
 
 const volumeTypes = ['gp2', 'gp3', 'io1', 'io2'] as const;

@@ -1,0 +1,32 @@
+import type { RestoreEntry } from '@moult/aws';
+import type { ClusterSession } from '../provisioned/session/cluster-session.js';
+import { restoreUnfinished } from '../provisioned/session/unfinished-restore.js';
+import { readBackup } from './backup-content.js';
+import { describePointInTime, isPointInTime } from './point-in-time.js';
+import { findBackup, type Restorable } from './stored-backups.js';
+import { findCopy } from './upgrade-copies.js';
+
+/** Finds the named backup, copy or point in time. The default is the source of an unfinished restore, or else the newest backup. */
+export async function chooseBackup(
+  session: ClusterSession,
+  { id, from }: Readonly<Record<'from' | 'id', string | undefined>>,
+  unfinished: RestoreEntry | null,
+): Promise<Restorable> {
+  const usual = unfinished?.backup ?? { environment: session.config.environment, id: undefined };
+  const wanted = { environment: from ?? usual.environment, id: id ?? usual.id };
+  if (unfinished !== null && (wanted.id !== usual.id || wanted.environment !== usual.environment))
+    throw restoreUnfinished(session, unfinished);
+  return findSource(session, wanted);
+}
+
+async function findSource(
+  session: ClusterSession,
+  wanted: Parameters<typeof findBackup>[1],
+): Promise<Restorable> {
+  if (wanted.environment === session.config.environment && isPointInTime(wanted.id))
+    return describePointInTime(session, wanted.id);
+  const copy = wanted.id === undefined ? undefined : await findCopy(session, wanted.environment, wanted.id);
+  if (copy !== undefined) return copy;
+  const manifest = await findBackup(session, wanted);
+  return { manifest, read: () => readBackup(session, manifest) };
+}

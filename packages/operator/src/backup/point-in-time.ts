@@ -1,0 +1,68 @@
+import { CommandFailed } from '@moult/service';
+import { z } from 'zod';
+import { clusterLabel, type ClusterSession } from '../provisioned/session/cluster-session.js';
+import { archiveKey, openBackupKeys } from '../provisioned/stack/archive.js';
+import type { Restorable } from './stored-backups.js';
+
+/** ISO 8601, or PostgreSQL's notation. A time without an offset is refused, because a wrong guess would restore another hour. */
+const notation = /^(\d{4}-\d\d-\d\d)[t ](\d\d:\d\d)(?::(\d\d)(\.\d{1,6})?)? ?(?:z|utc|([+-]\d\d):?(\d\d)?)$/i;
+
+/**
+ * Converts the value of `--to` to UTC, and keeps its microseconds. Pure.
+ * @throws {CommandFailed} (1)
+ */
+export function parsePointInTime(given: string, now: Date): string {
+  const [, day = '', clock = '', seconds = '00', fraction = '', hours = '+00', minutes = '00'] =
+    notation.exec(given.trim()) ?? [];
+  const { data } = z.iso
+    .datetime({ offset: true })
+    .safeParse(`${day}T${clock}:${seconds}${hours}:${minutes}`);
+  if (data === undefined)
+    throw CommandFailed.of(
+      'invalid-input',
+      1,
+      `--to ${given} must be a date and time with its offset, like 2026-01-31T14:05:00Z or "2026-01-31 15:05:00.25+01".`,
+    );
+  const time = `${new Date(data).toISOString().slice(0, 19)}${fraction}Z`;
+  if (Date.parse(time) <= now.getTime()) return time;
+  throw CommandFailed.of(
+    'invalid-input',
+    1,
+    `--to ${given} is in the future: it is ${now.toISOString()} now.`,
+  );
+}
+
+/** Whether the source of a journaled restore is a point in time, and not the id of a backup. Pure. */
+export function isPointInTime(id: string | undefined): id is `${string}Z` {
+  return z.iso.datetime().safeParse(id).success;
+}
+
+/** Describes a point in time as the source of a restore. Only a node can tell whether the archive covers it. */
+export function describePointInTime(session: ClusterSession, time: string): Restorable {
+  const { config, release } = session;
+  return {
+    time,
+    manifest: {
+      version: 1,
+      id: time,
+      environment: config.environment,
+      service: release.service.name,
+      serviceVersion: '',
+      release: release.name,
+      imageId: '',
+      requiresLogin: true,
+      at: time,
+      expires: time,
+      data: { kind: 'snapshot', bytes: 0 },
+    },
+    read: async () => {
+      if ((await openBackupKeys(session).list()).includes(archiveKey))
+        return { snapshot: new Uint8Array(), saved: new Map() };
+      throw CommandFailed.of(
+        'backup-not-found',
+        4,
+        `${clusterLabel(config)} has no archive, or its key is lost.`,
+      );
+    },
+  };
+}

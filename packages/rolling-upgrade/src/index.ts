@@ -1,4 +1,10 @@
-export { deadlinesOf, defaultSettings, settingsSchema, type Settings } from './model/settings.js';
+export {
+  type Deadlines,
+  deadlinesOf,
+  defaultSettings,
+  settingsSchema,
+  type Settings,
+} from './model/settings.js';
 export {
   imageSchema,
   nodeSchema,
@@ -20,6 +26,7 @@ export type {
   DisksSeen,
   MemberSeen,
   MemberSilence,
+  MemberWork,
   Observation,
   ReplicaGroup,
   ServiceCrash,
@@ -28,6 +35,7 @@ export type {
   VolumeSeen,
   VolumeSnapshotSeen,
 } from './model/observation.js';
+export type { ImageCheck, ImageRequirement } from './model/image-check.js';
 export type { AttachedRoot, KnownRoot, RootsAsked, RootsSeen, RootTaskSeen } from './model/roots.js';
 export {
   type DataStep,
@@ -76,11 +84,12 @@ export type { Held, Lease, LeaseAnswer } from './journal/lease.js';
 
 export { decide, type DecideInput } from './decide/decide.js';
 export type { Decided, Decision, Streak, Wait, Watch } from './decide/decision.js';
+export { findCatchUpRisk, findInvalidDeadline } from './decide/raise-deadlines.js';
 export type { StopWish } from './decide/active.js';
 
 export { run } from './perform/run.js';
 export type { RunRequest } from './perform/run-request.js';
-export { ask, type Ask, type Asked } from './perform/request.js';
+export { ask, type Ask, type Asked, type DeadlineRequest } from './perform/request.js';
 export { gather, type LookPorts } from './perform/gather.js';
 export type { Check, CheckEvent, CheckResult, RunningCheck } from './perform/check.js';
 export type { CheckId, CheckPoint, PausingCheck, PlannedCheck } from './model/check.js';

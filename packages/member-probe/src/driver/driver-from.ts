@@ -1,4 +1,4 @@
-import { type Call, done, type Outcome, type ServiceDriver } from '@moult/rolling-upgrade';
+import { type Call, done, type ImageCheck, type Outcome, type ServiceDriver } from '@moult/rolling-upgrade';
 import type { Answered } from '../health/judge-report.js';
 import { atLeader, type Limits } from './at-leader.js';
 import { findLeader, type LeaderFound } from './find-leader.js';
@@ -43,6 +43,7 @@ export function driverFrom<Client, Facts extends Answered, Sentinels, Claim exte
   return {
     rules: context.rules,
     look: (nodes) => observe(context, observer, nodes),
+    ...bindImageCheck(context, operations.checkImage),
     transferLeadership: async (from, to, call) => {
       if (context.rules.traits.leadership === 'election')
         return { kind: 'refused', because: leadership.unsupported ?? 'leadership cannot be transferred' };
@@ -79,6 +80,14 @@ export function driverFrom<Client, Facts extends Answered, Sentinels, Claim exte
         ? done()
         : change(call, (leader, limits) => guard.restore(leader, settings, limits)),
   };
+}
+
+function bindImageCheck<Client>(
+  context: Context<Client>,
+  check: ((client: Client) => Promise<ImageCheck>) | undefined,
+): Pick<ServiceDriver, 'checkImage'> {
+  if (check === undefined) return {};
+  return { checkImage: (node) => context.connect(node, AbortSignal.timeout(context.callMs)).then(check) };
 }
 
 /**

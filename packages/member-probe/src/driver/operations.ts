@@ -1,4 +1,4 @@
-import type { MemberAnswer, MemberSilence, Outcome, ServiceSeen } from '@moult/rolling-upgrade';
+import type { ImageCheck, MemberAnswer, MemberSilence, Outcome, ServiceSeen } from '@moult/rolling-upgrade';
 import type { MemberRefused, Silence } from '../ask/errors.js';
 import type { CallOptions } from '../ask/within-deadline.js';
 import type { Answered } from '../health/judge-report.js';
@@ -108,6 +108,8 @@ export interface MemberOperations<Client, Facts extends Answered, Sentinels, Cla
   ) => Promise<BackupVerdict>;
   /** Keeps the service from removing a member while its instance is replaced. Omit if the service never removes an absent member. */
   readonly removalGuard?: RemovalGuard<LeaderFound<Client, Claim>>;
+  /** Tests what the data needs from this member's image: see `ServiceDriver.checkImage`. Each query needs its own deadline. */
+  readonly checkImage?: (client: Client) => Promise<ImageCheck>;
   /** Whether a retry can succeed, as during an election. Any other refusal halts the run. */
   readonly isTransient: (refusal: MemberRefused) => boolean;
 }

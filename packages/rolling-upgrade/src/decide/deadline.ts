@@ -14,19 +14,28 @@ const drivenSteps: ReadonlySet<StepName> = new Set<StepName>([
   'restore-data',
 ]);
 
+/** Progress extends a step by at most this long (ms), in case a measure keeps rising although the work never ends. */
+const maxExtensionMs = 86_400_000;
+
+/** A step's deadline (ms): the plan's, unless an operator has raised it. */
+export function deadlineOf({ plan, progress }: Pick<Situation, 'plan' | 'progress'>, step: StepName): number {
+  return progress.deadlinesMs?.[step] ?? deadlinesOf(plan.settings)[step];
+}
+
 /**
  * Whether a step's deadline has expired. It runs from the step's recorded start, its call, the last `resume` or the last progress of its
- * download, whichever is latest.
+ * download or of a member's work, whichever is latest.
  */
 export function isOverdue(
-  { plan, progress, observation, downloadedAt = 0 }: Situation,
+  { plan, progress, observation, downloadedAt = 0, work }: Situation,
   step: StepName,
   state: StepState,
 ): boolean {
   const { settings } = plan;
-  const deadlineMs = deadlinesOf(settings)[step];
+  const deadlineMs = deadlineOf({ plan, progress }, step);
   const movedAt = Math.max(progress.resumedAt ?? 0, step === 'save-snapshot' ? downloadedAt : 0);
-  const waitedMs = observation.at - Math.max(state.at, calledAt(state, progress), movedAt);
+  const since = Math.max(state.at, calledAt(state, progress), movedAt);
+  const waitedMs = observation.at - Math.max(since, Math.min(work?.advancedAt ?? 0, since + maxExtensionMs));
   // The bake time restarts when a run is resumed, so the health check step (`prove`) needs that much longer.
   const neededMs = graceMs + (step === 'prove' ? settings.canaryBakeMs : 0);
   const leastMs = drivenSteps.has(step) ? deadlineMs : Math.min(deadlineMs, neededMs);

@@ -2,11 +2,10 @@ import { canonical } from '../plan/hash.js';
 import type { Effect } from '../journal/effect.js';
 import { attemptOf, type StepState, subjectOf } from '../journal/progress.js';
 import { notYet, type Verdict } from '../journal/verdict.js';
-import { deadlinesOf } from '../model/settings.js';
 import { spanText } from '../model/time-text.js';
 import type { Active, BoundStep } from './active.js';
 import type { Decided, Decision, Watch } from './decision.js';
-import { isOverdue } from './deadline.js';
+import { deadlineOf, isOverdue } from './deadline.js';
 import { replacementLives } from './gates/replacement.js';
 import { haltFor, haltForTerminated } from './halt-for.js';
 import { keyOf, nodeSite, ownerOf, type Situation } from './site.js';
@@ -110,11 +109,12 @@ function stay(
     };
   const halt = haltForTerminated(situation, { subject, step: step.name, evidence: open });
   if (halt !== null) return { kind: 'halt', halt };
+  if (open.length > 0) open.push(...describeWork(situation));
   if (!isOverdue(situation, step.name, state))
     return { kind: 'wait', waits: [{ subject, step: step.name, for: open }] };
   const late = step.late();
   if (late?.kind === 'reopen') return goBack(situation, subject, late);
-  const deadlineMs = deadlinesOf(situation.plan.settings)[step.name];
+  const deadlineMs = deadlineOf(situation, step.name);
   const because = `${step.name} did not finish within ${spanText(deadlineMs)}`;
   const evidence = late === undefined ? open : [...open, late];
   return { kind: 'halt', halt: haltFor(situation, { subject, step: step.name, because, evidence }) };
@@ -137,6 +137,10 @@ export function goBack(
     kind: 'halt',
     halt: haltFor(situation, { subject, step: verdict.from, because, evidence: [verdict] }),
   };
+}
+
+function describeWork({ work }: Situation): readonly Verdict[] {
+  return work?.says.map((says) => notYet('work-finished', says)) ?? [];
 }
 
 function isNo(verdict: Verdict): boolean {

@@ -1,3 +1,4 @@
+import type { ImageChecks } from '../model/image-check.js';
 import { byInstance, groupByNode } from '../model/index-of.js';
 import { narrowToNode } from '../model/node-targets.js';
 import type { GuestSeen, InstanceSeen, Observation } from '../model/observation.js';
@@ -23,6 +24,10 @@ export interface Situation {
   readonly rules?: Pick<ServiceRules, 'wayBack'>;
   /** When the download of the service's snapshot last made progress. */
   readonly downloadedAt?: number;
+  /** When the members' work last advanced, and its progress for the operator. */
+  readonly work?: { readonly advancedAt: number; readonly says: readonly string[] };
+  /** The finished image checks of the open steps, by `keyOf`. Omitted if the driver has none. */
+  readonly imageChecks?: ReadonlyMap<string, ImageChecks>;
 }
 
 /** A unique key for one step of one node, or of the cluster. */

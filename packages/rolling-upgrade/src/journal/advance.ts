@@ -31,6 +31,10 @@ const transitions: { readonly [Kind in Fact['kind']]: Transition<Kind> } = {
   'step-passed': stepPassed,
   'step-reopened': stepReopened,
   checked,
+  'deadlines-raised': (progress, { deadlinesMs }) => ({
+    ...progress,
+    deadlinesMs: { ...progress.deadlinesMs, ...deadlinesMs },
+  }),
   halted: nextPhase,
   paused: nextPhase,
   resumed: nextPhase,

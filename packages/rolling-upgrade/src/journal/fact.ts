@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { type CheckId, checkIdSchema, type PausingCheck, pausingCheckSchema } from '../model/check.js';
+import { type Deadlines, deadlinesSchema } from '../model/settings.js';
 import { type StepName, stepNames, type Subject } from '../model/step-name.js';
 import { type Plan, planSchema } from '../plan/plan.js';
 import { type Effect, effectSchema, type Result, resultSchema } from './effect.js';
@@ -43,6 +44,7 @@ export type Fact =
   /** `check` is absent if an operator paused the run. */
   | { readonly kind: 'paused'; readonly because: string; readonly check?: PausingCheck }
   | { readonly kind: 'resumed'; readonly because: string }
+  | { readonly kind: 'deadlines-raised'; readonly deadlinesMs: Deadlines; readonly because: string }
   | { readonly kind: 'aborted'; readonly because: string }
   | { readonly kind: 'finished'; readonly outcome: 'done' | 'aborted'; readonly left: readonly string[] };
 
@@ -87,6 +89,7 @@ const factSchema: z.ZodType<Fact> = z.discriminatedUnion('kind', [
   }),
   z.strictObject({ kind: z.literal('paused'), because, check: pausingCheckSchema.exactOptional() }),
   z.strictObject({ kind: z.literal('resumed'), because }),
+  z.strictObject({ kind: z.literal('deadlines-raised'), deadlinesMs: deadlinesSchema, because }),
   z.strictObject({ kind: z.literal('aborted'), because }),
   z.strictObject({
     kind: z.literal('finished'),

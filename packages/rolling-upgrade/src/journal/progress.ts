@@ -1,4 +1,5 @@
 import type { CheckPoint, PausingCheck } from '../model/check.js';
+import type { Deadlines } from '../model/settings.js';
 import type { StepName, Subject } from '../model/step-name.js';
 import type { Plan } from '../plan/plan.js';
 import type { Effect, Result } from './effect.js';
@@ -70,6 +71,8 @@ export interface Progress {
   readonly resumedAt?: number;
   /** When an operator last resumed the run from a halt, having fixed its cause. Omitted if that never happened. */
   readonly fixedAt?: number;
+  /** The deadlines that an operator has raised above the plan's. */
+  readonly deadlinesMs?: Deadlines;
   /** The state of each check, by `checkKey`. Omitted until a check has a result. */
   readonly checks?: Readonly<Record<string, CheckState>>;
   readonly subjects: Readonly<Record<Subject, SubjectProgress>>;

@@ -19,6 +19,7 @@ export const gateNames = [
   'guard-on',
   'guard-restored',
   'identity-matches',
+  'image-fits-data',
   'leadership-elsewhere',
   'machine-lives',
   'member-down',
@@ -57,6 +58,7 @@ export const gateNames = [
   'volume-survives',
   'voters-back',
   'wave-ready',
+  'work-finished',
 ] as const;
 
 /** A condition that a step waits for or requires. */

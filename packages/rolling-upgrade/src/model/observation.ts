@@ -169,6 +169,8 @@ export interface ServiceSeen {
   readonly groups?: readonly ReplicaGroup[];
   /** Cluster-wide operations that must finish before a node is stopped or counts as healthy again, such as `a repair runs on kv-2`. */
   readonly waitsFor?: readonly string[];
+  /** Running work that grows with the data. While it advances, the deadlines of a run restart. */
+  readonly work?: readonly MemberWork[];
   /** Warnings about settings that do not block a rolling upgrade, one sentence each. */
   readonly cautions?: readonly string[];
   /** Service-specific values that its version rules depend on. The driver defines the names. */
@@ -185,6 +187,17 @@ export interface ServiceSeen {
     readonly windowMs: number;
     readonly remedy: string;
   };
+}
+
+/** Work that a member must finish before it counts as healthy, such as an index check. */
+export interface MemberWork {
+  readonly node: string;
+  /** Identifies the work, or its current part. The first report of a task counts as progress. */
+  readonly task: string;
+  /** Rises as the task advances. Only a new maximum counts, so work that keeps starting over runs into its deadline. */
+  readonly done: number;
+  /** The progress for the operator, such as `3 of 20 indexes checked`. */
+  readonly says: string;
 }
 
 /** The nodes that hold one part of the data. A quorum is the case of one group with all nodes. */

@@ -113,6 +113,12 @@ const ms = z
   .max(24 * 60 * minute);
 const d = defaultSettings;
 
+/** The deadlines of some steps (ms). */
+export type Deadlines = Readonly<Partial<Record<StepName, number>>>;
+
+/** Validates {@link Deadlines}. */
+export const deadlinesSchema: z.ZodType<Deadlines> = z.partialRecord(z.enum(stepNames), ms);
+
 /** Validates {@link Settings}, and fills in the defaults of omitted ones. */
 export const settingsSchema: z.ZodType<Settings> = z
   .strictObject({
@@ -128,10 +134,7 @@ export const settingsSchema: z.ZodType<Settings> = z
     leaseMs: ms.default(d.leaseMs),
     callMs: ms.default(d.callMs),
     memberMs: ms.exactOptional(),
-    deadlinesMs: z
-      .partialRecord(z.enum(stepNames), ms)
-      .transform((given) => ({ ...deadlinesMs, ...given }))
-      .default(deadlinesMs),
+    deadlinesMs: deadlinesSchema.transform((given) => ({ ...deadlinesMs, ...given })).default(deadlinesMs),
   })
   .refine((s) => s.leaseMs >= 2 * s.callMs, 'leaseMs must be at least twice callMs')
   // Otherwise one member that hangs would make every observation stale.

@@ -1,5 +1,6 @@
 import { IllegalFact } from '../journal/illegal-fact.js';
 import type { Fact } from '../journal/fact.js';
+import type { Deadlines } from '../model/settings.js';
 import type { Ports } from './ports.js';
 import { Recorder } from './recorder.js';
 
@@ -10,6 +11,12 @@ export interface Ask {
   readonly by: string;
 }
 
+/** A request for higher deadlines. Validate it first with `findInvalidDeadline` and `findCatchUpRisk`. */
+export interface DeadlineRequest extends Omit<Ask, 'kind'> {
+  readonly kind: 'raise-deadlines';
+  readonly deadlinesMs: Deadlines;
+}
+
 /** Whether a request was recorded, or why it was refused. */
 export type Asked = { readonly kind: 'recorded' } | { readonly kind: 'refused'; readonly because: string };
 
@@ -17,7 +24,10 @@ export type Asked = { readonly kind: 'recorded' } | { readonly kind: 'refused'; 
 const collisions = 20;
 
 /** Records an operator's request in the journal. An active runner reads it before its next step. */
-export async function ask(ports: Pick<Ports, 'journal' | 'clock'>, wish: Ask): Promise<Asked> {
+export async function ask(
+  ports: Pick<Ports, 'journal' | 'clock'>,
+  wish: Ask | DeadlineRequest,
+): Promise<Asked> {
   if (wish.because.trim() === '') return { kind: 'refused', because: `${wish.kind} needs a reason` };
   const recorder = new Recorder(ports, wish.by);
   for (let count = 0; count < collisions; count += 1) {
@@ -33,8 +43,11 @@ export async function ask(ports: Pick<Ports, 'journal' | 'clock'>, wish: Ask): P
   return { kind: 'refused', because: 'other writers kept appending to the journal; try again' };
 }
 
-function factOf({ kind, because }: Ask): Fact {
-  switch (kind) {
+function factOf(wish: Ask | DeadlineRequest): Fact {
+  const { because } = wish;
+  switch (wish.kind) {
+    case 'raise-deadlines':
+      return { kind: 'deadlines-raised', deadlinesMs: wish.deadlinesMs, because };
     case 'pause':
       return { kind: 'paused', because };
     case 'resume':

@@ -18,6 +18,7 @@ import { factOf } from './fact-of.js';
 import { gather } from './gather.js';
 import { leaseForObservation } from './hold-lease.js';
 import { type LastAnswer, repeatsRejectedAttach, tooOld, withAnswer } from './last-answer.js';
+import { Monitor } from './monitor.js';
 import { notifyStop } from './notify-stop.js';
 import type { Outcome } from './outcome.js';
 import type { Ports } from './ports.js';
@@ -56,7 +57,7 @@ class Run {
   readonly #request: RunRequest;
   readonly #recorder: Recorder;
   readonly #turns = new WaveTurns();
-  #downloadedAt = 0;
+  readonly #monitor = new Monitor();
   #observingMs = 0;
   #watch: Watch = {};
   /** The number of waits since the last journal entry, for the polling backoff. */
@@ -145,8 +146,7 @@ class Run {
       const { progress } = this.#recorder;
       const wish = this.#request.stop.wish();
       if (wish === 'now') return { kind: 'interrupted', at: 'now' };
-      const { rules } = this.#ports.driver;
-      const situation = { plan, progress, observation, called, rules, downloadedAt: this.#downloadedAt };
+      const situation = this.#monitor.update({ plan, progress, observation, called }, this.#ports.driver);
       const { heldHalts, yielded } = this.#turns;
       const { decision, watch } = decide({ ...situation, watch: this.#watch, wish, heldHalts, yielded });
       this.#watch = watch;
@@ -246,7 +246,7 @@ class Run {
     observation: Observation,
     last: Outcome,
   ): Promise<'again' | 'goes-on'> {
-    if ('isDownloading' in last) this.#downloadedAt = this.#ports.clock.now();
+    if ('isDownloading' in last) this.#monitor.downloadedAt = this.#ports.clock.now();
     if (this.#turns.giveWay(this.#plan(), subject)) return 'goes-on';
     await this.#pause({ plan: this.#plan(), progress: this.#recorder.progress, observation });
     return 'again';

@@ -1,3 +1,4 @@
+import type { ImageCheck } from '../model/image-check.js';
 import type { ServiceSeen } from '../model/observation.js';
 import type { ServiceRules } from '../plan/service-rules.js';
 import type { Call } from './call.js';
@@ -18,6 +19,12 @@ export interface ServiceDriver {
    * other members' answers. Each report has the time of its query.
    */
   look(nodes: readonly string[]): Promise<ServiceSeen>;
+
+  /**
+   * Tests what the data needs from a node's image, such as files that only a leader opens. It changes nothing, runs in the background and
+   * may outlast `settings.callMs`. Rejects if the result is unknown. Omit if a healthy member has everything that it needs.
+   */
+  readonly checkImage?: (node: string) => Promise<ImageCheck>;
 
   /** Transfers leadership from `from` to `to`. Done if `from` is not the leader; refused if the service cannot transfer leadership. */
   transferLeadership(from: string, to: string, call: Call): Promise<Outcome>;

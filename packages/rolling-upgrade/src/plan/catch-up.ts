@@ -16,7 +16,7 @@ const restart: readonly StepName[] = [
 const move: readonly StepName[] = ['detach-volume', 'attach-volume', 'move-address'];
 
 /** The steps from stopping a member until it has caught up. */
-const stepsWhileOut: Readonly<Record<StrategyName, readonly StepName[]>> = {
+export const stepsWhileOut: Readonly<Record<StrategyName, readonly StepName[]>> = {
   swap: [...restart, ...move],
   replace: [...restart, ...move, 'launch', 'test-replacement'],
   'replace-root-volume': [...restart, 'snapshot-root', 'replace-root', 'test-replacement'],
@@ -25,7 +25,7 @@ const stepsWhileOut: Readonly<Record<StrategyName, readonly StepName[]>> = {
 /** Refuses to stop members that might be unable to catch up within the run's deadlines. A repair or a rollback is never blocked by it. */
 export function catchUpWindowTooShort(request: {
   readonly intent: Intent;
-  readonly release: Release;
+  readonly release: Pick<Release, 'settings' | 'strategy'>;
   readonly observation: Observation;
 }): readonly Refusal[] {
   const { intent, release, observation } = request;

@@ -1,5 +1,5 @@
 import type { Release } from '../model/release.js';
-import type { Move, Place, ServiceTraits } from './plan.js';
+import type { Move, Place, Plan, ServiceTraits } from './plan.js';
 import { rootStaleness } from './root-volumes.js';
 import type { NodeState } from './situation.js';
 import { hasLeader, healthyMember } from './traits.js';
@@ -48,6 +48,12 @@ export function inOrder(moves: readonly Omit<Move, 'canary'>[]): readonly Move[]
   return [...moves]
     .sort((a, b) => rank[a.place] - rank[b.place] || (a.node < b.node ? -1 : 1))
     .map((move, at) => ({ ...move, canary: at === 0 }));
+}
+
+/** Whether a plan only replaces failed nodes of a running cluster. */
+export function replacesOnlyFailed({ moves, skipped }: Pick<Plan, 'moves' | 'skipped'>): boolean {
+  const isDown = ({ place }: Move): boolean => place === 'unhealthy' || place === 'absent';
+  return moves.length > 0 && skipped.length > 0 && moves.every(isDown);
 }
 
 function staleness({ instance, surplus, version }: NodeState, release: Release): string | null {

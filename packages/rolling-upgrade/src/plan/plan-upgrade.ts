@@ -8,7 +8,7 @@ import type { KnownRoot } from '../model/roots.js';
 import { checks } from './checks.js';
 import { conversionOf } from './conversion.js';
 import { seal } from './hash.js';
-import { type Fate, planNode, inOrder, planReturn } from './order.js';
+import { type Fate, planNode, inOrder, planReturn, replacesOnlyFailed } from './order.js';
 import type { Conversion, Intent, Move, Plan, PlanContent } from './plan.js';
 import { describeRefusal, type Refusal } from './refusal.js';
 import { despiteRestart, isSelected, restartOf, planSelectedNode, type Selection } from './repair.js';
@@ -167,9 +167,7 @@ function checksOf(
   { moves, skipped, forms }: Pick<Plan, 'forms' | 'moves' | 'skipped'>,
   converts: boolean,
 ): Pick<Plan, 'checks'> {
-  const isDown = ({ place }: Move): boolean => place === 'unhealthy' || place === 'absent';
-  const isRepair =
-    forms === 'yes' || (!converts && moves.length > 0 && skipped.length > 0 && moves.every(isDown));
+  const isRepair = forms === 'yes' || (!converts && replacesOnlyFailed({ moves, skipped }));
   if (intent !== 'upgrade' || isRepair || given.length === 0) return {};
   // Copy only the data fields, because the given checks also carry functions and time limits that do not belong in a stored plan.
   return {

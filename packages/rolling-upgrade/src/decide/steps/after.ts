@@ -1,4 +1,5 @@
 import { fenced } from '../gates/fenced.js';
+import { imageFitsData } from '../gates/image-fits-data.js';
 import { addressArrived, identityMatches, serviceRuns } from '../gates/replacement.js';
 import { clusterSettled, seenByAll } from '../gates/replicas.js';
 import { sameMember } from '../gates/root.js';
@@ -79,7 +80,7 @@ export const prove: Step<NodeSite> = {
   name: 'prove',
   before: [],
   act: () => null,
-  after: backOnNewInstance,
+  after: [...backOnNewInstance, (here) => imageFitsData(here, 'prove')],
   acts: 'on-this-look',
   shownBy: 'a-later-look',
   seen: 'steadily',

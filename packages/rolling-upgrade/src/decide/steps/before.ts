@@ -1,7 +1,8 @@
 import { answerOf, isHealthyVoter, leaderOf } from '../../model/health.js';
 import type { Effect } from '../../journal/effect.js';
 import { subjectOf } from '../../journal/progress.js';
-import { holds } from '../../journal/verdict.js';
+import { holds, type Verdict } from '../../journal/verdict.js';
+import { imageFitsData } from '../gates/image-fits-data.js';
 import { othersWhole } from '../gates/others-whole.js';
 import { replacementReady, replacementRunning } from '../gates/replacement.js';
 import { hasNoSentinel } from '../gates/replicas.js';
@@ -61,9 +62,10 @@ export const saveSnapshot: Step<NodeSite> = {
 /** Transfers leadership to another member, if the service supports it. */
 export const handOver: Step<NodeSite> = {
   name: 'hand-over',
-  before: [othersWhole],
+  before: [othersWhole, successorsFit],
   act: handOverEffect,
   after: [
+    successorsFit,
     (here) => (isUnnecessary(here) ? { ...needless, on: 'leadership-elsewhere' } : leadershipElsewhere(here)),
   ],
   acts: 'on-this-look',
@@ -80,6 +82,10 @@ const needless = { kind: 'holds', says: 'the node is out of the quorum already',
 function isUnnecessary({ plan, progress, subject, observation }: NodeSite): boolean {
   if (plan.forms === 'yes') return true;
   return isOut({ progress, subject }) && !isHealthyVoter(observation, subject, plan.settings.freshMs);
+}
+
+function successorsFit(here: NodeSite): Verdict {
+  return imageFitsData(here, 'hand-over');
 }
 
 function isOut({ progress, subject }: Pick<NodeSite, 'progress' | 'subject'>): boolean {

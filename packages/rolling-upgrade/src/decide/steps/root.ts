@@ -2,6 +2,7 @@ import type { Effect, Result } from '../../journal/effect.js';
 import { holds, type Verdict } from '../../journal/verdict.js';
 import { answerOf } from '../../model/health.js';
 import { fenced } from '../gates/fenced.js';
+import { imageFitsData } from '../gates/image-fits-data.js';
 import { drained } from '../gates/replicas.js';
 import {
   rollbackUnlessServing,
@@ -153,7 +154,7 @@ export const proveSame: Step<NodeSite> = {
   name: 'prove',
   before: [],
   act: () => null,
-  after: sameMemberGates,
+  after: [...sameMemberGates, (here) => imageFitsData(here, 'prove')],
   seen: 'steadily',
 };
 

@@ -1,0 +1,48 @@
+import { subjectOf } from '../journal/progress.js';
+import { answerOf } from '../model/health.js';
+import type { MemberWork } from '../model/observation.js';
+import { guestOf, type NodeSite, nodeSite, type Situation } from './site.js';
+
+/** A rebuild advances in steps of this many MiB, so that a growing log file does not count as progress. */
+const stepMiB = 64;
+
+/**
+ * The work whose progress restarts the deadlines. Safety rule: there is none while a member that the run has stopped does not answer, so its
+ * downtime stays bounded. A rebuilt member is exempt, because it has no data to serve until its copy is complete.
+ */
+export function findWork(situation: Situation): readonly MemberWork[] {
+  const { plan, progress, observation } = situation;
+  const out = plan.moves.filter(({ node }) => subjectOf(progress, node).stage === 'out');
+  const isLive = (node: string): boolean =>
+    answerOf(observation, node, plan.settings.freshMs) !== null ||
+    out.some((move) => move.node === node && move.rebuild === true);
+  if (progress.phase.kind === 'aborting' || !out.every(({ node }) => isLive(node))) return [];
+  const proving = out
+    .filter(({ node }) => subjectOf(progress, node).steps.prove !== undefined)
+    .map((move) => nodeSite(situation, move));
+  return [
+    ...(observation.service.work ?? []).filter(({ node }) => isLive(node)),
+    ...proving.flatMap(measureCopy),
+    ...proving.flatMap(measureCatchUp),
+  ];
+}
+
+/** Measures a rebuild by its volume, because most services answer no query while they copy the data. */
+function measureCopy(here: NodeSite): readonly MemberWork[] {
+  const disk = guestOf(here)?.disks?.data;
+  if (here.move.rebuild !== true || disk === undefined) return [];
+  const done = Math.floor((disk.bytes - disk.freeBytes) / 2 ** 20 / stepMiB);
+  return [{ node: here.subject, task: 'copy', done, says: `${String(done * stepMiB)} MiB on its volume` }];
+}
+
+/** Measures the lag and not the position, because a member that is slower than the writes never catches up. */
+function measureCatchUp({
+  plan: { nodes, settings },
+  observation,
+  subject,
+}: NodeSite): readonly MemberWork[] {
+  const positionOf = (node: string): number | undefined =>
+    answerOf(observation, node, settings.freshMs)?.appliedIndex;
+  const lag = Math.max(...nodes.map(({ name }) => positionOf(name) ?? 0)) - (positionOf(subject) ?? Infinity);
+  return lag > settings.maxLag ? [{ node: subject, task: 'catch up', done: -lag, says: 'catching up' }] : [];
+}

@@ -1,0 +1,93 @@
+import { imageCheckSteps, nodesToCheck } from '../decide/gates/image-fits-data.js';
+import { excused, expectedMembers, keyOf, type NodeSite, nodeSite, type Situation } from '../decide/site.js';
+import { findWork } from '../decide/work.js';
+import { subjectOf } from '../journal/progress.js';
+import { errorMessage } from '../model/error-message.js';
+import { answerOf } from '../model/health.js';
+import type { ImageCheck, ImageChecks } from '../model/image-check.js';
+import type { ServiceDriver } from './service-driver.js';
+
+type CheckImage = NonNullable<ServiceDriver['checkImage']>;
+
+/** The text about running work changes at most this often (ms), because every change is printed. */
+const reportMs = 10_000;
+
+/** Follows work that spans observations. Nothing is journaled: the next runner checks and measures again. */
+export class Monitor {
+  /** When the download of the service's snapshot last made progress. */
+  downloadedAt = 0;
+  readonly #furthest = new Map<string, number>();
+  readonly #checks = new Map<string, { isDue: boolean; result?: ImageChecks }>();
+  #measuredAt = 0;
+  #advancedAt = 0;
+  #report = { at: 0, says: [] as readonly string[] };
+
+  /** Starts the image checks that are due, and returns the situation with all results so far. */
+  update<Known extends Situation>(situation: Known, { checkImage, rules }: ServiceDriver): Known & Situation {
+    if (situation.observation.at !== this.#measuredAt) this.#measure(situation);
+    return {
+      ...situation,
+      rules,
+      downloadedAt: this.downloadedAt,
+      work: { advancedAt: this.#advancedAt, says: this.#report.says },
+      ...(checkImage && { imageChecks: this.#collectChecks(situation, checkImage) }),
+    };
+  }
+
+  #measure(situation: Situation): void {
+    const { at } = situation.observation;
+    const work = findWork(situation);
+    this.#measuredAt = at;
+    for (const { node, task, done } of work) {
+      if (done <= (this.#furthest.get(`${node} ${task}`) ?? -Infinity)) continue;
+      this.#furthest.set(`${node} ${task}`, done);
+      this.#advancedAt = at;
+    }
+    const says = [...new Set(work.map((one) => `${one.node}: ${one.says}`))];
+    if (at - this.#report.at >= reportMs || says.length !== this.#report.says.length)
+      this.#report = { at, says };
+  }
+
+  #collectChecks(situation: Situation, checkImage: CheckImage): ReadonlyMap<string, ImageChecks> {
+    const { plan, progress, observation } = situation;
+    const results = new Map<string, ImageChecks>();
+    for (const move of plan.moves)
+      for (const step of imageCheckSteps) {
+        const state = subjectOf(progress, move.node).steps[step];
+        if (state === undefined || state.kind === 'passed') continue;
+        const here = nodeSite(situation, move);
+        const nodes = nodesToCheck(here, step);
+        // A repeated step has another start time, and may concern another instance.
+        const id = JSON.stringify([move.node, step, state.at, nodes]);
+        const check = this.#checks.get(id) ?? { isDue: true };
+        this.#checks.set(id, check);
+        if (check.result !== undefined) results.set(keyOf(move.node, step), check.result);
+        if (!check.isDue || answerOf(observation, move.node, plan.settings.freshMs) === null) continue;
+        check.isDue = false;
+        void checkImages(here, nodes, checkImage).then((result) => {
+          check.result = result;
+          check.isDue = [...result.values()].some((one) => typeof one === 'string');
+        });
+      }
+    return results;
+  }
+}
+
+/** Checks the images of some nodes and, only if one lacks something, those of the other members for comparison. */
+async function checkImages(
+  here: NodeSite,
+  nodes: readonly string[],
+  checkImage: CheckImage,
+): Promise<ImageChecks> {
+  const check = async (node: string): Promise<readonly [string, ImageCheck | string]> => [
+    node,
+    await Promise.resolve(node).then(checkImage).catch(errorMessage),
+  ];
+  const own = await Promise.all(nodes.map(check));
+  const isLacking = own.some(
+    ([, one]) => typeof one !== 'string' && one.requirements.some(({ problem }) => problem !== undefined),
+  );
+  const exempt = new Set([...nodes, ...excused(here)]);
+  const others = isLacking ? expectedMembers(here).filter((node) => !exempt.has(node)) : [];
+  return new Map([...own, ...(await Promise.all(others.map(check)))]);
+}

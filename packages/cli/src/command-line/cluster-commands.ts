@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import { deadlineOption } from './deadline-option.js';
 import type { ServiceEntry } from '@moult/operator';
 import type { Config } from '@moult/operator';
 import { withConfigFlags } from '@moult/operator/flags';
@@ -96,7 +97,7 @@ const commands: readonly {
   {
     name: 'resume',
     says: 'resume a paused or halted run',
-    options: [reason, noWrites, ...resultAndEvents],
+    options: [reason, deadlineOption, noWrites, ...resultAndEvents],
   },
   {
     name: 'abort',

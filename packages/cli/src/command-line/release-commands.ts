@@ -1,4 +1,5 @@
 import { Option } from 'commander';
+import { deadlineOption } from './deadline-option.js';
 import type { ReleaseCommandName } from '@moult/operator';
 import { alwaysJsonOption, eventsOption, resultAndEvents, resultOption } from './output-options.js';
 
@@ -117,6 +118,10 @@ const backups: readonly ReleaseCommand[] = [
         '--from-survivor',
         'rebuild a cluster without a quorum from its most advanced member, or from the named node',
       ).conflicts(['from', 'abandon']),
+      new Option(
+        '--to <time>',
+        'restore this point in time, such as 2026-01-31T14:05:00Z; needs pointInTimeRecovery',
+      ).conflicts(['from', 'fromSurvivor', 'abandon']),
       new Option('--abandon', 'abandon an unfinished restore without undoing it'),
       new Option('--yes', 'do not ask for confirmation'),
       ...resultAndEvents,
@@ -145,6 +150,7 @@ const runs: readonly ReleaseCommand[] = [
     says: 'resume a paused or halted run',
     options: [
       reason,
+      deadlineOption,
       new Option(
         '--format <volumes...>',
         'confirm that these volumes never held data, so that they may be formatted',

@@ -45,6 +45,7 @@ interface Options {
   readonly serviceVersion?: string;
   readonly writes?: boolean;
   readonly because?: string;
+  readonly deadline?: Readonly<Record<string, number>>;
   readonly run?: string;
   readonly follow?: true;
   readonly json?: true;
@@ -69,7 +70,9 @@ const managed =
     withManagedAdopted({ account, cluster }, options, (one) => command(one, options));
 
 const control = (kind: 'abort' | 'pause' | 'resume'): Does =>
-  managed((cluster, { because = '' }) => controlRun(cluster, { kind, because }));
+  managed((cluster, { because = '', deadline }) =>
+    controlRun(cluster, { kind, because, deadlinesMs: deadline }),
+  );
 
 const createResultPrinter = ({ json }: Options): ((data: unknown) => void) =>
   json === true ? printJson : () => undefined;

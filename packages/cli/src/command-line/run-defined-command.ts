@@ -60,6 +60,7 @@ interface Options
         string
       >
     > {
+  readonly deadline?: Readonly<Record<string, number>>;
   readonly writes?: boolean;
   readonly format?: readonly string[];
 }
@@ -107,7 +108,8 @@ const commands: Readonly<Record<DefinedCommandName, Run>> = {
   repair: (cluster, options) => cluster.repair(options),
   replace: (cluster, options, nodes) => cluster.replace(nodes, options),
   pause: (cluster, { because = '' }) => cluster.pause(because),
-  resume: (cluster, { because = '', ...options }) => cluster.resume(because, options),
+  resume: (cluster, { because = '', deadline, ...options }) =>
+    cluster.resume(because, { ...options, deadlinesMs: deadline }),
   abort: (cluster, { because = '', ...options }) => cluster.abort(because, options),
   status: async (cluster, options) => {
     const { nodes: _nodes, next: _next, ...document } = await cluster.status();

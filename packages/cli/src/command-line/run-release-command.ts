@@ -102,11 +102,16 @@ const lasting =
     work({ ...invocation, credentials: 'to-last' });
 
 const control = (kind: 'abort' | 'pause' | 'resume'): Work =>
-  onSession(async (session, typed: Because & Rolling & { format?: readonly string[] }) => {
-    const cluster = await readProvisioned(rolling(session, typed));
-    if (typed.format !== undefined) await confirmEmptyVolumes(session, cluster, typed.format);
-    return controlRun(cluster, { kind, because: typed.because });
-  });
+  onSession(
+    async (
+      session,
+      typed: Because & Rolling & { format?: readonly string[]; deadline?: Readonly<Record<string, number>> },
+    ) => {
+      const cluster = await readProvisioned(rolling(session, typed));
+      if (typed.format !== undefined) await confirmEmptyVolumes(session, cluster, typed.format);
+      return controlRun(cluster, { kind, because: typed.because, deadlinesMs: typed.deadline });
+    },
+  );
 
 /** Placeholders for required settings, because throwaway environments generate their own name and key pair. */
 const throwaway: Readonly<Partial<Config>> = { environment: 'throwaway', keyPair: 'throwaway' };
@@ -143,11 +148,17 @@ const restoring: Work = ({ operands: [id] = [], ...invocation }) =>
   onSession(
     (
       session,
-      { from, fromSurvivor, abandon, yes }: { from?: string; fromSurvivor: Flag; abandon: Flag; yes: Flag },
+      {
+        from,
+        to,
+        fromSurvivor,
+        abandon,
+        yes,
+      }: { from?: string; to?: string; fromSurvivor: Flag; abandon: Flag; yes: Flag },
     ) =>
       abandon === true
         ? abandonRestore(session)
-        : restore(session, { id, from, fromSurvivor, confirm: promptOf(session, yes) }),
+        : restore(session, { id, from, to, fromSurvivor, confirm: promptOf(session, yes) }),
   )(invocation);
 
 /** The implementation of each command. */

@@ -140,10 +140,13 @@ export interface Cluster extends AsyncDisposable {
     options?: RolloutOptions & { readonly rebuild?: boolean | undefined },
   ): Promise<ChangeResult>;
   pause(because: string, options?: CommandOptions): Promise<void>;
-  /** `format` confirms that these volumes never held data. */
+  /** `format` confirms that these volumes never held data. `deadlinesMs` raises deadlines by step, such as `{ prove: 3_600_000 }`. */
   resume(
     because: string,
-    options?: RolloutOptions & { readonly format?: readonly string[] | undefined },
+    options?: RolloutOptions & {
+      readonly format?: readonly string[] | undefined;
+      readonly deadlinesMs?: Readonly<Record<string, number>> | undefined;
+    },
   ): Promise<ChangeResult>;
   /** A run that was aborted is not complete, so this rejects with `aborted`, as the command exits with 3. */
   abort(because: string, options?: RolloutOptions): Promise<ChangeResult>;
@@ -167,8 +170,11 @@ export interface Cluster extends AsyncDisposable {
   backup(options?: CommandOptions & { readonly keepDays?: number | undefined }): Promise<ClusterBackup>;
   listBackups(options?: CommandOptions): Promise<readonly ClusterBackup[]>;
   deleteBackup(id: string, options?: CommandOptions): Promise<void>;
-  /** Restores a backup, by default the newest. `from` is the environment that has it. */
-  restore(id?: string, options?: CommandOptions & { readonly from?: string | undefined }): Promise<void>;
+  /** Restores a backup, by default the newest. `from` is the environment that has it. `to` names a point in time instead (ISO 8601). */
+  restore(
+    id?: string,
+    options?: CommandOptions & Readonly<Partial<Record<'from' | 'to', string | undefined>>>,
+  ): Promise<void>;
   /** Rebuilds a cluster that has lost its quorum from one member's data, by default the most advanced survivor's. */
   restoreFromSurvivor(node?: string, options?: CommandOptions): Promise<void>;
   abandonRestore(options?: CommandOptions): Promise<void>;

@@ -110,7 +110,7 @@ function createRolloutCommands(
       runner.ask(['pause', { because }], options, (command) => control(command, { kind: 'pause', because })),
     resume: (because, options) =>
       runner.run(['resume', { because }], options, (command) =>
-        control(command, { kind: 'resume', because }, options?.format),
+        control(command, { kind: 'resume', because, deadlinesMs: options?.deadlinesMs }, options?.format),
       ),
     abort: (because, options) =>
       runner.run(['abort', { because }], options, (command) => control(command, { kind: 'abort', because })),
@@ -254,11 +254,12 @@ function createDataCommands(
     listBackups: (options) => manage<readonly ClusterBackup[]>(['list'], options),
     deleteBackup: (id, options) => manage<undefined>(['delete', id], options),
     restore: (id, options) =>
-      runner.ask(['restore', id, { from: options?.from }], options, (command) =>
+      runner.ask(['restore', id, { from: options?.from, to: options?.to }], options, (command) =>
         withProvisioned(command, 'own', (session) =>
           restoreDefined(command.cluster, session, {
             id,
             from: options?.from,
+            to: options?.to,
             confirm: createPrompt(command, session),
           }),
         ),

@@ -1,13 +1,26 @@
-import { ask, type Ask, type Journal } from '@moult/rolling-upgrade';
+import type { RunRecord } from '@moult/aws';
+import {
+  ask,
+  type Ask,
+  type DeadlineRequest,
+  type Deadlines,
+  findCatchUpRisk,
+  findInvalidDeadline,
+  type Journal,
+} from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { runnerClock } from '../program/runner-clock.js';
-import { journalOf } from './current-run.js';
-import type { ManagedCluster, Runner } from './managed-cluster.js';
+import { journalOf, runToResume } from './current-run.js';
+import { describeDeadlines } from './journal.js';
+import type { Deployment, ManagedCluster, Runner } from './managed-cluster.js';
 import { decideAction } from './next-action.js';
 import { resumeRun } from './run-rollout.js';
 
 /** A request to pause, resume or abort a run, with the reason for the journal. */
-export type ControlRequest = Pick<Ask, 'kind' | 'because'>;
+export interface ControlRequest extends Pick<Ask, 'kind' | 'because'> {
+  /** With `resume`: higher deadlines for the rest of the run. */
+  readonly deadlinesMs?: Deadlines | undefined;
+}
 
 /**
  * Records a request to pause, resume or abort in the journal. A live runner reads it before its next step; without one, this command
@@ -16,14 +29,42 @@ export type ControlRequest = Pick<Ask, 'kind' | 'because'>;
 export async function controlRun(cluster: ManagedCluster, request: ControlRequest): Promise<ExitCode> {
   const { runner, records } = cluster;
   const { kind, record } = decideAction(request.kind, cluster);
+  const deployment = await raiseDeadlines(cluster, record, request);
   if (kind !== 'resume') {
     if (request.kind === 'abort') await cluster.checkAbort?.();
     await recordControl(runner, journalOf(records, record.run), request);
     runner.say(`${request.kind} is recorded: ${request.because}`);
   }
-  if (kind !== 'record') return resumeRun(cluster, record);
+  if (kind !== 'record') return resumeRun(cluster, record, deployment);
   runner.say('the runner stops at its next safe point');
   return 0;
+}
+
+/**
+ * Journals a request's deadlines, if it has any, and returns the deployment that it opened for the check. Safety rule: an upgrade gets no
+ * deadlines that outlast the log from which a member catches up. As in a plan, that never blocks a repair or a rollback.
+ */
+async function raiseDeadlines(
+  cluster: ManagedCluster,
+  record: RunRecord,
+  { because, deadlinesMs = {} }: ControlRequest,
+): Promise<Deployment | undefined> {
+  if (Object.keys(deadlinesMs).length === 0) return undefined;
+  const { runner, records, last } = cluster;
+  const run = { plan: runToResume(last).plan, progress: last.progress };
+  const invalid = findInvalidDeadline(run, deadlinesMs);
+  if (invalid !== null) throw CommandFailed.of('invalid-input', 1, invalid);
+  const deployment = await cluster.resume(record);
+  const risk = findCatchUpRisk({ ...run, observation: await deployment.report.observe() }, deadlinesMs);
+  if (risk !== null && run.plan.intent === 'upgrade') throw CommandFailed.of('unsafe-setting', 4, risk);
+  if (risk !== null) runner.say(`warning: ${risk}`);
+  await recordControl(runner, journalOf(records, record.run), {
+    kind: 'raise-deadlines',
+    deadlinesMs,
+    because,
+  });
+  runner.say(`the new deadlines are recorded: ${describeDeadlines(deadlinesMs)}`);
+  return deployment;
 }
 
 /**
@@ -33,7 +74,7 @@ export async function controlRun(cluster: ManagedCluster, request: ControlReques
 export async function recordControl(
   { holder, hints }: Pick<Runner, 'hints' | 'holder'>,
   journal: Journal,
-  request: ControlRequest,
+  request: ControlRequest | Omit<DeadlineRequest, 'by'>,
 ): Promise<void> {
   const answer = await ask({ journal, clock: runnerClock() }, { ...request, by: holder });
   if (answer.kind === 'recorded') return;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type FinalizationEntry, listRuns } from '@moult/aws';
 import { spelledOut, terminalLine } from '@moult/image-builder';
-import type { Entry, Journal } from '@moult/rolling-upgrade';
+import { type Deadlines, type Entry, type Journal, spanText } from '@moult/rolling-upgrade';
 import type { Interrupts } from '../program/interrupts.js';
 import { printText } from '../program/say.js';
 import type { CommandHints } from '../render/command-hints.js';
@@ -92,9 +92,17 @@ export function entryLine({ seq, at, by, fact }: Entry): string {
   return `${String(seq).padStart(4)}  ${stamp}  ${kind.padEnd(16)}  ${who.padEnd(30)}  ${what}${what === '' ? '' : '  '}(${by})`;
 }
 
+/** Formats deadlines as `prove 30 min, launch 20 min`. */
+export function describeDeadlines(deadlinesMs: Deadlines): string {
+  return Object.entries(deadlinesMs)
+    .map(([step, ms]) => `${step} ${spanText(ms)}`)
+    .join(', ');
+}
+
 function detailOf(fact: Entry['fact']): string {
   if (fact.kind === 'plan-accepted') return fact.plan.cautions.join(' ');
   if (fact.kind === 'checked') return `${fact.check.name}: ${fact.result}: ${fact.says}`;
+  if (fact.kind === 'deadlines-raised') return `${describeDeadlines(fact.deadlinesMs)}: ${fact.because}`;
   if ('effect' in fact) return fact.effect.kind;
   if ('because' in fact) return fact.because;
   return 'says' in fact ? fact.says : '';

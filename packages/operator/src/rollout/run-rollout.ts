@@ -41,9 +41,13 @@ export async function startRun(
 }
 
 /** Continues the unfinished run, whatever its intent, with the plan in its journal. */
-export async function resumeRun(cluster: ManagedCluster, record: RunRecord): Promise<ExitCode> {
+export async function resumeRun(
+  cluster: ManagedCluster,
+  record: RunRecord,
+  opened?: Deployment,
+): Promise<ExitCode> {
   cluster.runner.say(`resuming ${record.intent} to ${record.release}, begun ${record.since}`);
-  return runToEnd(cluster, await cluster.resume(record), {
+  return runToEnd(cluster, opened ?? (await cluster.resume(record)), {
     ...runToResume(cluster.last),
     record,
     before: null,

@@ -1,5 +1,7 @@
 import type { CallOptions } from '@moult/member-probe';
-import { type IndexOrder, readOrder } from './order.js';
+import type { ImageRequirement } from '@moult/rolling-upgrade';
+import { readCheckSeconds } from './order-markers.js';
+import { type IndexOrder, type OrderState, readOrder } from './order.js';
 import { deleteKey, type KeyValue, readKeys, writeKey, writeKeyOnce } from './keys.js';
 import {
   changeSettings,
@@ -12,6 +14,7 @@ import {
   patroniStatus,
   switchOver,
 } from './patroni.js';
+import { testRequirements } from './requirements.js';
 import { type DatabaseAccess, inSession, type SessionOptions } from './session.js';
 import { type DatabaseStatus, readStatus } from './status.js';
 
@@ -36,7 +39,11 @@ export interface PostgresClient {
    * Checks the sort order of a database's indexes. It reads them completely, so the deadline grows with their size. Indexes whose oid is in
    * `passed` are skipped, and each correct one is added to it.
    */
-  order(database: string, more?: CallOptions & { readonly passed?: Set<number> }): Promise<IndexOrder>;
+  order(database: string, more?: CallOptions & OrderState): Promise<IndexOrder>;
+  /** The CPU time of the member's running index checks, in seconds. */
+  orderSeconds?(more?: CallOptions): Promise<number>;
+  /** Tests the files that the data needs from the image. The deadline applies to each database. */
+  requirements?(more?: CallOptions): Promise<readonly ImageRequirement[]>;
   /** Reads keys from this member's own copy of the table `moult.keys`. */
   readKeys(prefix: string, more?: CallOptions): Promise<readonly KeyValue[]>;
   writeKey(write: { readonly key: string; readonly value: string }, more?: CallOptions): Promise<void>;
@@ -70,7 +77,7 @@ export function postgresClient({
       const options = shared('status', more);
       return inSession(database, options, (session) => readStatus(session, options));
     },
-    order: (name, { passed = new Set<number>(), ...more } = {}) => {
+    order: (name, { passed = new Set<number>(), onIndex, ...more } = {}) => {
       const options = about(`order of indexes in ${name}`, more);
       return readOrder(
         (moreMs, work) =>
@@ -80,8 +87,14 @@ export function postgresClient({
             work,
           ),
         passed,
+        onIndex,
       );
     },
+    orderSeconds: (more = {}) => inSession(database, shared('index check', more), readCheckSeconds),
+    requirements: (more = {}) =>
+      testRequirements((work, name = database.database) =>
+        inSession({ ...database, database: name }, about(`libraries of ${name}`, more), work),
+      ),
     patroni: (more = {}) => patroniStatus(api, more),
     members: (more = {}) => patroniMembers(api, more),
     settings: (more = {}) => patroniSettings(api, more),

@@ -3,6 +3,7 @@ import { httpTransport, memberDeadlineMs, secretOf } from '@moult/member-probe';
 import type { ClusterConnection } from '@moult/service';
 import { adoptedMember } from './adopted-member.js';
 import { postgresClient, type PostgresClient } from './client.js';
+import type { PatroniAccess } from './patroni.js';
 import type { DatabaseAccess } from './session.js';
 
 /** The port of PostgreSQL on the images. */
@@ -38,17 +39,20 @@ export async function databaseAccess(reach: ClusterConnection, node: string): Pr
 /** A client of a node's PostgreSQL and Patroni. On Moult's images, both must have a certificate with the node's name. */
 export async function postgresMember(reach: ClusterConnection, node: string): Promise<PostgresClient> {
   if (reach.adopted !== undefined) return adoptedMember(reach, node);
+  const [database, patroni] = await Promise.all([databaseAccess(reach, node), openPatroni(reach, node)]);
+  return postgresClient({ database, deadlineMs: patroni.deadlineMs, patroni });
+}
+
+/** Opens the way to Patroni on a node of a cluster that Moult created. */
+export async function openPatroni(reach: ClusterConnection, node: string): Promise<PatroniAccess> {
   const tls = { ca: await secretOf(reach, etcdSecretNames.clientAuthority) };
-  const [database, api] = await Promise.all([databaseAccess(reach, node), reach.forward(node, patroniPort)]);
-  return postgresClient({
-    database,
+  const api = await reach.forward(node, patroniPort);
+  return {
     deadlineMs: memberDeadlineMs(reach),
-    patroni: {
-      transport: httpTransport(
-        { scheme: 'https', host: node, port: patroniPort },
-        { tls, dial: api, label: node },
-      ),
-      login: { name: 'operator', password: await secretOf(reach, passwordNames.api) },
-    },
-  });
+    transport: httpTransport(
+      { scheme: 'https', host: node, port: patroniPort },
+      { tls, dial: api, label: node },
+    ),
+    login: { name: 'operator', password: await secretOf(reach, passwordNames.api) },
+  };
 }

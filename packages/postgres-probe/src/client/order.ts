@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { compareNeighbours } from './neighbours.js';
+import { checkAndMark, isMarked, prepareMarkers } from './order-markers.js';
 import { PostgresRefused } from './refusal.js';
 import type { Session } from './session.js';
 
@@ -8,6 +9,19 @@ export type IndexOrder =
   | { readonly kind: 'right' }
   | { readonly kind: 'wrong'; readonly index: string; readonly says: string }
   | { readonly kind: 'unread'; readonly because: string };
+
+/** How many of a database's indexes are checked, and the name of the next one. */
+export interface OrderProgress {
+  readonly checked: number;
+  readonly total: number;
+  readonly current: string | undefined;
+}
+
+/** The state of a resumable index check: the oids of the correct indexes, and a receiver of its progress. */
+export interface OrderState {
+  readonly passed?: Set<number>;
+  readonly onIndex?: (progress: OrderProgress) => void;
+}
 
 /** Runs work in a new session whose deadline is extended by `moreMs` milliseconds. */
 export type WithSession = <T>(moreMs: number, work: (session: Session) => Promise<T>) => Promise<T>;
@@ -23,7 +37,9 @@ const corrupted = 'XX002';
 const notCompared = /deduplication is safe/;
 
 const extension = z.array(z.object({ check: z.string() }));
-const indexes = z.array(z.object({ id: z.number(), name: z.string(), pages: z.number() }));
+const indexes = z.array(
+  z.object({ id: z.number(), name: z.string(), pages: z.number(), marked: z.boolean().optional() }),
+);
 
 type Index = z.infer<typeof indexes>[number];
 
@@ -56,17 +72,33 @@ const dayMs = 86_400_000;
  * is verified before it becomes primary. It needs the amcheck extension if such an index exists:
  * https://www.postgresql.org/docs/current/amcheck.html
  *
- * Indexes in `passed` are skipped and correct ones are added, so an interrupted check can resume.
+ * Indexes in `passed` are skipped and correct ones are added, so an interrupted check can resume. With `onProgress`, they are also
+ * marked on the member for other processes, which needs a superuser.
  */
-export async function readOrder(withSession: WithSession, passed: Set<number>): Promise<IndexOrder> {
+export async function readOrder(
+  withSession: WithSession,
+  passed: Set<number>,
+  onProgress?: (progress: OrderProgress) => void,
+): Promise<IndexOrder> {
+  const marks = onProgress !== undefined;
+  const list = marks
+    ? `select *, ${isMarked('id')} as marked from (${sortedByLocale}) one order by pages`
+    : sortedByLocale;
   const { affected, check } = await withSession(0, async ({ query }) => ({
-    affected: indexes.parse(await query(sortedByLocale)),
+    affected: indexes.parse(await query(list)),
     check: extension.parse(
       await query(`select format('%I.bt_index_check', nspname) as check
         from pg_extension join pg_namespace n on n.oid = extnamespace where extname = 'amcheck'`),
     )[0]?.check,
   }));
-  const left = affected.filter(({ id }) => !passed.has(id));
+  const left = affected.filter(({ id, marked }) => !passed.has(id) && marked !== true);
+  const report = (at: number): void =>
+    onProgress?.({
+      checked: affected.length - left.length + at,
+      total: affected.length,
+      current: left[at]?.name,
+    });
+  report(0);
   if (left.length === 0) return { kind: 'right' };
   if (check === undefined)
     return { kind: 'unread', because: 'the extension amcheck is missing: create extension amcheck' };
@@ -76,10 +108,12 @@ export async function readOrder(withSession: WithSession, passed: Set<number>): 
     const found = await withSession(Math.min(ms, dayMs), async (session) => {
       // Checking a large index may exceed the statement_timeout of the database or role.
       await session.query('set statement_timeout = 0');
-      for (const index of some) {
-        const order = await readIndex(session, check, index);
+      if (marks) await session.query(prepareMarkers);
+      for (const [offset, index] of some.entries()) {
+        const order = await readIndex(session, check, index, marks);
         if (order.kind !== 'right') return order;
         passed.add(index.id);
+        report(at + offset + 1);
       }
       return { kind: 'right' } as const;
     });
@@ -88,15 +122,22 @@ export async function readOrder(withSession: WithSession, passed: Set<number>): 
   return { kind: 'right' };
 }
 
-async function readIndex(session: Session, check: string, { id, name }: Index): Promise<IndexOrder> {
+async function readIndex(
+  session: Session,
+  check: string,
+  { id, name }: Index,
+  marks: boolean,
+): Promise<IndexOrder> {
   try {
-    await session.query(`select ${check}($1::oid::regclass, true)`, [id]);
+    if (marks) await checkAndMark(session, id, `${check}(${String(id)}::oid::regclass, true)`);
+    else await session.query(`select ${check}($1::oid::regclass, true)`, [id]);
     return { kind: 'right' };
   } catch (error) {
     if (!(error instanceof PostgresRefused) || error.code !== corrupted) throw error;
     if (!notCompared.test(error.says)) return { kind: 'wrong', index: name, says: error.says };
   }
   const order = await compareNeighbours(session, id);
+  if (order === 'right' && marks) await checkAndMark(session, id, 'true');
   if (order === 'right') return { kind: 'right' };
   return order === 'wrong'
     ? { kind: 'wrong', index: name, says: 'two adjacent rows are in the wrong order' }

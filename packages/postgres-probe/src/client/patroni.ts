@@ -185,6 +185,11 @@ export async function switchOver(
   );
 }
 
+/** Restarts the member's PostgreSQL, and resolves when it runs again. */
+export async function restartMember(access: PatroniAccess, options: CallOptions): Promise<void> {
+  await exchange(access, { method: 'POST', path: '/restart', body: {} }, options);
+}
+
 interface Question {
   readonly method: TransportRequest['method'];
   readonly path: string;

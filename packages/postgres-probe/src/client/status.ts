@@ -54,6 +54,8 @@ export interface DatabaseStatus {
   readonly damagedPages: number;
   /** The WAL file whose archiving failed after the last success. Null if there is none or archiving is off. */
   readonly failedArchive?: string | null;
+  /** Why the last base backup for point-in-time recovery failed. */
+  readonly failedBackup?: string;
   /**
    * Other major versions whose data files are still on the volume and could be started. Omitted if there are none or the user may not
    * check.
@@ -149,7 +151,8 @@ export async function readStatus({ query }: Session, { asked }: SessionOptions):
   const timeline = said.receiver?.timeline ?? said.timeline;
   const history = await readHistory(query, timeline);
   const kept = await readKept(query);
-  return { ...said, timeline, history, ...(kept.length === 0 ? {} : { kept }) };
+  const backup = await readFailedBackup(query);
+  return { ...said, timeline, history, ...backup, ...(kept.length === 0 ? {} : { kept }) };
 }
 
 /**
@@ -168,6 +171,19 @@ async function readKept(query: Session['query']): Promise<readonly number[]> {
     return (await query(keptQuery)).map((row) => keptRow.parse(row).major);
   } catch (error) {
     if (error instanceof PostgresRefused) return [];
+    throw error;
+  }
+}
+
+/** Reads the image's report of a failed base backup. It is a query of its own, because a monitoring user may not read files. */
+async function readFailedBackup(query: Session['query']): Promise<Pick<DatabaseStatus, 'failedBackup'>> {
+  try {
+    const [row] = await query(
+      `select pg_read_file('/run/postgres-archive/work/problem', 0, 500, true) as "failedBackup"`,
+    );
+    return z.object({ failedBackup: z.string() }).safeParse(row).data ?? {};
+  } catch (error) {
+    if (error instanceof PostgresRefused) return {};
     throw error;
   }
 }

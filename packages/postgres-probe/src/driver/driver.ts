@@ -15,6 +15,9 @@ import type { PostgresDriverOptions } from './options.js';
 /** How many rounds of queries one health check of the cluster takes. They share one call's timeout. */
 const rounds = 1;
 
+/** The deadline for loading one database's libraries (ms). A new root volume fetches each block from S3 at its first read. */
+const librariesMs = 60_000;
+
 /** The driver of PostgreSQL with Patroni. It never removes a member and never forces a promotion. */
 export function postgresDriver(options: PostgresDriverOptions): ServiceDriver {
   const context = contextOf(options, rounds);
@@ -30,6 +33,12 @@ export function postgresDriver(options: PostgresDriverOptions): ServiceDriver {
       set: async ({ client }, found, limits) => guardOutcome(await setGuard(client, found, limits)),
       restore: async ({ client }, settings, limits) =>
         guardOutcome(await restoreGuard(client, settings, limits)),
+    },
+    checkImage: async (client) => {
+      const requirements = await client.requirements?.({ deadlineMs: librariesMs });
+      return requirements
+        ? { requirements }
+        : { requirements: [], unproved: ['this client loads no libraries'] };
     },
     isTransient,
   });

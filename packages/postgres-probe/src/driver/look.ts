@@ -12,7 +12,7 @@ import type { KeyValue } from '../client/keys.js';
 import { askAgain } from '../gather/ask-again.js';
 import { memberFacts } from '../gather/gather.js';
 import type { ClusterSeen, MemberFacts, MemberReport } from '../gather/seen.js';
-import { guardIn } from '../guard/guard.js';
+import { guardIn, retentionOf } from '../guard/guard.js';
 import { consensusOf } from '../health/consensus.js';
 import { judge, mayLead } from '../health/judge.js';
 import { adoptedAnswer, layoutCautions, unsafeLayout } from './adopted-layout.js';
@@ -62,6 +62,8 @@ export function postgresObserver(
         unsafe: [...unsafeSettings(seen, consensus), ...(adopted ? unsafeLayout(leader, nodes) : [])],
         cautions: [...cautionsOf(seen, consensus), ...(adopted ? layoutCautions(leader, nodes) : [])],
         ...keptBy(seen),
+        ...retentionOf(leader ?? answersOf(seen)[0]),
+        ...(await measureChecks(members, seen, orders)),
       };
     },
   };
@@ -72,6 +74,21 @@ function keptBy(seen: ClusterSeen): Pick<ServiceSeen, 'facts'> {
   const all = answersOf(seen).flatMap(({ database }) => database.kept ?? []);
   const kept = all.find((one) => 2 * all.filter((other) => other === one).length > seen.members.length);
   return kept === undefined ? {} : { facts: { kept: String(kept) } };
+}
+
+/** The progress of the unfinished index checks. */
+async function measureChecks(
+  members: readonly Queried[],
+  seen: ClusterSeen,
+  orders: OrderChecks,
+): Promise<Pick<ServiceSeen, 'work'>> {
+  const checking = answersOf(seen).filter(({ order = [] }) => order.some(({ kind }) => kind === 'unread'));
+  const work = members.flatMap(({ label, client }) =>
+    client !== null && checking.some(({ patroni }) => patroni.name === label)
+      ? [orders.measure(label, client)]
+      : [],
+  );
+  return work.length === 0 ? {} : { work: await Promise.all(work) };
 }
 
 /** How long an observation waits for the index check (ms). */

@@ -1,5 +1,7 @@
 import { Saves } from '@moult/member-probe';
+import type { MemberWork } from '@moult/rolling-upgrade';
 import type { PostgresClient } from '../client/client.js';
+import type { OrderProgress } from '../client/order.js';
 import { orderOn } from '../gather/gather.js';
 import type { MemberFacts } from '../gather/seen.js';
 
@@ -14,6 +16,9 @@ export class OrderChecks {
   readonly #known = new Map<string, Order>();
   /** The indexes that have passed, by member, locale and database, so that an interrupted check can resume. */
   readonly #passed = new Map<string, Set<number>>();
+  /** The progress of each member's check by database, and why its last attempt failed. */
+  readonly #progress = new Map<string, Map<string, OrderProgress>>();
+  readonly #failures = new Map<string, string | undefined>();
 
   /**
    * Starts the check of a member's index sort order, or waits for the running one. If the signal aborts first, it returns `unread` and the
@@ -30,7 +35,14 @@ export class OrderChecks {
     const known = this.#known.get(about);
     if (known !== undefined) return known;
     const walk = async (): Promise<Order> => {
-      const found = await orderOn(client, facts, {}, (one) => this.#passedIn(aboutOf(one)));
+      const { name } = facts.patroni;
+      const progress = this.#progress.get(name) ?? new Map<string, OrderProgress>();
+      this.#progress.set(name, progress);
+      const found = await orderOn(client, facts, {}, (one) => ({
+        passed: this.#passedIn(aboutOf(one)),
+        onIndex: (now) => progress.set(one.database, now),
+      }));
+      this.#failures.set(name, found.find((one) => one.kind === 'unread')?.because);
       // Cache the result here, because the check may finish between observations. An `unread` result is retried instead.
       if (found.every(({ kind }) => kind !== 'unread')) this.#known.set(about, found);
       return found;
@@ -42,6 +54,21 @@ export class OrderChecks {
         ({ database }) => ({ database, kind: 'unread', because: 'the check is still running' }) as const,
       )
     );
+  }
+
+  /** Measures a member's unfinished check. */
+  async measure(node: string, client: PostgresClient): Promise<MemberWork> {
+    const all = [...(this.#progress.get(node)?.values() ?? [])];
+    const sum = (key: 'checked' | 'total'): string => String(all.reduce((count, one) => count + one[key], 0));
+    const [current] = all.flatMap((one) => one.current ?? []);
+    const failure = this.#failures.get(node);
+    const done = (await client.orderSeconds?.().catch(() => 0)) ?? 0;
+    const says = [
+      all.length === 0 ? 'listing the indexes' : `${sum('checked')} of ${sum('total')} indexes checked`,
+      ...(current === undefined ? [] : [`now ${current} (${String(done)} s of CPU time)`]),
+      ...(failure === undefined ? [] : [`last error: ${failure}`]),
+    ];
+    return { node, task: `index ${sum('checked')}`, done, says: says.join(', ') };
   }
 
   #passedIn(about: string): Set<number> {

@@ -68,6 +68,13 @@ export function cautionsOf(seen: ClusterSeen, { leader }: Consensus): readonly s
       ({ patroni: { name, version } }) =>
         `Patroni ${version} on ${name} retains no WAL for an absent member: one that is down for long needs patronictl reinit.`,
     ),
+    ...answersOf(seen).flatMap(({ patroni: { name }, database: { failedBackup = null } }) =>
+      failedBackup === null
+        ? []
+        : [
+            `The last base backup failed; see journalctl -u postgres-backups on ${name}: ${failedBackup.trim()}`,
+          ],
+    ),
     ...waitingSettings(seen),
     ...oldIndexes(seen, leader),
   ];

@@ -1,5 +1,6 @@
 import { type CallOptions, linkedSignal, reasonOf, reportOf } from '@moult/member-probe';
 import type { PostgresClient } from '../client/client.js';
+import type { OrderState } from '../client/order.js';
 import { askAgain } from './ask-again.js';
 import type { ClusterSeen, MemberFacts, MemberReport } from './seen.js';
 
@@ -60,20 +61,20 @@ export async function memberFacts(
 const orderMs = 600_000;
 
 /**
- * Checks whether indexes built with other locale versions match this member's sort order. `passed` gives each database's set of verified
- * indexes, which the check extends.
+ * Checks whether indexes built with other locale versions match this member's sort order. `stateOf` makes each database's check
+ * resumable.
  */
 export function orderOn(
   client: PostgresClient,
   { database: { collations } }: Pick<MemberFacts, 'database'>,
   options: CallOptions,
-  passed: (one: MemberFacts['database']['collations'][number]) => Set<number> = () => new Set(),
+  stateOf: (one: MemberFacts['database']['collations'][number]) => OrderState = () => ({}),
 ): Promise<NonNullable<MemberFacts['order']>> {
   return Promise.all(
     collations.map(async (one) => {
       const { database } = one;
       try {
-        const more = { ...options, deadlineMs: orderMs, passed: passed(one) };
+        const more = { ...options, deadlineMs: orderMs, ...stateOf(one) };
         return { database, ...(await client.order(database, more)) };
       } catch (error) {
         options.signal?.throwIfAborted();

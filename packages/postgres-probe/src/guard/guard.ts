@@ -1,7 +1,8 @@
 import type { CallOptions } from '@moult/member-probe';
-import type { GuardSeen } from '@moult/rolling-upgrade';
+import type { GuardSeen, ServiceSeen } from '@moult/rolling-upgrade';
 import type { PostgresClient } from '../client/client.js';
 import type { ClusterSettings } from '../client/patroni.js';
+import type { MemberFacts } from '../gather/seen.js';
 
 /**
  * The Patroni setting for how long the primary retains WAL for an absent member.
@@ -26,6 +27,15 @@ export function guardIn(settings: ClusterSettings | undefined): GuardSeen {
   if (settings === undefined) return { kind: 'unread' };
   const value = settings[setting];
   return { kind: secondsOf(value) >= guardSeconds ? 'on' : 'off', settings: { [setting]: textOf(value) } };
+}
+
+/** How long the primary retains WAL for an absent member during a run, according to one member's copy of the settings. */
+export function retentionOf(member: MemberFacts | undefined): Pick<ServiceSeen, 'catchUp'> {
+  if (member === undefined) return {};
+  const windowMs = Math.max(guardSeconds, secondsOf(member.settings[setting])) * 1_000;
+  return {
+    catchUp: { node: member.patroni.name, setting, windowMs, remedy: 'Raise it with patronictl edit-config' },
+  };
 }
 
 /** Raises the WAL retention, provided that the setting is still `found`. Does nothing if it is already long enough. */

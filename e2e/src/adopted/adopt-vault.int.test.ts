@@ -1,5 +1,5 @@
-import { expectReason } from '@moult/laboratory';
-import { test } from 'vitest';
+import { expectHalt, expectReason } from '@moult/laboratory';
+import { expect, test } from 'vitest';
 import { z } from 'zod';
 import {
   expectUnhealthyWithoutQuorum,
@@ -16,6 +16,7 @@ const secret = z.object({ data: z.object({ value: z.string() }) }).nullable();
 const voters = z.object({
   data: z.object({ config: z.object({ servers: z.array(z.object({ voter: z.literal(true) })).length(3) }) }),
 });
+const auditFolder = '/var/log/vault audit';
 const api = (address: string, path: string): string => `http://${address}:8200/v1/${path}`;
 
 /** A Vault client for the test traffic. A standby forwards reads to the active member, so every read returns that member's data. */
@@ -28,8 +29,8 @@ const client: Client = {
     null,
 };
 
-/** Initializes the cluster, and returns its root token and a token with only the permissions that the guide lists. */
-async function initialize(address: string): Promise<{ root: string; operator: string }> {
+/** Initializes the cluster, and returns its root token, one with the permissions that the guide lists, and one that can read only Raft's state. */
+async function initialize(address: string): Promise<Record<'limited' | 'operator' | 'root', string>> {
   await onceUp('Vault', () => request('GET', api(address, 'sys/init'), {}));
   const body = JSON.stringify({ recovery_shares: 1, recovery_threshold: 1 });
   const answer = await fetch(api(address, 'sys/init'), { method: 'PUT', body });
@@ -41,24 +42,49 @@ async function initialize(address: string): Promise<{ root: string; operator: st
   const policy = ['configuration', 'autopilot/configuration', 'snapshot']
     .map((path) => `path "sys/storage/raft/${path}" { capabilities = ["read"] }`)
     .join('\n');
-  await call('PUT', 'sys/policies/acl/moult', { policy });
-  const created = await call('POST', 'auth/token/create', { policies: ['moult'] });
-  return {
-    root,
-    operator: z.object({ auth: z.object({ client_token: z.string() }) }).parse(created).auth.client_token,
-  };
+  const needs = `path "sys/audit" { capabilities = ["read", "sudo"] }
+    path "sys/mounts" { capabilities = ["read"] }
+    path "sys/auth" { capabilities = ["read"] }`;
+  await call('PUT', 'sys/policies/acl/raft', { policy });
+  await call('PUT', 'sys/policies/acl/needs', { policy: needs });
+  await call('PUT', 'sys/audit/file', { type: 'file', options: { file_path: `${auditFolder}/audit.log` } });
+  const created = z.object({ auth: z.object({ client_token: z.string() }) });
+  const createToken = async (...policies: string[]): Promise<string> =>
+    created.parse(await call('POST', 'auth/token/create', { policies })).auth.client_token;
+  return { root, operator: await createToken('raft', 'needs'), limited: await createToken('raft') };
 }
 
-test('Vault with KMS auto-unseal is adopted and upgraded from 1.21 to 2.0', async () => {
+test('Vault with KMS auto-unseal is adopted, halts at an image without its audit folder, and is upgraded from 1.21 to 2.0', async () => {
   await using owner = await OwnersCluster.make('vault', say);
+  const createFolder = `install -d -o service '${auditFolder}'`;
+  const corrected = await owner.derive(owner.images.v2, 'vault-audit', createFolder);
+  await owner.onNodes(createFolder);
   const addresses = Object.values(await owner.nodes()).map(({ address }) => address);
-  const { root, operator } = await initialize(addresses[0] ?? '');
+  const { root, operator, limited } = await initialize(addresses[0] ?? '');
   await using application = new OwnersTraffic(client, addresses, root);
   const moult = moultWith(owner, { VAULT_TOKEN: operator });
   const adopt = 'adopt own --tag Role=vault --reached-at private --terraform ignores-ami --yes';
 
   expectReason(await moultWith(owner, {})(adopt, 4), 'not-let-in');
   await moult(adopt);
-  await upgradeUnderTraffic(moult, application, { image: owner.images.v2, version: '2.0.1' });
+  const lacking = `own --image ${owner.images.v2} --service-version 2.0.1`;
+  const planned = await moultWith(owner, { VAULT_TOKEN: limited })(`cluster plan ${lacking}`, 2);
+  expect(planned.said).toContain('/v1/sys/audit');
+
+  const halted = await moult(`cluster upgrade ${lacking}`, 3);
+  expectHalt(halted, { step: 'prove', cause: 'check-failed', gate: 'image-fits-data' });
+  expect(halted.said).toContain(`${auditFolder}/audit.log`);
+  const health = z.object({ version: z.string(), standby: z.boolean() });
+  const members = await Promise.all(
+    addresses.map(async (one) =>
+      health.parse(await request('GET', api(one, 'sys/health?standbyok=true'), {})),
+    ),
+  );
+  expect(members.filter(({ version }) => version === '2.0.1')).toEqual([{ version: '2.0.1', standby: true }]);
+  const writes = application.writes;
+  await expect.poll(() => application.writes, { timeout: 30_000 }).toBeGreaterThan(writes);
+
+  await moult('cluster abort own --because corrected', 3);
+  await upgradeUnderTraffic(moult, application, { image: corrected, version: '2.0.1' });
   await expectUnhealthyWithoutQuorum(owner, moult, { units: 'vault', electionTimeoutMs: 12_000 });
 }, 2_400_000);

@@ -1,7 +1,8 @@
 # Vault with integrated storage and auto-unseal.
 # There is no handOver, because Vault's upgrade guide forbids a step-down: the active member is stopped last.
 server: { process: vault, openFile: raft/raft.db, port: 8200 }
-upgrades: ['1.21 -> 2.0']
+# Releases may be skipped: https://developer.hashicorp.com/vault/docs/upgrade
+upgrades: ['1.19+ -> newer']
 electionTimeout: 12s
 http:
   headers: { X-Vault-Token: '{secret.VAULT_TOKEN}' }
@@ -25,7 +26,56 @@ requires:
   - value: pilot.data.cleanup_dead_servers
     is: false
     because: autopilot would remove a member while it is out; run vault operator raft autopilot set-config -cleanup-dead-servers=false
+# Only the active member opens audit files and starts plugins.
+needs:
+  - name: audit file
+    list: { get: /v1/sys/audit }
+    items: [list.data.*.options.file_path, list.data.*.options.path]
+    test: { program: image, run: [audit, '{item}'] }
+  - name: secrets plugin
+    list: { get: /v1/sys/mounts }
+    items: [list.data.*.running_sha256]
+    test: { program: image, run: [plugin, '{item}'] }
+  - name: auth plugin
+    list: { get: /v1/sys/auth }
+    items: [list.data.*.running_sha256]
+    test: { program: image, run: [plugin, '{item}'] }
+programs:
+  image:
+    run:
+      - sh
+      - -c
+      - |
+        server=
+        for name in $(grep -ls vault /proc/[0-9]*/comm); do
+          if grep -qsxz server "$(dirname "$name")/cmdline"; then server=$(dirname "$name"); fi
+        done
+        [ -n "$server" ] || { echo 'no Vault server is running'; exit 2; }
+        ids() { sed -n "s/^$1://p" "$server/status" | xargs | tr ' ' ,; }
+        user=$(ids Uid | cut -d, -f2) group=$(ids Gid | cut -d, -f2) groups=$(ids 'G\(id\|roups\)')
+        # The server's own mounts count, because its unit may make a folder read-only.
+        as_server() {
+          nsenter --mount="$server/ns/mnt" --wd="$server/cwd" setpriv --reuid "$user" --regid "$group" --groups "$groups" "$@"
+        }
+        lacks() { as_server true || exit 2; echo "$1"; exit 1; }
+        if [ "$1" = plugin ]; then
+          folder=$(tr '\0=' '\n\n' <"$server/cmdline" | sed -n '/^--\?config$/ { n; p; }' | as_server xargs -r -d '\n' grep -Rhs plugin_directory |
+            sed -n 's/^[^#]*plugin_directory"\? *[=:] *"\([^"]*\)".*/\1/p' | tail -n 1)
+          [ -n "$folder" ] || lacks 'plugin_directory is not set'
+          as_server find -L "$folder" -type f -executable -exec sha256sum {} + | grep -qF -e "$2" || lacks "no program in $folder has this SHA-256"
+          exit 0
+        fi
+        case $(printf %s "$2" | tr A-Z a-z) in stdout | discard | /dev/std*) exit 0 ;; esac
+        path=$2
+        as_server test -e "$path" || path=$(dirname -- "$path")
+        # Vault creates a missing folder with the mode of the file, so only root can enter it.
+        while [ "$user" = 0 ] && as_server test ! -e "$path"; do path=$(dirname -- "$path"); done
+        as_server test -e "$path" || lacks "$path does not exist for the user of Vault"
+        as_server test -w "$path" -a '(' ! -d "$path" -o -x "$path" ')' || lacks "the user of Vault cannot write to $path"
+      - sh
 snapshot: { get: /v1/sys/storage/raft/snapshot, inspect: gzip }
 # A standby forwards reads to the active member, and reports no id of its own.
 unproved: [marker, member]
-cautions: ["A standby reports the active member's list of voters, not its own."]
+cautions:
+  - A standby reports the active member's list of voters, not its own.
+  - Before you change the release series, read Vault's "Important changes" for every series up to the new one.

@@ -10,9 +10,11 @@ import {
 } from '@moult/member-probe';
 import type { MemberAnswer, ServiceDriver, UnsafeSetting } from '@moult/rolling-upgrade';
 import type { DriverInput } from '@moult/service';
+import { succeeds } from './files.js';
 import type { LoadedDescription } from './format/load.js';
 import { CallRefused } from './members/answer.js';
 import { DescribedMember } from './members/member.js';
+import { listNeeds, testNeeds } from './members/needs.js';
 import { type MemberState, type QueryContext, queryMember, readMarker } from './members/query.js';
 import { takeSnapshot } from './members/snapshot.js';
 import { cautionsOf } from './rules.js';
@@ -47,6 +49,13 @@ export function describedDriver(
         return because === null ? { kind: 'good', index: atLeast } : { kind: 'bad', because };
       },
     }),
+    ...(description.needs !== undefined && {
+      checkImage: async (member) => {
+        const { leader } = await queryMember(context, member, {});
+        if (leader === null) throw new Error('it reports no leader');
+        return testNeeds(await listNeeds(description, await connect(leader)), member);
+      },
+    }),
     // A service's description file does not say which errors are transient, so every error except a rejected request is retried, up to
     // the engine's limit.
     isTransient: (refusal) =>
@@ -67,6 +76,7 @@ function observerOf(
     because:
       'the description differs from the one in the plan; restore it and resume, or abort and upgrade again',
   };
+  const isPlanned = plannedDigest === loaded.digest || succeeds(loaded, plannedDigest);
   return {
     status: (member, limits) => queryMember(context, member, limits),
     nameOf: ({ node }) => node,
@@ -76,7 +86,7 @@ function observerOf(
         guard: { kind: 'not-needed' },
         cautions: cautionsOf(loaded),
         unsafe: [
-          ...(plannedDigest === loaded.digest ? [] : [changed]),
+          ...(isPlanned ? [] : [changed]),
           ...members.flatMap(({ label, answer }) =>
             answer.kind === 'silent' ? [] : answer.unmet.map((one) => ({ node: label, ...one })),
           ),

@@ -23,8 +23,8 @@ export function rulesOf({ name, path, description, digest }: LoadedDescription):
     const isForward = compareVersions(next, old) >= 0;
     if (key === 'upgrades' && !isForward) return { kind: 'refused', because: `${to} is older than ${from}` };
     const step = `${first} -> ${second}`;
-    const listed = (description[key] ?? []).map((one) => one.replace(/ *-> */, ' -> '));
-    if (listed.includes(step) || (isForward && first === second)) return { kind: 'allowed' };
+    const isListed = (description[key] ?? []).some((one) => covers(one, old, next));
+    if (isListed || (isForward && first === second)) return { kind: 'allowed' };
     return { kind: 'refused', because: `${basename(path)} does not list "${step}" under ${key}` };
   };
   return {
@@ -39,6 +39,16 @@ export function rulesOf({ name, path, description, digest }: LoadedDescription):
     versionPath: (from, to) => ruling('upgrades', from, to),
     wayBack: ({ from, to }) => ruling('rollbacks', from, to),
   };
+}
+
+/** Whether a listed step covers a change. `1.9+` is that series or a later one, and `+2` at most two series ahead in the same major version. */
+function covers(step: string, old: Version, next: Version): boolean {
+  const [from = '', to = ''] = step.split(/ *-> */);
+  const [major = 0, minor = 0] = from.split(/[.+]/).map(Number);
+  const distance = old.major - major || old.minor - minor;
+  if (from.endsWith('+') ? distance < 0 : distance !== 0) return false;
+  if (to.startsWith('+')) return next.major === old.major && next.minor - old.minor <= Number(to);
+  return to === 'newer' || to === seriesOf(next);
 }
 
 function seriesOf({ major, minor }: Version): string {

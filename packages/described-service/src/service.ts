@@ -1,4 +1,5 @@
 import { memberDeadlineMs, reasonOf } from '@moult/member-probe';
+import type { ServiceSeen } from '@moult/rolling-upgrade';
 import type { AdoptionSupport, ClusterConnection, ClusterHealth, ServiceDefinition } from '@moult/service';
 import { describedDriver, queryMs } from './driver.js';
 import type { Description } from './format/description.js';
@@ -7,6 +8,7 @@ import { placeholdersIn, secretPrefix, stringsIn } from './format/placeholders.j
 import { NodeFinder, nodeName } from './members/addresses.js';
 import { CallRefused } from './members/answer.js';
 import { DescribedMember } from './members/member.js';
+import { listNeeds } from './members/needs.js';
 import { type MemberTrace, type QueryContext, queryMember } from './members/query.js';
 import { rulesOf } from './rules.js';
 
@@ -26,11 +28,37 @@ export function describedService(
     name,
     rules: () => rulesOf(loaded),
     driver: (input) => describedDriver(loaded, contextFor(input.connection), input),
+    observer: (connection) => {
+      const driver = describedDriver(loaded, contextFor(connection), {
+        connection,
+        rules: rulesOf(loaded),
+        snapshots: '',
+      });
+      return { look: async (nodes) => warnOfUnproved(await driver.look(nodes), description, connection) };
+    },
     adoption: {
       ...discoveryOf(description),
       health: (connection) => healthOf(contextFor(connection), connection),
     },
   };
+}
+
+/** Adds a warning for each list under `needs` that cannot be read, so that a plan shows it before any node is replaced. */
+async function warnOfUnproved(
+  seen: ServiceSeen,
+  description: Description,
+  connection: ClusterConnection,
+): Promise<ServiceSeen> {
+  const leader = seen.members.find(
+    ({ node, answer }) => answer.kind === 'answered' && answer.leader === node,
+  );
+  if (leader === undefined) return seen;
+  const warnings = await DescribedMember.open(description, connection, leader.node)
+    .then(async (member) =>
+      (await listNeeds(description, member)).unproved.map((one) => `Not checked: ${one}.`),
+    )
+    .catch((error: unknown) => [`An upgrade would halt at its first node: ${reasonOf(error)}.`]);
+  return { ...seen, cautions: [...(seen.cautions ?? []), ...warnings] };
 }
 
 function discoveryOf(description: Description): Omit<AdoptionSupport, 'health'> {

@@ -21,6 +21,14 @@ interface Program {
   readonly env?: Readonly<Record<string, Scalar>>;
 }
 
+/** Things that the data needs from the image: the leader lists them, and a command tests each on a new node. */
+interface Need {
+  readonly name: string;
+  readonly list: Call;
+  readonly items: readonly string[];
+  readonly test: Call;
+}
+
 /** The keys of the safety checks that a YAML service description may omit. */
 export const proofs = ['marker', 'member', 'same'] as const;
 
@@ -46,6 +54,7 @@ export interface Description {
   readonly same?: string;
   readonly healthy: readonly Readonly<Record<string, Scalar>>[];
   readonly requires?: readonly { readonly value: string; readonly is: Scalar; readonly because: string }[];
+  readonly needs?: readonly Need[];
   readonly handOver?: Call;
   readonly marker?: { readonly write: Call; readonly read: Call & { readonly value?: string } };
   readonly snapshot?: Call & { readonly inspect: 'gzip' | readonly Scalar[] };

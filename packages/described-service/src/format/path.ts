@@ -1,7 +1,10 @@
 const field = String.raw`[\w:/@-]+`;
-const step = String.raw`\.(${field})|\[\*\]|\[(${field})=([^\]]*)\]`;
+const step = String.raw`\.(${field})|\[\*\]|\[(${field})=([^\]]*)\]|\.\*`;
 
-/** The regular expression of a path: fields joined by dots. `[*]` takes every element of a list, and `[field=value]` those that match. */
+/**
+ * The regular expression of a path: fields joined by dots. `[*]` takes every element of a list, `[field=value]` those that match, and `.*`
+ * every value of an object.
+ */
 export function pathSyntax(): RegExp {
   return new RegExp(`^${field}(?:${step})*$`);
 }
@@ -9,8 +12,12 @@ export function pathSyntax(): RegExp {
 /** The scalar values at a path, as text. A missing field, `null`, a list and an object yield nothing. */
 export function valuesAt(root: unknown, path: string): readonly string[] {
   let values: readonly unknown[] = [root];
-  for (const [, name, key, wanted] of `.${path}`.matchAll(new RegExp(step, 'g'))) {
+  for (const [text, name, key, wanted] of `.${path}`.matchAll(new RegExp(step, 'g'))) {
     if (name !== undefined) values = values.map((value) => fieldOf(value, name));
+    else if (text === '.*')
+      values = values.flatMap((value): unknown[] =>
+        typeof value === 'object' ? Object.values(value ?? {}) : [],
+      );
     else
       values = values
         .flatMap((value) => (Array.isArray(value) ? (value as unknown[]) : []))

@@ -19,7 +19,13 @@ export function referenceProblems(description: Description): readonly Problem[] 
   ];
 }
 
-function callsOf({ ask, handOver, marker, snapshot }: Description): readonly [readonly string[], Call][] {
+function callsOf({
+  ask,
+  handOver,
+  marker,
+  snapshot,
+  needs = [],
+}: Description): readonly [readonly string[], Call][] {
   const others: [readonly string[], Call | undefined][] = [
     [['handOver'], handOver],
     [['marker', 'write'], marker?.write],
@@ -28,6 +34,12 @@ function callsOf({ ask, handOver, marker, snapshot }: Description): readonly [re
   ];
   return [
     ...Object.entries(ask).map(([name, call]): [readonly string[], Call] => [['ask', name], call]),
+    ...needs.flatMap((need, at) =>
+      (['list', 'test'] as const).map((key): [readonly string[], Call] => [
+        ['needs', String(at), key],
+        need[key],
+      ]),
+    ),
     ...others.filter((one): one is [readonly string[], Call] => one[1] !== undefined),
   ];
 }
@@ -88,6 +100,7 @@ function placeholderProblems(
 
 function ownPlaceholders(place: string, { snapshot }: Description): readonly string[] {
   if (place.startsWith('healthy.')) return ['leader'];
+  if (/^needs\.\d+\.test\./.test(place)) return ['item'];
   if (place.startsWith('handOver.')) return ['to'];
   if (place.startsWith('marker.write.')) return ['marker'];
   return place.startsWith('snapshot.inspect.') && snapshot?.run === undefined ? ['file'] : [];

@@ -19,6 +19,9 @@ const steps = z.array(
     .regex(/^\d+\.\d+ *-> *\d+\.\d+$/, 'must be a step such as "1.9 -> 1.10"'),
 );
 
+const upgrade = 'must be a step such as "1.9 -> 1.10", "1.9+ -> +2" or "1.9+ -> newer"';
+const upgrades = z.array(z.string(upgrade).regex(/^\d+\.\d+\+? *-> *(\d+\.\d+|\+\d+|newer)$/, upgrade));
+
 const server = z.strictObject({
   process: z
     .string()
@@ -63,7 +66,7 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
     .max(4)
     .exactOptional()
     .describe('Other servers on the machine that stop and start with it.'),
-  upgrades: steps
+  upgrades: upgrades
     .exactOptional()
     .describe('Allowed steps between release series. A newer patch release is always allowed.'),
   rollbacks: steps
@@ -116,6 +119,22 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
     .array(z.strictObject({ value: path, is: scalar, because: z.string().min(1) }))
     .exactOptional()
     .describe('Settings without which no member is stopped.'),
+  needs: z
+    .array(
+      z.strictObject({
+        name: z.string().min(1).describe('Names an item in messages, such as "audit file".'),
+        list: query.describe('Sent to the leader. Its answer is called `list`.'),
+        items: z
+          .array(path.regex(/^list($|[.[])/, 'must begin with list'))
+          .min(1)
+          .describe('The items in the answer, such as list.data.*.path.'),
+        test: z
+          .strictObject({ program: query.shape.program, run: words })
+          .describe('Exits with 0 if the node has {item}, and with 1 if not.'),
+      }),
+    )
+    .exactOptional()
+    .describe('Things that the data needs from the image, tested on every new node.'),
   handOver: change
     .exactOptional()
     .describe('Sent to the leader to transfer leadership. Without it, the leader is stopped last.'),

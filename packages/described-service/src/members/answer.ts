@@ -6,6 +6,8 @@ export class CallRefused extends MemberRefused {
   override readonly name = 'CallRefused';
   /** The HTTP status of the response; undefined if the call was a command. */
   readonly status: number | undefined;
+  /** The exit code of a command. */
+  readonly exit: number | undefined;
 
   constructor(asked: Asked, says: string, code: { readonly status: number } | { readonly exit: number }) {
     super(
@@ -14,6 +16,7 @@ export class CallRefused extends MemberRefused {
       'status' in code ? `HTTP ${String(code.status)}` : `exit code ${String(code.exit)}:`,
     );
     this.status = 'status' in code ? code.status : undefined;
+    this.exit = 'exit' in code ? code.exit : undefined;
   }
 
   override get heard(): 'no-rights' | undefined {

@@ -13,6 +13,7 @@ import { postgresDriver } from '../driver/driver.js';
 import { postgresRules } from '../driver/rules.js';
 import { postgresAdoption } from './adoption.js';
 import { postgresBackup } from './backup.js';
+import { clusterSettings } from './cluster-settings.js';
 import { postgresRenewal } from './postgres-renewal.js';
 
 /** Where applications reach PostgreSQL, over TLS and with a password. */
@@ -21,6 +22,10 @@ export const postgresClientPorts: readonly ClientPort[] = [
 ];
 
 const newPassword = (): string => randomBytes(24).toString('base64url');
+
+/** Without the timeouts, a client waits minutes for a terminated instance. */
+const connectionOptions =
+  'target_session_attrs=read-write&sslmode=verify-ca&sslrootcert=ca.pem&connect_timeout=3&keepalives_idle=5&keepalives_interval=2&keepalives_count=3&tcp_user_timeout=11000';
 
 /** `psql` gets the addresses of all members and picks the primary. */
 const client: ClientSupport = {
@@ -46,7 +51,11 @@ const client: ClientSupport = {
     };
   },
   example: 'psql',
-  served: { port: databasePort, authority: etcdSecretNames.clientAuthority },
+  served: {
+    port: databasePort,
+    authority: etcdSecretNames.clientAuthority,
+    buildConnectionString: (addresses) => `postgresql://${addresses.join(',')}/?${connectionOptions}`,
+  },
 };
 
 const provisioning: Provisioning = {
@@ -66,6 +75,7 @@ const provisioning: Provisioning = {
     await etcd.ensureSecrets(secrets, nodes, now, beside);
   },
   operatorSecrets: [...etcd.operatorSecrets, passwordNames.superuser, passwordNames.api],
+  clusterSettings,
   certificates: createCertificateSupport(postgresRenewal, ['etcd', 'postgres']),
   inspectCommand: { anonymous: 'sudo -u postgres patronictl -c /run/postgres/patroni.json list' },
 };

@@ -41,6 +41,7 @@ function findings(change: Record<string, unknown>, self: Partial<AgentSelf> = {}
 describe('the lint', () => {
   it('finds nothing where all is well', () => {
     expect(findings({})).toEqual([]);
+    expect(findings({ HTTPWriteTimeout: '15m0s' })).toEqual([]);
   });
 
   it.each<[string, Record<string, unknown>, string]>([
@@ -58,6 +59,7 @@ describe('the lint', () => {
       'warning raft_multiplier=unread',
     ],
     ['a gossip key not enforced', { EncryptVerifyOutgoing: false }, 'warning encrypt_verify_outgoing=false'],
+    ['a short HTTP timeout', { HTTPWriteTimeout: '30s' }, 'warning http_config.write_timeout=30s'],
     ['a host-based node id', { DisableHostNodeID: false }, 'warning disable_host_node_id=false'],
     ['verify_server_hostname', { VerifyServerHostname: false }, 'warning verify_server_hostname=false'],
   ])('finds %s', (_, change, found) => {

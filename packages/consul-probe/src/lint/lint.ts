@@ -8,6 +8,7 @@ import {
   gossipKey,
   gossipVerified,
   hostNodeId,
+  httpTimeout,
   leaveOnTerminate,
   type LintRule,
   raftMultiplier,
@@ -28,6 +29,7 @@ const rules: readonly LintRule[] = [
   raftMultiplier,
   hostNodeId,
   serverHostname,
+  httpTimeout,
 ];
 
 /** The input of the lint: the servers that responded, the number of voters, and autopilot's settings if known. */

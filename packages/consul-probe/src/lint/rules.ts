@@ -155,6 +155,21 @@ export const raftProtocol: LintRule = ({ self }) => {
   );
 };
 
+/**
+ * The write timeout cuts any longer response. A blocking query may take ten minutes, and Moult allows a snapshot five. Versions without
+ * this setting have no limit. Source: https://github.com/hashicorp/consul/pull/23267
+ */
+export const httpTimeout: LintRule = ({ self }) => {
+  const value = settingOf(self, 'HTTPWriteTimeout');
+  const ms = typeof value === 'string' ? goDurationMs(value) : null;
+  if (ms === null || ms === 0 || ms > 600_000) return null;
+  return warning(
+    'http_config.write_timeout',
+    value,
+    'longer snapshots and blocking queries are cut; set it and read_timeout to 15m',
+  );
+};
+
 function shown(value: unknown): string {
   if (value === undefined) return 'unread';
   return typeof value === 'string' ? value : JSON.stringify(value);

@@ -222,6 +222,14 @@ export const versionRows: readonly VersionRow[] = [
     because: 'terminating gateways break',
     source: terminatingGateways,
   },
+  {
+    from: 'any',
+    to: ['1.22.4', '1.22.999'],
+    ruling: 'warned',
+    because:
+      'its HTTP server may cut snapshots and blocking queries after 30 s; set `read_timeout` and `write_timeout` in `http_config` to `15m`, the default of 2.0',
+    source: 'https://github.com/hashicorp/consul/pull/23267',
+  },
 ];
 
 /** For each minor version, the latest known patch version, which a multi-step upgrade should stop at. */

@@ -4,6 +4,15 @@ import { bakerySubnet, type Laboratory, takeBlock } from '@moult/laboratory';
 import { expect } from 'vitest';
 import type { TeamFolder } from './team-folder.js';
 
+/** The versions that Debian, conda-forge or Maven Central has, so that the tests need no publisher's download. */
+const packagedVersions: Readonly<Record<string, string>> = {
+  cassandra: '5.0.9',
+  consul: '1.8.7',
+  etcd: '3.5.30',
+  mongodb: '8.0.23',
+  postgres: '17.12',
+};
+
 /** The environment variables that point Moult to the Terraform binary and configuration that the bootstrap script found. */
 export function terraformVariables(): Record<string, string> {
   const found = Object.entries(process.env).filter(([name]) => /^MOULT_(TERRAFORM|TF_)/.test(name));
@@ -30,9 +39,6 @@ export async function defineSmallCluster(
 ): Promise<void> {
   const { name, ...rest } = typeof service === 'string' ? { name: service } : service;
   team.variables = { ...lab.env('dev'), ...terraformVariables(), MOULT_HOME: '' };
-  // Use Consul 1.8.7, because no package repository has the version that `init` would choose.
-  await team.moult(`init ${name} --name ${name}${name === 'consul' ? ' --service-version 1.8.7' : ''}`);
-  const text = await readFile(resolve(team.path, 'moult.config.ts'), 'utf8');
   const environments: Record<string, object> = {};
   for (const environment of ['dev', ...others])
     environments[environment] = { network: { cidr: `10.${String(await takeBlock(64, 26))}.0.0/16` } };
@@ -42,7 +48,7 @@ export async function defineSmallCluster(
   const bakeMs = isCassandra ? 25_000 : 10_000;
   const definition = {
     name,
-    service: { name, version: /version: '([^']+)'/.exec(text)?.[1], ...rest },
+    service: { name, version: packagedVersions[name], ...rest },
     ...(isCassandra && { image: { files: [{ from: 'jvm.options', to: '/etc/cassandra/jvm.options' }] } }),
     volume: { sizeGiB: name === 'postgres' ? 2 : 1 },
     rollout: { bakeMs, canaryBakeMs: bakeMs, pollMs: isCassandra ? 1_000 : 500 },

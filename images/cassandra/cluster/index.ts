@@ -1,9 +1,12 @@
 import {
   baseName,
   clusterImage,
+  debianProblems,
+  overrideWarnings,
   type Problem,
   type ReservedSettings,
   settingProblems,
+  withSource,
 } from '@moult/guest-files/cluster';
 import {
   guestFiles,
@@ -70,9 +73,25 @@ function versionProblems(version: string): readonly Problem[] {
   return [{ key: 'service.version', message }];
 }
 
+/** Cassandra 4.1 needs Java 11, which only Debian 11 has. Cassandra 5 runs on Debian 12 with Java 17. */
+function platformOf({ version }: ServiceImageRequest): { readonly debian: number; readonly java: number } {
+  return version.startsWith('4.') ? { debian: 11, java: 11 } : { debian: 12, java: 17 };
+}
+
+function warnings(request: ServiceImageRequest): readonly string[] {
+  const unsupported = 'Cassandra 4.1 runs on Debian 11, whose support ended on 2026-08-31. Upgrade to 5.0.';
+  return [
+    ...(platformOf(request).debian === 11 ? [unsupported] : []),
+    ...overrideWarnings(request.settings, [
+      ['disk_failure_policy', 'stop', 'keeps a node with a failed disk from serving old data'],
+      ['default_keyspace_rf', 3, 'lets a keyspace keep its quorum while a node is replaced'],
+      ['dynamic_snitch', false, 'lets a rehearsal read each replica'],
+    ]),
+  ];
+}
+
 function recipeOf(request: ServiceImageRequest): ImageDefinitionInput {
-  // Cassandra 4.1 needs Java 11, which only Debian 11 has. Cassandra 5 runs on Debian 12 with Java 17.
-  const [debian, java] = request.version.startsWith('4.') ? [11, 11] : [12, 17];
+  const { debian, java } = platformOf(request);
   const base = baseName(request, debian);
   const programs = ['cassandra-configure', 'cassandra-run', 'cassandra-stopped'];
   return {
@@ -109,13 +128,22 @@ function recipeOf(request: ServiceImageRequest): ImageDefinitionInput {
 /** The image recipe for Cassandra clusters. */
 export const images: ServiceImages = {
   defaultVersion,
-  problems: ({ version, settings }) => [...versionProblems(version), ...settingProblems(settings, reserved)],
+  supports: ['debian', 'source'],
+  series: { '4.1': { ran: true }, '5.0': { ran: true } },
+  // 16 GiB of memory give a heap of about 8 GiB. The publisher's minimum is 8 GiB of memory.
+  production: { instanceType: 'm7i.xlarge', volumeGiB: 200, minMemoryGiB: 8, minVolumeGiB: 20 },
+  warnings,
+  problems: (request) => [
+    ...versionProblems(request.version),
+    ...debianProblems(request, [platformOf(request).debian]),
+    ...settingProblems(request.settings, reserved),
+  ],
   image: (request) => {
     const recipe = recipeOf(request);
     // Cassandra needs no separate arm64 source, because its jars are the same for every architecture.
     return {
-      ...clusterImage(recipe, request, { folder, arm64: {} }),
-      sources: [cassandraSource(request.version)],
+      ...clusterImage(recipe, request, { folder, arm64: {}, kernel: true }),
+      sources: withSource(recipe, request).sources ?? [],
       // Run `test-settings.sh` even if the user gave no settings: it starts Cassandra, which also proves that it runs on the base image.
       tests: [...recipe.tests, { script: 'service/test-settings.sh' }],
     };

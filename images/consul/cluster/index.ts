@@ -2,6 +2,7 @@ import {
   type Arm64Packages,
   baseName,
   clusterImage,
+  debianProblems,
   type ReservedSettings,
   settingProblems,
   versionProblems,
@@ -80,9 +81,20 @@ const arm64: Arm64Packages = {
   'consul 1.8.7+dfsg1-2+b3': '7318cfa77a7ba6f71dd096e44353279de246ffc6561216ace42353685dcf8255',
 };
 
+/** The Community Edition supports its three latest series, so 1.8 to 1.21 have ended: https://endoflife.date/consul */
+const series = Object.fromEntries(
+  Array.from({ length: 14 }, (_, at) => `1.${String(at + 8)}`).map((name) => [
+    name,
+    { ran: ['1.8', '1.14'].includes(name), endOfLife: 'past' },
+  ]),
+);
+
 /** The image recipe for Consul clusters. */
 export const images: ServiceImages = {
   defaultVersion,
+  supports: ['debian', 'source'],
+  series,
+  production: { instanceType: 'm7i.large', volumeGiB: 100, minMemoryGiB: 8, minVolumeGiB: 10 },
   checksums: {
     'https://releases.hashicorp.com/consul/1.10.1/consul_1.10.1_linux_amd64.zip': {
       sha256: 'abd9a7696e2eeed66fdb28965c220a2ba45ee5cd79ff263557f5392291aab730',
@@ -93,9 +105,10 @@ export const images: ServiceImages = {
       accordingTo: '@moult/consul-images',
     },
   },
-  problems: ({ version, settings }) => [
-    ...versionProblems(version, { from: '1.8', to: '2.1', example: defaultVersion }),
-    ...settingProblems(settings, reserved),
+  problems: (request) => [
+    ...versionProblems(request.version, { from: '1.8', to: '2.1', example: defaultVersion }),
+    ...debianProblems(request, [12, 13]),
+    ...settingProblems(request.settings, reserved),
   ],
   image: (request) => {
     // An image's version cannot contain the "+" of "2.1.0+ent".

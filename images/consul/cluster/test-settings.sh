@@ -1,7 +1,15 @@
-# Consul accepts the settings of the cluster definition.
+# Consul accepts the merged configuration of a server with TLS and ACLs.
 set -eu
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-jq -n --arg data "$work/data" '{ server: true, data_dir: $data, bind_addr: "127.0.0.1" }' >"$work/consul.json"
-/usr/local/bin/consul validate "$work/consul.json" /usr/lib/moult/settings.json ||
-  { echo "Consul $MOULT_SOURCE_CONSUL_VERSION rejects service.settings"; exit 1; }
+/usr/lib/moult/as-test-node <<'END'
+cp certificate.pem ahead/https-ca
+cp test.pem ahead/https-test
+echo deny >ahead/acl-mode
+echo require >ahead/rpc-tls
+openssl rand -base64 32 >ahead/gossip-key
+for name in agent-token first-token; do cat /proc/sys/kernel/random/uuid >"ahead/$name"; done
+/usr/lib/moult/consul-configure
+/usr/lib/moult/consul-doors
+/usr/lib/moult/apply-settings
+reason=$(/usr/local/bin/consul validate /run/consul/config 2>&1) ||
+  { echo "Consul $MOULT_SOURCE_CONSUL_VERSION rejects service.settings: $(printf '%s' "$reason" | tr '\n' ' ')"; exit 1; }
+END

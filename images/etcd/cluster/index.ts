@@ -2,15 +2,18 @@ import {
   type Arm64Packages,
   baseName,
   clusterImage,
+  debianProblems,
+  overrideWarnings,
+  type Problem,
   type ReservedSettings,
   settingProblems,
   versionProblems,
 } from '@moult/guest-files/cluster';
-import { recipeFolder, type ServiceImages } from '@moult/image-builder';
+import { recipeFolder, type ServiceImageRequest, type ServiceImages } from '@moult/image-builder';
 import type { debianEtcd } from '../shared-1/index.js';
 import { etcdImage } from '../shared-2/index.js';
 
-const defaultVersion = '3.5.30';
+const defaultVersion = '3.6.18';
 
 const reserved: readonly ReservedSettings[] = [
   {
@@ -73,13 +76,65 @@ const noAuthentication = {
   message: 'must be false for etcd 3.4, which cannot be upgraded with authentication. Or use 3.5 or later',
 };
 
+const corruptionCheck = 'experimental-initial-corrupt-check';
+
+/** From 3.6 on, Moult enables the corruption check with a feature gate. etcd exits if the older key is set too. */
+function gateProblems({ version, settings }: ServiceImageRequest): readonly Problem[] {
+  if (/^3\.[45]\./.test(version)) return [];
+  const { 'feature-gates': gates = '' } = settings;
+  const problem = (name: string, message: string): readonly Problem[] => [
+    { key: `service.settings.${name}`, message },
+  ];
+  if (corruptionCheck in settings)
+    return problem(
+      corruptionCheck,
+      'conflicts with the feature gate InitialCorruptCheck, which Moult enables: remove it',
+    );
+  if (typeof gates !== 'string') return problem('feature-gates', "must be a string like 'A=true,B=false'");
+  return /InitialCorruptCheck\s*=\s*[f0]/i.test(gates)
+    ? problem(
+        'feature-gates',
+        'cannot disable InitialCorruptCheck, which keeps a corrupt member from joining',
+      )
+    : [];
+}
+
+function warnings({ settings }: ServiceImageRequest): readonly string[] {
+  return overrideWarnings(settings, [
+    [corruptionCheck, true, 'keeps a corrupt member from joining'],
+    // In the mode `revision`, etcd reads Moult's retention of one hour as 3.6e12 revisions.
+    ...('auto-compaction-retention' in settings
+      ? []
+      : [
+          [
+            'auto-compaction-mode',
+            'periodic',
+            'compaction needs unless you set auto-compaction-retention too',
+          ] as const,
+        ]),
+  ]);
+}
+
 /** The image recipe for etcd clusters. */
 export const images: ServiceImages = {
   defaultVersion,
-  problems: ({ version, settings, authentication }) => [
-    ...versionProblems(version, { from: '3.4', to: '3.7', example: defaultVersion }),
-    ...settingProblems(settings, reserved),
-    ...(authentication === true && version.startsWith('3.4.') ? [noAuthentication] : []),
+  supports: ['debian', 'source'],
+  // https://endoflife.date/etcd
+  series: {
+    '3.4': { ran: true, endOfLife: '2026-06-01' },
+    '3.5': { ran: true, endOfLife: '2027-07-08' },
+    '3.6': { ran: true },
+    '3.7': { ran: true },
+  },
+  // At the largest quota of 8 GiB, the volume holds the database, a defragmented copy and a received snapshot.
+  production: { instanceType: 'm7i.large', volumeGiB: 40, minMemoryGiB: 8, minVolumeGiB: 10 },
+  warnings,
+  problems: (request) => [
+    ...versionProblems(request.version, { from: '3.4', to: '3.7', example: defaultVersion }),
+    ...debianProblems(request, [12, 13]),
+    ...settingProblems(request.settings, reserved),
+    ...gateProblems(request),
+    ...(request.authentication === true && request.version.startsWith('3.4.') ? [noAuthentication] : []),
   ],
   image: (request) => {
     const { version } = request;

@@ -19,12 +19,12 @@ export function baseName(request: ServiceImageRequest, usual: number): string {
  *
  * The settings are stored as `/usr/lib/moult/settings.json`. `folder` has two scripts: `apply-settings` merges them into the service's
  * configuration before every start, and `test-settings.sh` validates them on the booted image. With `kernel`, it also has
- * `kernel.conf`, which `tune-kernel` applies before every start.
+ * the file of that name (`true`: `kernel.conf`), which `tune-kernel` applies before every start.
  */
 export function clusterImage(
   recipe: ImageDefinitionInput,
   request: ServiceImageRequest,
-  service: { readonly folder: string; readonly arm64: Arm64Packages; readonly kernel?: boolean },
+  service: { readonly folder: string; readonly arm64: Arm64Packages; readonly kernel?: string | true },
 ): ImageDefinitionInput {
   const { base, architecture, settings } = request;
   const owners = base === undefined ? recipe.base.owners : (base.owners ?? [...recipe.base.owners, 'self']);
@@ -38,7 +38,7 @@ export function clusterImage(
     }),
   };
   const sourced = withSource(image, request);
-  const tuned = service.kernel === true ? withKernelSettings(sourced) : sourced;
+  const tuned = service.kernel === undefined ? sourced : withKernelSettings(sourced, service.kernel);
   return Object.keys(settings).length === 0 ? tuned : withSettings(tuned, settings);
 }
 
@@ -57,21 +57,21 @@ export function withSource(
   };
 }
 
-function withKernelSettings(image: ImageDefinitionInput): ImageDefinitionInput {
+function withKernelSettings(image: ImageDefinitionInput, file: string | true): ImageDefinitionInput {
   return {
     ...image,
     files: [
       ...(image.files ?? []),
-      { from: 'service/kernel.conf', to: '/usr/lib/moult/kernel.conf' },
+      { from: `service/${file === true ? 'kernel.conf' : file}`, to: '/usr/lib/moult/kernel.conf' },
       { from: 'guest/tune-kernel', to: '/usr/lib/moult/tune-kernel', mode: 0o755 },
       { from: 'guest/tune-kernel.conf', to: `/etc/systemd/system/${image.name}.service.d/moult-kernel.conf` },
     ],
   };
 }
 
-function forArm64({ name, release, variants }: Source, packages: Arm64Packages): Source {
+function forArm64({ release, variants, ...rest }: Source, packages: Arm64Packages): Source {
   return {
-    name,
+    ...rest,
     release: release && { ...release, url: release.url.replace(/(?<=linux[-_])amd64/, 'arm64') },
     variants: variants.flatMap((variant) => {
       if (variant.kind !== 'debian') return [];
@@ -92,6 +92,7 @@ function withSettings(
     files: [
       ...(image.files ?? []),
       { from: 'service/apply-settings', to: '/usr/lib/moult/apply-settings', mode: 0o755 },
+      { from: 'guest/as-test-node', to: '/usr/lib/moult/as-test-node', mode: 0o755 },
       { from: 'guest/settings.conf', to: `/etc/systemd/system/${image.name}.service.d/settings.conf` },
     ],
     provision: [...(image.provision ?? []), { script: 'guest/store-settings.sh', deadlineSeconds: 60 }],

@@ -1,2 +1,9 @@
 export { type Arm64Packages, baseName, clusterImage, withSource } from './cluster-image.js';
-export { type Problem, type ReservedSettings, settingProblems, versionProblems } from './problems.js';
+export {
+  debianProblems,
+  overrideWarnings,
+  type Problem,
+  type ReservedSettings,
+  settingProblems,
+  versionProblems,
+} from './problems.js';

@@ -40,3 +40,25 @@ export function versionProblems(
   const message = `must be an exact version from ${from} to ${to}, such as ${example}`;
   return [{ key: 'service.version', message }];
 }
+
+/** Refuses `image.debian` unless it is one of these releases. */
+export function debianProblems(
+  { debian }: ServiceImageRequest,
+  releases: readonly number[],
+): readonly Problem[] {
+  if (debian === undefined || releases.includes(debian)) return [];
+  return [{ key: 'image.debian', message: `must be ${releases.join(' or ')} for this version` }];
+}
+
+/** Warns of each setting that replaces one of Moult's protective values. `purpose` completes "…, which". */
+export function overrideWarnings(
+  settings: ServiceImageRequest['settings'],
+  defaults: readonly (readonly [key: string, value: boolean | number | string, purpose: string])[],
+): readonly string[] {
+  return defaults
+    .filter(([key, value]) => key in settings && settings[key] !== value)
+    .map(
+      ([key, value, purpose]) =>
+        `service.settings.${key} replaces Moult's value ${String(value)}, which ${purpose}.`,
+    );
+}

@@ -1,17 +1,26 @@
 import {
   baseName,
   clusterImage,
+  debianProblems,
   type Problem,
   type ReservedSettings,
   settingProblems,
 } from '@moult/guest-files/cluster';
 import type { ServiceImageRequest, ServiceImages } from '@moult/image-builder';
 import { folder, mongodbImage } from './recipe.js';
+import { debianRelease } from './sources.js';
 
-const defaultVersion = '8.0.23';
+const defaultVersion = '8.0.38';
 
-/** MongoDB did not publish 8.1 for self-managed servers. */
-const supportedSeries = ['7.0', '8.0', '8.2', '8.3'];
+/** MongoDB did not publish 8.1 for self-managed servers. Dates: https://endoflife.date/mongodb */
+const releaseSeries = {
+  '7.0': { ran: true, endOfLife: '2027-08-31' },
+  '8.0': { ran: true, endOfLife: '2029-10-31' },
+  '8.2': { ran: false, endOfLife: '2026-07-31' },
+  '8.3': { ran: false, endOfLife: '2029-10-31' },
+  '9.0': { ran: false },
+};
+const supportedSeries = Object.keys(releaseSeries);
 
 const reserved: readonly ReservedSettings[] = [
   {
@@ -87,17 +96,22 @@ const noArm64: Problem = {
 /** The image recipe for MongoDB replica sets. */
 export const images: ServiceImages = {
   defaultVersion,
-  problems: ({ version, settings, architecture }) => [
-    ...versionProblems(version),
-    ...(architecture === 'arm64' ? [noArm64] : []),
-    ...settingProblems(settings, reserved, { caseSensitive: true }),
-    ...nestingProblems(settings),
+  supports: ['debian', 'source'],
+  series: releaseSeries,
+  production: { instanceType: 'r7i.large', volumeGiB: 100, minMemoryGiB: 8, minVolumeGiB: 20 },
+  problems: (request) => [
+    ...versionProblems(request.version),
+    ...debianProblems(request, [debianRelease(request.version)]),
+    ...(request.architecture === 'arm64' ? [noArm64] : []),
+    ...settingProblems(request.settings, reserved, { caseSensitive: true }),
+    ...nestingProblems(request.settings),
   ],
   image: (request) => {
-    const recipe = mongodbImage(request.version, baseName(request, 12));
+    const recipe = mongodbImage(request.version, baseName(request, debianRelease(request.version)));
+    const kernel = request.version.startsWith('7.') ? 'kernel-7.conf' : 'kernel.conf';
     // The image test `test-settings.sh` is included even if the user gave no settings: it starts mongod, which also proves that it runs on
     // the base image's kernel.
-    const image = clusterImage(recipe, request, { folder, arm64: {} });
+    const image = clusterImage(recipe, request, { folder, arm64: {}, kernel });
     return { ...image, tests: [...recipe.tests, { script: 'service/test-settings.sh' }] };
   },
 };

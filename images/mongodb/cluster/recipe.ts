@@ -11,7 +11,7 @@ import { mongodbSource } from './sources.js';
 /** The folder with the recipe's scripts. */
 export const folder: string = recipeFolder(import.meta.dirname);
 
-/** The image of a MongoDB version without a team's settings. `base` is the name pattern of a Debian 12 image. */
+/** The image of a MongoDB version without a team's settings. `base` is the name pattern of its Debian image. */
 export function mongodbImage(version: string, base: string): ImageDefinitionInput {
   return {
     name: 'mongodb',

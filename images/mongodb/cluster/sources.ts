@@ -1,4 +1,4 @@
-import type { CondaBuild, Source, SourceVariant } from '@moult/image-builder';
+import type { CondaBuild, FileSignature, Source, SourceVariant } from '@moult/image-builder';
 
 function conda(id: string, sha256: string): CondaBuild {
   const [name = '', version = '', build = ''] = id.split('=');
@@ -36,22 +36,34 @@ const fallbacks: Readonly<Record<string, SourceVariant>> = {
  * MongoDB's signing keys by major version; 8.2 and 8.3 use the key of 8.0.
  * Source: https://github.com/docker-library/mongo/blob/master/versions.json
  */
-const fingerprints: Readonly<Record<string, string>> = {
-  '7': 'E58830201F7DD82CD808AA84160D26BB1785BA38',
-  '8': '4B0752C1BCA238C0B4EE14DC41DE058A4E7DCA05',
+const keys: Readonly<Record<string, Omit<FileSignature, 'url'>>> = {
+  '7': {
+    keyUrl: 'https://pgp.mongodb.com/server-7.0.asc',
+    fingerprint: 'E58830201F7DD82CD808AA84160D26BB1785BA38',
+  },
+  '8': {
+    keyUrl: 'https://pgp.mongodb.com/server-8.0.asc',
+    fingerprint: '4B0752C1BCA238C0B4EE14DC41DE058A4E7DCA05',
+  },
+  '9': {
+    keyUrl: 'https://pgp.mongodb.com/server-9.asc',
+    fingerprint: 'B3B42B6C39E5CDDEC0A27E3CF366D55B602E502D',
+    otherFingerprints: ['CC524D92D4374A7FDD702AC3849AF88AAC5C6694'],
+  },
 };
 
-/** The publisher's signed archive for Debian 12, with conda-forge's build of the same release series as the fallback. */
+/** The Debian release for which MongoDB builds a version. */
+export function debianRelease(version: string): number {
+  return version.startsWith('9.') ? 13 : 12;
+}
+
+/** The publisher's signed archive, with conda-forge's build of the same release series as the fallback. */
 export function mongodbSource(version: string): Source {
-  const url = `https://fastdl.mongodb.org/linux/mongodb-linux-x86_64-debian12-${version}.tgz`;
+  const url = `https://fastdl.mongodb.org/linux/mongodb-linux-x86_64-debian${String(debianRelease(version))}-${version}.tgz`;
   const [major = '', minor = ''] = version.split('.');
-  const fingerprint = fingerprints[major];
-  if (fingerprint === undefined) throw new Error(`MongoDB ${version} is not supported.`);
-  const fileSignature = {
-    url: `${url}.sig`,
-    keyUrl: `https://pgp.mongodb.com/server-${major}.0.asc`,
-    fingerprint,
-  };
+  const key = keys[major];
+  if (key === undefined) throw new Error(`MongoDB ${version} is not supported.`);
+  const fileSignature = { url: `${url}.sig`, ...key };
   const fallback = fallbacks[`${major}.${minor}`];
   return {
     name: 'mongodb',

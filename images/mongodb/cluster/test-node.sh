@@ -12,7 +12,7 @@ version=$(/usr/local/bin/mongod --version | sed -n 's/^db version v//p')
 [ "$version" = "$MOULT_SOURCE_MONGODB_VERSION" ] || die "mongod has version ${version:-unknown}, expected $MOULT_SOURCE_MONGODB_VERSION"
 [ "$(id -u mongodb):$(id -g mongodb)" = 870:870 ] || die 'the user mongodb must have the user and group number 870'
 
-for expected in User=mongodb KillSignal=15 UnsetEnvironment=GLIBC_TUNABLES BindsTo=moult-data.service After=moult-data.service; do
+for expected in User=mongodb KillSignal=15 EnvironmentFiles=/run/mongodb/environment BindsTo=moult-data.service After=moult-data.service; do
   systemctl show -p "${expected%=*}" --value mongodb.service | grep -qwF "${expected#*=}" || die "mongodb.service lacks $expected"
 done
 [ -z "$(find /etc/systemd/system /lib/systemd/system -path '*.wants/mongodb.service')" ] || die 'mongodb.service starts at boot'

@@ -15,7 +15,7 @@ write_config test test 127.0.0.1
 [ ! -e /usr/lib/moult/settings.json ] || /usr/lib/moult/apply-settings
 chown -R mongodb "$work" "$mongodb_run"
 
-timeout 90 setpriv --reuid=mongodb --regid=mongodb --clear-groups \
+timeout 90 setpriv --reuid=mongodb --regid=mongodb --clear-groups env "$(cat "$mongodb_run/environment")" \
   /usr/local/bin/mongod --config "$mongodb_run/config.json" --dbpath "$work" >"$work/log" 2>&1 &
 server=$!
 # mongod completes a TLS handshake only after its startup.

@@ -32,8 +32,27 @@ test.each([
   expect(source?.variants.map((variant) => variant.version)).toEqual(fallbacks);
 });
 
-test.each(['6.0.21', '7.3.4', '8.1.3', '9.0.0', '8.0', '8.0.0-rc1'])('version %s is refused', (version) => {
+test.each(['6.0.21', '7.3.4', '8.1.3', '9.1.0', '8.0', '8.0.0-rc1'])('version %s is refused', (version) => {
   expect(refusedKeys({ version })).toEqual(['service.version']);
+});
+
+test('9.0 comes from the archive for Debian 13', () => {
+  const { base, sources } = images.image(request({ version: '9.0.4' }));
+  expect(base.name).toBe('debian-13-amd64-*');
+  expect(sources?.[0]?.release?.url).toMatch(/-debian13-9\.0\.4\.tgz$/);
+  expect(refusedKeys({ version: '9.0.4', debian: 12 })).toEqual(['image.debian']);
+});
+
+test.each([
+  ['7.0.37', 'never'],
+  ['8.0.38', 'always'],
+])('%s sets transparent huge pages to %s', async (version, mode) => {
+  const { definition, contents } = await checkDefinition(images.image(request({ version })), {
+    file: 'recipe',
+    folder: tmpdir(),
+  });
+  const file = definition.files.find(({ to }) => to === '/usr/lib/moult/kernel.conf');
+  expect(String(contents.get(file?.from ?? ''))).toContain(`transparent_hugepage/enabled = ${mode}`);
 });
 
 test('arm64 is refused', () => {

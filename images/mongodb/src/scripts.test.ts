@@ -136,3 +136,13 @@ const scripts = readdirSync(recipe, { recursive: true, withFileTypes: true })
 test.each(scripts)('%s follows the rules for shell scripts', (_name, path) => {
   expect(shellViolations(path)).toEqual([]);
 });
+
+test.each([
+  ['6.1.0-40-cloud-amd64', 'glibc.pthread.rseq=0\n'],
+  ['6.8.0', 'glibc.pthread.rseq=0\n'],
+  ['6.19.0', ''],
+  ['7.0.1', ''],
+])('on Linux %s, mongod gets the glibc tunables %j', (kernel, tunables) => {
+  const args = ['-c', '. "$0"; glibc_tunables "$1"', join(recipe, 'files/service.sh'), kernel];
+  expect(spawnSync('sh', args, { encoding: 'utf8' })).toMatchObject({ stdout: tunables, stderr: '' });
+});

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import {
   checkDefinition,
   definitionDigest,
-  type ImageDefinition,
   loadDefinition,
   type LoadedDefinition,
   type ServiceImageRequest,
@@ -75,9 +74,6 @@ test.each([
   ['etcd', '3.4.23'],
   ['etcd', '3.5.16'],
   ['etcd', '3.5.30'],
-  ['postgres', '15.18'],
-  ['postgres', '15.20'],
-  ['postgres', '17.12'],
 ])(
   '%s %s has a Debian package of the same version, and an arm64 build of every source',
   async (service, version) => {
@@ -88,12 +84,9 @@ test.each([
       instanceType: 't4g.small',
       base: { name: x86.base.name.replace('amd64', 'arm64') },
     });
-    // Patroni and ydiff need no arm64 build, because they are written in Python.
-    const compiled = ({ sources }: ImageDefinition): ImageDefinition['sources'] =>
-      sources.filter(({ name }) => !['patroni', 'ydiff'].includes(name));
     expect(arm.sources.map(({ variants }) => variants.length)).toEqual(x86.sources.map(() => 1));
-    expect(JSON.stringify(compiled(arm))).not.toContain('amd64');
-    for (const { variants } of compiled(x86)) expect(JSON.stringify(arm)).not.toContain(variants[0]?.sha256);
+    expect(JSON.stringify(arm.sources)).not.toContain('amd64');
+    for (const { variants } of x86.sources) expect(JSON.stringify(arm)).not.toContain(variants[0]?.sha256);
   },
 );
 
@@ -106,7 +99,6 @@ test.each([
   ['etcd', '3.5', false],
   ['etcd', 'v3.5.30', false],
   ['etcd', '3.10.0', false],
-  ['postgres', '16.4', false],
 ])('%s %s is supported: %s', (service, version, isSupported) => {
   expect(refusedKeys(service, { version })).toEqual(isSupported ? [] : ['service.version']);
 });

@@ -46,6 +46,13 @@ write_config() {
     setParameter: { shutdownTimeoutMillisForSignaledShutdown: 1000 }
   }' >"$mongodb_run/config.json"
   chgrp mongodb "$mongodb_run/config.json"
+  echo "GLIBC_TUNABLES=$(glibc_tunables "$(uname -r)")" >"$mongodb_run/environment"
+}
+
+# glibc_tunables KERNEL: TCMalloc's per-CPU caches need glibc to leave restartable sequences alone. With that setting, however,
+# MongoDB 8 refuses to start on Linux 6.19 and newer (SERVER-121912).
+glibc_tunables() {
+  printf '6.19\n%s\n' "$1" | sort -CV || echo glibc.pthread.rseq=0
 }
 
 # Without AVX, mongod ends with "Illegal instruction" and no explanation.

@@ -5,7 +5,7 @@ const changes = (minor: string): string =>
 const issue = (number: number): string => `https://github.com/etcd-io/etcd/issues/${String(number)}`;
 
 /** For each minor version, the latest known patch version, which a multi-step upgrade should stop at. */
-export const stops: Readonly<Record<string, string>> = { '3.4': '3.4.45', '3.5': '3.5.36', '3.6': '3.6.16' };
+export const stops: Readonly<Record<string, string>> = { '3.4': '3.4.45', '3.5': '3.5.36', '3.6': '3.6.18' };
 
 const defragmenting = 'data may be damaged when a snapshot is applied while a member defragments';
 const emptyPasswords =

@@ -133,7 +133,7 @@ it.each([
   ['3.3.27', '3.6.5', '3.4.45'],
   ['3.4.23', '3.6.5', '3.5.36'],
   ['3.5.31', '3.6.5', '3.5.36'],
-  ['3.6.5', '3.7.0', '3.6.16'],
+  ['3.6.5', '3.7.0', '3.6.18'],
   ['3.4.23', '3.5.2', '3.5.36'],
 ])('the refusal of %s to %s suggests %s, which is allowed', (from, to, next) => {
   expect(versionPath(from, to)).toMatchObject({ kind: 'refused', next });

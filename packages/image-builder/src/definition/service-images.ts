@@ -53,6 +53,8 @@ export interface ServiceImages {
   readonly checksums?: SourceLock['files'];
   /** Validates a request and returns its problems. `key` is the offending key in the cluster definition, such as `service.version`. */
   problems(request: ServiceImageRequest): readonly { readonly key: string; readonly message: string }[];
+  /** Returns the warnings that `moult plan` prints for a valid request, a sentence each. */
+  warnings?(request: ServiceImageRequest): readonly string[];
   /** Returns the image definition for a valid request. */
   image(request: ServiceImageRequest): ImageDefinitionInput;
 }

@@ -178,6 +178,7 @@ async function createProduction(team: TeamFolder, lab: Laboratory): Promise<stri
   const { MOULT_TERRAFORM = '', MOULT_TF_CLI_CONFIG_FILE = '' } = process.env;
   team.variables = { ...lab.env('prod'), MOULT_TERRAFORM, MOULT_TF_CLI_CONFIG_FILE, MOULT_HOME: '' };
   await team.moult(`init etcd --name ${cluster} --service-version 3.5.16`);
+  await team.removeProductionSize();
   const network = `network: { cidr: '10.${String(await takeBlock(64, 26))}.0.0/16' }`;
   await team.edit('nodes: 3', `volume: { sizeGiB: 2, type: 'gp2' }, ${network}`);
   const build = `build --subnet ${await bakerySubnet(lab.clients.ec2)}`;

@@ -128,6 +128,11 @@ export class TeamFolder implements AsyncDisposable {
     await this.write('moult.config.ts', text.replace(from, to));
   }
 
+  /** Removes the size that `init etcd` gives `prod`, which then inherits the cluster's. */
+  removeProductionSize(): Promise<void> {
+    return this.edit("instanceType: 'm7i.large', volume: { sizeGiB: 40 }, ", '');
+  }
+
   [Symbol.asyncDispose](): Promise<void> {
     return rm(this.path, { recursive: true, force: true });
   }
@@ -140,6 +145,7 @@ export class TeamFolder implements AsyncDisposable {
 export async function firstSteps(team: TeamFolder): Promise<void> {
   await team.moult('init etcd --name orders --service-version 3.5.16');
   expect(await team.typeCheck()).toEqual({ code: 0, said: '' });
+  await team.removeProductionSize();
   await team.edit('nodes: 3', "nodes: 'three'");
   expect((await team.typeCheck()).said).toContain("Type 'string' is not assignable");
   await team.write('motd', 'orders: ask the payments team\n');

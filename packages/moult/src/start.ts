@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Program } from './programs.js';
 
@@ -18,7 +18,11 @@ export async function start(program: Program, args: readonly string[]): Promise<
   // In the bundled package, tells `test-upgrade` where the previous release is. In a checkout, `test-upgrade` packs that release itself.
   if (isThere(new URL('infra/v1/src/main.js', root).href))
     process.env['MOULT_RELEASES'] ??= fileURLToPath(root);
-  loadFoundTools();
+  const folder = (await import('@moult/operator/flags')).findProjectFolder();
+  const home = homeOf(folder);
+  loadFoundTools(home);
+  // A rehearsal in a subfolder shares the project's images and tools.
+  if (program.name === 'rehearse' && folder !== process.cwd()) process.env['MOULT_HOME'] = home;
   process.argv.splice(
     2,
     Infinity,
@@ -27,17 +31,21 @@ export async function start(program: Program, args: readonly string[]): Promise<
   );
   // With these options, `rehearse` starts no local cloud, so its prerequisites need not be installed.
   const needsNoCloud = args.some((one) => /^(--help|-h|--clean-up|--data-from(=.*)?)$/.test(one));
-  if (program.name === 'rehearse' && !needsNoCloud && !(await namesAdoptedCluster(args, process.cwd()))) {
+  if (program.name === 'rehearse' && !needsNoCloud && !(await namesAdoptedCluster(args, folder))) {
     await load(bootstrap);
     if (process.exitCode !== undefined && process.exitCode !== 0) return;
   }
   await load(program.main);
 }
 
+function homeOf(folder: string): string {
+  const given = process.env['MOULT_HOME']?.trim() ?? '';
+  return resolve(folder, given === '' ? '.moult' : given);
+}
+
 /** Loads the paths that a rehearsal saved after installing Terraform or finding a provider mirror. Existing variables take precedence. */
-function loadFoundTools(): void {
-  const home = process.env['MOULT_HOME']?.trim() ?? '';
-  const found = join(home === '' ? '.moult' : home, 'found.env');
+function loadFoundTools(home: string): void {
+  const found = join(home, 'found.env');
   if (existsSync(found)) process.loadEnvFile(found);
 }
 

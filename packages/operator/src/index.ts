@@ -123,6 +123,7 @@ export {
   locatedCluster,
 } from './defined/context.js';
 export { toDeployment as definedRelease } from './defined/defined-release.js';
+export { compareGuestScripts } from './defined/guest-scripts.js';
 export { imageDefinition } from './defined/image-definition.js';
 export { applyChange, type Change, planChange } from './defined/plan-and-apply.js';
 export { provisionedChange } from './defined/provisioned-change.js';

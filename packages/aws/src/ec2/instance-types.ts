@@ -18,6 +18,7 @@ export interface InstanceTypeFound {
   /** The default number of cores. */
   readonly cores?: number;
   readonly threadsPerCore?: number;
+  readonly memoryMiB?: number;
 }
 
 /** An instance type; null when the region has none of that name. */
@@ -35,11 +36,17 @@ export async function findInstanceType(ec2: EC2Client, name: string): Promise<In
   }
 }
 
-function typeFrom({ Hypervisor, ProcessorInfo, VCpuInfo = {} }: InstanceTypeInfo): InstanceTypeFound {
+function typeFrom({
+  Hypervisor,
+  MemoryInfo,
+  ProcessorInfo,
+  VCpuInfo = {},
+}: InstanceTypeInfo): InstanceTypeFound {
   const { DefaultVCpus, DefaultCores, DefaultThreadsPerCore } = VCpuInfo;
   return {
     hypervisor: Hypervisor ?? 'nitro',
     architectures: ProcessorInfo?.SupportedArchitectures ?? [],
+    ...(MemoryInfo?.SizeInMiB === undefined ? {} : { memoryMiB: MemoryInfo.SizeInMiB }),
     ...(DefaultVCpus === undefined ? {} : { processors: DefaultVCpus }),
     ...(DefaultCores === undefined ? {} : { cores: DefaultCores }),
     ...(DefaultThreadsPerCore === undefined ? {} : { threadsPerCore: DefaultThreadsPerCore }),

@@ -1,5 +1,17 @@
 /** How a project installs its dependencies. A pnpm `version` is omitted if `package.json` names one, because the action refuses two. */
-export type PackageManager = { readonly name: 'npm' } | { readonly name: 'pnpm'; readonly version?: number };
+export type PackageManager =
+  | { readonly name: 'npm' }
+  | { readonly name: 'pnpm'; readonly version?: number }
+  | { readonly name: 'yarn'; readonly isClassic: boolean };
+
+function installCommands(manager: PackageManager): readonly string[] {
+  if (manager.name !== 'yarn') return [manager.name === 'pnpm' ? 'pnpm install --frozen-lockfile' : 'npm ci'];
+  // By default, Yarn 2 and later create no node_modules, in which the later steps find `moult`.
+  const install = manager.isClassic
+    ? 'yarn install --frozen-lockfile'
+    : 'YARN_NODE_LINKER=node-modules yarn install --immutable';
+  return ['corepack enable', install];
+}
 
 /** The steps that check out the project and put its `moult` on the PATH. `npx` would download another package if Moult were missing. Pure. */
 export function installSteps(manager: PackageManager): string {
@@ -11,10 +23,11 @@ export function installSteps(manager: PackageManager): string {
     '      - uses: actions/checkout@v4',
     ...(manager.name === 'pnpm' ? ['      - uses: pnpm/action-setup@v4', ...version] : []),
     '      - uses: actions/setup-node@v4',
-    `        with: { node-version: 22, cache: ${manager.name} }`,
+    // The action's cache would run Yarn before Corepack has selected its version.
+    `        with: { node-version: 22${manager.name === 'yarn' ? '' : `, cache: ${manager.name}`} }`,
     '      - name: Install',
     '        run: |',
-    `          ${manager.name === 'pnpm' ? 'pnpm install --frozen-lockfile' : 'npm ci'}`,
+    ...installCommands(manager).map((command) => `          ${command}`),
     '          echo "$PWD/node_modules/.bin" >>"$GITHUB_PATH"',
   ].join('\n');
 }

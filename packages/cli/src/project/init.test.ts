@@ -39,6 +39,14 @@ test.each(names)(
   },
 );
 
+test.each(names)('init %s sizes prod for the service', async (name) => {
+  const folder = await emptyFolder();
+  await init(invocation(folder), name);
+  const { definition, images } = (await prodOf(folder)) ?? {};
+  expect(definition?.instanceType).toMatch(/^[mr]\d/);
+  expect(definition?.volume.sizeGiB).toBeGreaterThanOrEqual(images?.production?.minVolumeGiB ?? Infinity);
+});
+
 test.each(names)('the example of %s is valid', async (name) => {
   const folder = resolve(import.meta.dirname, '../../../../infra/examples', name);
   expect((await prodOf(folder))?.definition.service.name).toBe(name);
@@ -71,6 +79,9 @@ test.each([
   ],
   [{ 'pnpm-lock.yaml': "lockfileVersion: '6.0'" }, /version: 8 }/],
   [{ 'package.json': '{ "packageManager": "pnpm@9.1.0" }' }, /pnpm\/action-setup@v4\n +- uses/],
+  [{ 'yarn.lock': '# yarn lockfile v1' }, /node-version: 22 }[^]*yarn install --frozen-lockfile/],
+  [{ 'yarn.lock': '__metadata:\n  version: 8' }, /yarn install --immutable/],
+  [{ 'package.json': '{ "packageManager": "yarn@4.5.0" }' }, /corepack enable\n.*yarn install --immutable/],
 ])('the workflow of a project with %j uses its package manager', async (files, steps) => {
   const folder = await emptyFolder();
   for (const [name, text] of Object.entries(files)) await writeFile(join(folder, name), text);

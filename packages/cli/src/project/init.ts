@@ -68,11 +68,16 @@ async function newDefinition(
     throw CommandFailed.of('invalid-input', 1, `Name one of the services ${known}: moult init SERVICE.`);
   }
   const region = variable(invocation.environment, 'AWS_REGION');
+  const { defaultVersion, production } = await entry.images();
+  const prod = production && {
+    instanceType: production.instanceType,
+    volume: { sizeGiB: production.volumeGiB },
+  };
   const definition = checkDefinition({
     name: name ?? entry.name,
-    service: { name: entry.name, version: serviceVersion ?? (await entry.images()).defaultVersion },
+    service: { name: entry.name, version: serviceVersion ?? defaultVersion },
     ...(region === undefined ? {} : { region }),
-    environments: { staging: {} },
+    environments: { staging: {}, prod: prod ?? {} },
   });
   await definedCluster(invocation, definition, null);
   return definition;
@@ -84,7 +89,12 @@ function installedPackage(folder: string): string {
 }
 
 /** Returns the text of a new `moult.config.ts`. The values were validated, so none of them needs escaping. */
-function configText({ name, service, region }: ClusterDefinition, from: string): string {
+function configText({ name, service, region, environments }: ClusterDefinition, from: string): string {
+  const { instanceType, volume } = environments['prod'] ?? {};
+  const size =
+    instanceType === undefined
+      ? ''
+      : `instanceType: '${instanceType}', volume: { sizeGiB: ${String(volume?.sizeGiB)} }, `;
   return `import { defineCluster } from '${from}';
 
 export const cluster = defineCluster({
@@ -95,7 +105,7 @@ ${region === undefined ? '' : `  region: '${region}',\n`}  nodes: 3,
   instanceType: 't3.small',
   environments: {
     staging: {},
-    prod: { requireRehearsal: true },
+    prod: { ${size}requireRehearsal: true },
   },
 });
 `;

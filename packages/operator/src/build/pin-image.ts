@@ -1,6 +1,7 @@
 import { type BuildResult, describeImage, tagKeys, tagRecord } from '@moult/image-builder';
 import { CommandFailed } from '@moult/service';
 import type { DefinedCluster } from '../defined/context.js';
+import { readGuestScripts } from '../defined/guest-scripts.js';
 import { type PinnedImage, readLockFile, writeLockFile } from '../definition/lock-file.js';
 import { recipeDigest, type ResolvedCluster } from '../definition/resolved.js';
 import { type BuildContext, locationOf } from './build-context.js';
@@ -23,6 +24,7 @@ export async function pinImage(
   const definition = { ...builder.definition, image: { ...builder.definition.image, ...refreshed } };
   const { name, service } = definition;
   context.say(`${name}: building ${service.name} ${service.version} in ${region}`);
+  const guestScripts = await readGuestScripts(builder);
   const ec2 = await context.ec2(region);
   const { imageId, base } = await context.bake(
     { ...builder, definition },
@@ -43,6 +45,7 @@ export async function pinImage(
     base: base.name,
     ...(sources === undefined ? {} : { sources }),
     ...(vpcBlocks === undefined ? {} : { vpcBlocks }),
+    guestScripts,
     ...refreshed,
   };
   // The lock file is read only after the build, which takes minutes in which another command may have changed it.
@@ -60,6 +63,6 @@ function requireVersion(
 ): void {
   const found = sources.find((source) => source.name === name)?.version;
   if (found === version) return;
-  const because = `The definition names ${name} ${version}, but the image would hold ${found ?? 'an unknown version'}. Build where the publisher's download is reachable, or change service.version.`;
+  const because = `The definition names ${name} ${version}, but the image would hold ${found ?? 'an unknown version'}. Build where the publisher's download is reachable, set service.source, or change service.version.`;
   throw CommandFailed.of('source', 4, because);
 }

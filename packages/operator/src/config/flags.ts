@@ -79,3 +79,5 @@ export function configFlags(options: Readonly<Record<string, unknown>>): Readonl
     }),
   );
 }
+
+export { findProjectFolder } from './project-folder.js';

@@ -18,6 +18,7 @@ import type { ResolvedCluster } from '../definition/resolved.js';
 import { accessSettings, settingsOf } from '../definition/settings.js';
 import type { CommandHints } from '../render/command-hints.js';
 import { noMembersSeen } from '../rollout/members.js';
+import { findDatabaseProblems } from './cluster-settings.js';
 import { type CommandLine, definedHints } from './hints.js';
 import { requestProblems, toImageRequest } from './image-definition.js';
 
@@ -128,6 +129,7 @@ async function requireServiceImages(
   const size = hasLeader(traits) ? quorumSizeProblem(definition.nodes) : null;
   const problems = [
     ...(size === null ? [] : [{ key: 'nodes', message: size }]),
+    ...findDatabaseProblems(definition, await entry.load()),
     ...requestProblems(images, { ...toImageRequest(definition, imageFolder), authentication }),
   ];
   if (problems.length === 0) return images;

@@ -17,6 +17,7 @@ import { isOngoing, type Situation } from '../rollout/situation.js';
 import { upgradeCluster } from '../rollout/upgrade.js';
 import { applyHooks } from './apply-hooks.js';
 import { irreversibleSteps, refusedEdits } from './change-notes.js';
+import { applyClusterSettings, planClusterSettings } from './cluster-settings.js';
 import type { DefinedCluster } from './context.js';
 import {
   appliedDeployment,
@@ -26,7 +27,9 @@ import {
   releaseName,
   settledDeployment,
 } from './deployment-record.js';
+import { requireGuestScripts } from './guest-scripts.js';
 import { type Change, overrideCaution } from './plan-and-apply.js';
+import { readPlanWarnings } from './plan-warnings.js';
 import { unknownStart } from './rehearsal-gate.js';
 import { readRunning, type Running } from './running.js';
 import type { PlanBasis } from './saved-plan.js';
@@ -61,6 +64,7 @@ export function decideChange(
 /** Reads the change from the definition that an environment runs to that of the working tree. Modifies nothing. */
 export async function provisionedChange(cluster: DefinedCluster, opened: ClusterSession): Promise<Change> {
   const wanted = await resolveWantedDeployment(cluster, opened);
+  requireGuestScripts(cluster);
   const [running, state] = await Promise.all([readRunning(opened), readCurrentStackState(opened)]);
   const basis = await basisOf(cluster, opened, wanted, state);
   const { keyPair } = state?.description?.choices ?? opened.config;
@@ -84,13 +88,14 @@ export async function provisionedChange(cluster: DefinedCluster, opened: Cluster
     plan: async (answer) => {
       refuseOtherRun(managed.situation, isRecorded, session);
       if (from !== null) sayEdits(session, from, wanted, running);
-      if (upgrade === unknownStart) session.say(cautionLine(takeOver));
+      await sayWarnings(cluster, session, decision);
       const code = await planCluster(managed, answer);
       // Reports pending changes if the definition differs from the applied one, even with an empty plan: an edit may affect only the record
       // or Terraform's outputs.
       const isApplied =
         running.record !== null && digestOf(appliedDeployment(running.record)) === digestOf(wanted);
-      return isApplied ? code : 2;
+      const differs = !isBare(managed) && (await planClusterSettings(session));
+      return isApplied && !differs ? code : 2;
     },
     apply: async ({ verify, approved, override = record.override, backup = false }) => {
       const hooks = applyHooks({
@@ -104,9 +109,9 @@ export async function provisionedChange(cluster: DefinedCluster, opened: Cluster
       const cautions =
         override === undefined || (hasArrived && upgrade === null) ? [] : [overrideCaution(override)];
       if (isBare(managed) || (continuesCreation(managed) && upgrade === null))
-        return create(applying, undefined, cautions);
+        return applyClusterSettings(session, await create(applying, undefined, cautions));
       await session.login();
-      return upgradeCluster(await readProvisioned(applying), cautions);
+      return applyClusterSettings(session, await upgradeCluster(await readProvisioned(applying), cautions));
     },
     finish: (): Promise<ExitCode> => {
       // Runs `create` again, because a command that was killed right after creating the nodes has not enabled authentication yet.
@@ -118,6 +123,19 @@ export async function provisionedChange(cluster: DefinedCluster, opened: Cluster
 }
 
 const takeOver = 'This cluster was not created from a definition, so this first apply cannot be rolled back.';
+
+async function sayWarnings(
+  cluster: DefinedCluster,
+  { clients, say }: ClusterSession,
+  { from, upgrade }: ChangeDecision,
+): Promise<void> {
+  const warnings = await readPlanWarnings(cluster, from?.definition, {
+    ec2: clients.ec2Reads,
+    now: new Date(),
+  });
+  for (const warning of warnings) say(cautionLine(warning));
+  if (upgrade === unknownStart) say(cautionLine(takeOver));
+}
 
 async function basisOf(
   cluster: DefinedCluster,

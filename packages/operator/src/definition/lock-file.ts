@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { z } from 'zod';
+import { recipeDigest, type ResolvedCluster } from './resolved.js';
 import { readJsonFile, writeJsonFile } from './stored-json.js';
 
 /** The name of the lock file, which belongs in version control. */
@@ -17,6 +18,8 @@ export interface PinnedImage {
   readonly sources?: string;
   /** The image's `moult:vpc-blocks` tag. Copies need it, and another account cannot read the original's tags. */
   readonly vpcBlocks?: string;
+  /** A short checksum of each of Moult's files on the image, by path. Older pins have none. */
+  readonly guestScripts?: Readonly<Record<string, string>>;
   /** The time of the last `build --refresh` (ISO 8601). */
   readonly refreshed?: string;
 }
@@ -38,6 +41,7 @@ const schema = z.object({
         base: z.string(),
         sources: z.string().exactOptional(),
         vpcBlocks: z.string().exactOptional(),
+        guestScripts: z.record(z.string(), z.string()).exactOptional(),
         refreshed: z.iso.datetime().exactOptional(),
       }),
     ),
@@ -47,6 +51,12 @@ const schema = z.object({
 /** Reads a folder's lock file. A missing file pins nothing. */
 export async function readLockFile(folder: string): Promise<ImageLock> {
   return (await readJsonFile(join(folder, lockFileName), schema, 'a valid lock file'))?.clusters ?? {};
+}
+
+/** Reads the pin of a resolved or stored definition. Null if it was never built, or its pin was since removed or refreshed. */
+export async function readPin(folder: string, definition: ResolvedCluster): Promise<PinnedImage | null> {
+  const pinned = (await readLockFile(folder))[definition.name]?.[recipeDigest(definition)];
+  return pinned !== undefined && pinned.refreshed === definition.image.refreshed ? pinned : null;
 }
 
 /** Replaces a folder's lock file. */

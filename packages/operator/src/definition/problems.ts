@@ -61,6 +61,11 @@ type Rule = readonly [
 ];
 
 const rules: readonly Rule[] = [
+  ...(['clusterSettings', 'pointInTimeRecovery'] as const).map((key): Rule => [
+    key,
+    'is not supported for an adopted cluster: remove it',
+    (definition, { isAdopted }) => isAdopted && definition[key] !== undefined,
+  ]),
   [
     'image.id',
     'an adopted cluster needs the id of your image',

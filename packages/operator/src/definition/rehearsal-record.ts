@@ -53,8 +53,9 @@ const schema: z.ZodType<RehearsalRecord> = z.object({
 
 /** Identifies the parts of a definition that a rehearsal exercises. The instance type, the network and the tags are not among them. Pure. */
 function rehearsalKey(definition: ResolvedCluster): string {
-  const { name, nodes, strategy, authentication } = definition;
-  return digestOf({ name, nodes, strategy, authentication, image: imageIdentity(definition) }).slice(0, 12);
+  const { name, nodes, strategy, authentication, pointInTimeRecovery } = definition;
+  const image = imageIdentity(definition);
+  return digestOf({ name, nodes, strategy, authentication, pointInTimeRecovery, image }).slice(0, 12);
 }
 
 function startKey({ from, adopted }: RehearsedChange): string {

@@ -29,9 +29,14 @@ export interface BuildProject {
 const images: ServiceImages = {
   defaultVersion: '3.5.16',
   problems: () => [],
-  image: () => {
-    throw new Error('The test provides the image.');
-  },
+  image: ({ version }) => ({
+    name: 'etcd',
+    version,
+    base: { name: 'debian-12-amd64-*', owners: ['amazon'] },
+    // The test provides the image, so any file of the project can stand in for the scripts.
+    files: [{ from: 'moult.config.ts', to: '/usr/lib/moult/configure' }],
+    tests: [{ script: 'moult.config.ts' }],
+  }),
 };
 const services = [{ name: 'etcd', load: () => Promise.resolve(etcd), images: () => Promise.resolve(images) }];
 const orders: ClusterDefinition = {

@@ -2,7 +2,6 @@ import { resolve } from 'node:path';
 import { builtInServices, rehearseAdoptedCluster } from '@moult/cli';
 import { BuildRefused } from '@moult/image-builder';
 import {
-  type ClusterSource,
   ConfigUnreadable,
   type CopySource,
   type DefinedCluster,
@@ -10,11 +9,11 @@ import {
   differences,
   loadClusters,
   moultBuild,
-  refusedEdits,
   type ResolvedCluster,
   selectCluster,
   shellWord,
 } from '@moult/operator';
+import { findProjectFolder } from '@moult/operator/flags';
 import { CommandFailed } from '@moult/service';
 import type { RehearsalRequest } from '../request/request.js';
 import { plainUpgrade } from '../scenario/upgrade.js';
@@ -23,6 +22,7 @@ import { loadDefinedService, type Layout } from '../service/defined-service.js';
 import { isolateCopy } from './data-copy.js';
 import { rehearsedChecks } from './rehearsed-checks.js';
 import { recordResult } from './record.js';
+import { readScriptSubstitutions, refuseChange } from './review-change.js';
 import { loadCopySource, type Start, chooseStart } from './start.js';
 import { rehearsedRollout, substitute, type Substituted, substituteForCopy } from './substitutions.js';
 
@@ -85,8 +85,9 @@ export async function chooseSubject(
 
 async function chooseCluster(
   { cleanUp, yes }: RehearsalRequest,
-  { folder, args, typed, variables }: Invoked,
+  { folder: workingFolder, args, typed, variables }: Invoked,
 ): Promise<DefinedCluster | null> {
+  const folder = findProjectFolder(workingFolder);
   const isBuiltIn = typed.service !== undefined || cleanUp;
   const all = isBuiltIn ? [] : await loadClusters(folder);
   if (all.length === 0) {
@@ -131,7 +132,7 @@ async function buildOwnRequest(
     typed.from,
     copy === null ? undefined : () => Promise.resolve(copy.running),
   );
-  refuseChange(start, cluster.definition);
+  refuseChange(start, cluster);
   const overrides = overridesOf(request, typed);
   const [from, to] = [
     { ...start.source.definition, ...overrides },
@@ -141,13 +142,11 @@ async function buildOwnRequest(
   const tags = cloud === 'aws' ? to.tags : from.tags;
   const [first, second] = [substituted({ ...from, tags }), substituted(to)];
   const { settings, ...rollout } = rehearsedRollout(cluster.access.rollout);
-  const side = ({ contents }: ClusterSource, definition: ResolvedCluster): ClusterSource => ({
-    definition,
-    contents,
-  });
+  // A copy of real data runs the real images.
+  const scripts = { substitutions: copy === null ? await readScriptSubstitutions(start, cluster) : [] };
   const service = await loadDefinedService(cluster, {
-    from: side(start.source, first.definition),
-    to: side(cluster, second.definition),
+    from: { definition: first.definition, contents: start.source.contents },
+    to: { definition: second.definition, contents: cluster.contents },
     settings,
     ...rehearsedChecks(cluster, typed),
   });
@@ -158,7 +157,7 @@ async function buildOwnRequest(
     cloud,
     scenario: request.scenario,
     completesUpgrade: requireScenario(request.scenario).expected === 'done',
-    substitutions: [...new Set([first, second, rollout].flatMap(({ substitutions }) => substitutions))],
+    substitutions: [...new Set([first, second, rollout, scripts].flatMap((one) => one.substitutions))],
     moult: moultBuild(),
     home: cluster.home,
     copy: recordCopy(invoked),
@@ -199,24 +198,6 @@ function choosePlace(
     region: cloud === 'aws' ? (named ?? region) : region,
     substituted: (one) => substitute(one, cloud),
   };
-}
-
-/** Refuses the changes that `apply` would refuse too. */
-function refuseChange({ source: { definition: from }, origin }: Start, to: ResolvedCluster): void {
-  const refused = [
-    ...(from.service.name === to.service.name
-      ? []
-      : [
-          `service.name cannot change from ${from.service.name} to ${to.service.name}: define another cluster.`,
-        ]),
-    ...(from.nodes === to.nodes
-      ? []
-      : [`nodes cannot change from ${from.nodes} to ${to.nodes} in an existing cluster: restore the count.`]),
-    ...refusedEdits(from, to, null),
-  ];
-  if (refused.length === 0) return;
-  const remedy = `The rehearsal starts from ${origin}. For a cluster that does not exist yet, commit the definition first.`;
-  throw CommandFailed.of('setting-refused', 4, [...refused, remedy]);
 }
 
 /**

@@ -23,6 +23,8 @@ export interface Start {
   readonly origin: string;
   /** The Git commit that the definition was read from, if any. */
   readonly commit?: string;
+  /** Whether an environment runs this definition. */
+  readonly isRunning?: boolean;
 }
 
 /**
@@ -41,7 +43,7 @@ export async function chooseStart(
     const source = await readRunning(cluster);
     return source === null
       ? same(`${environment} has no instances`)
-      : { source, origin: `the definition that ${environment} runs` };
+      : { source, isRunning: true, origin: `the definition that ${environment} runs` };
   }
   const revision = await findRevision(invocation.folder, from ?? 'HEAD');
   if (revision === null) {

@@ -42,14 +42,18 @@ export function substituteForCopy(
     volumeGiB,
   }: { readonly backup: Pick<CopySource['backup'], 'requiresLogin'>; readonly volumeGiB: number },
 ): Substituted {
-  const { volume, authentication } = definition;
+  const { volume, authentication, pointInTimeRecovery, ...rest } = definition;
   const { requiresLogin } = backup;
   const sized = { ...volume, sizeGiB: Math.max(volume.sizeGiB, volumeGiB) };
-  const own = inOwnVpc({ ...definition, volume: sized, authentication: requiresLogin });
+  const own = inOwnVpc({ ...rest, volume: sized, authentication: requiresLogin });
   return {
     definition: own.definition,
     substitutions: [
       ...own.substitutions,
+      ...when(
+        pointInTimeRecovery !== undefined,
+        'Point-in-time recovery was off, because the isolated copy cannot reach S3.',
+      ),
       ...when(
         authentication !== requiresLogin,
         `Authentication was ${requiresLogin ? 'on' : 'off'}, as in the backup.`,
@@ -69,6 +73,7 @@ function withSmallVolumes(definition: ResolvedCluster): Substituted {
         volume.sizeGiB !== 1 || volume.type !== 'gp3' || volume.iops !== undefined,
         `The data volumes were 1 GiB of gp3 instead of ${volume.sizeGiB} GiB of ${volume.type}.`,
       ),
+      ...when(volume.throughput !== undefined, 'The data volumes had the default throughput.'),
       ...own.substitutions,
     ],
   };

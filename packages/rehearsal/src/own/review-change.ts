@@ -1,0 +1,49 @@
+import { compareGuestScripts, type DefinedCluster, noMembersSeen, refusedEdits } from '@moult/operator';
+import { CommandFailed } from '@moult/service';
+import type { Start } from './start.js';
+
+/**
+ * Refuses the changes that `apply` would refuse too, before a cloud starts.
+ * @throws {CommandFailed} (4)
+ */
+export function refuseChange(
+  { source: { definition: from }, origin }: Start,
+  { definition: to, service }: DefinedCluster,
+): void {
+  const refused = [
+    ...(from.service.name === to.service.name
+      ? []
+      : [
+          `service.name cannot change from ${from.service.name} to ${to.service.name}: define another cluster.`,
+        ]),
+    ...(from.nodes === to.nodes
+      ? []
+      : [`nodes cannot change from ${from.nodes} to ${to.nodes} in an existing cluster: restore the count.`]),
+    ...refusedEdits(from, to, null),
+  ];
+  const remedy = `The rehearsal starts from ${origin}. For a cluster that does not exist yet, commit the definition first.`;
+  if (refused.length > 0) throw CommandFailed.of('setting-refused', 4, [...refused, remedy]);
+  const [before, after] = [from.service.version, to.service.version];
+  const path = service.rules(noMembersSeen, after).versionPath(before, after, []);
+  // Whether the data can be converted depends on the image, which the planner checks.
+  if (before === after || path.kind !== 'refused' || path.converts !== undefined) return;
+  const next = path.next === undefined ? '' : ` Upgrade to ${path.next} instead.`;
+  throw CommandFailed.of('version-path', 4, [
+    `${service.name} ${before} → ${after} is refused: ${path.because}.${next}`,
+    remedy,
+  ]);
+}
+
+/** A rehearsal builds its images with this Moult's guest scripts. Returns a sentence for each real image that may have others. */
+export async function readScriptSubstitutions(
+  start: Start,
+  cluster: DefinedCluster,
+): Promise<readonly string[]> {
+  const from = await compareGuestScripts({ ...cluster, definition: start.source.definition });
+  const to = await compareGuestScripts(cluster);
+  const unknown = 'The running image is no longer pinned, so its guest scripts are unknown.';
+  return [
+    ...(from.kind === 'unpinned' && start.isRunning === true ? [unknown] : []),
+    ...[from, to].flatMap((one) => (one.kind === 'different' ? [one.sentence] : [])),
+  ].map((sentence) => `${sentence} The rehearsal used the current ones.`);
+}

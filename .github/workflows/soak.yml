@@ -26,6 +26,7 @@ jobs:
             etcd,
             postgres,
             defined-faults,
+            versions,
             packaging,
             scenarios,
             services,
@@ -33,6 +34,9 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with: { fetch-depth: 0 }
+      - if: matrix.part == 'versions'
+        uses: actions/setup-go@v5
+        with: { go-version: '1.26', cache-dependency-path: e2e/go-modules/*/go.sum }
       - uses: ./.github/actions/prepare
         with:
           part: ${{ matrix.part }}

@@ -71,6 +71,7 @@ export const soakParts: Parts = {
     'e2e/src/own-cluster/rehearsal.',
     'e2e/src/own-cluster/survivors.',
   ],
+  versions: ['e2e/src/versions/'],
   packaging: ['tools/', 'e2e/src/own-cluster/', 'e2e/src/bootstrap/'],
   scenarios: ['e2e/src/campaign/scenarios.'],
   services: ['e2e/'],

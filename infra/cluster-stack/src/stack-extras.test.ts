@@ -50,3 +50,27 @@ test.each([
   const lifecycle = { ignore_changes: ['tags', 'throughput', 'multi_attach_enabled'] };
   expect(values(resources['aws_ebs_volume'])[0]).toMatchObject({ ...expected, lifecycle });
 });
+
+test('the instances reach only their own archive in the state bucket', async () => {
+  const { resources } = await synthesise({ ...spec, archiveAccess: true });
+  const [role] = Object.values(resources['aws_iam_role_policy'] ?? {});
+  const { Statement } = JSON.parse(String(role?.['policy'])) as { Statement: object[] };
+  const [bucket, folder] = [
+    `arn:aws:s3:::${spec.stateBucket}`,
+    `moult/${spec.environment}/${spec.cluster}/archive/*`,
+  ];
+  expect(Statement.filter((one) => JSON.stringify(one).includes('s3:'))).toMatchObject([
+    { Action: 's3:ListBucket', Resource: bucket, Condition: { StringLike: { 's3:prefix': folder } } },
+    { Action: ['s3:GetObject', 's3:PutObject', 's3:DeleteObject'], Resource: `${bucket}/${folder}` },
+  ]);
+});
+
+test.each([250, undefined])(
+  'Terraform manages the throughput only if it is given: %s',
+  async (throughput) => {
+    const { resources } = await synthesise({ ...spec, ...(throughput && { volumeThroughput: throughput }) });
+    const [volume] = Object.values(resources['aws_ebs_volume'] ?? {});
+    expect(volume?.['throughput']).toBe(throughput);
+    expect(JSON.stringify(volume?.['lifecycle']).includes('throughput')).toBe(throughput === undefined);
+  },
+);

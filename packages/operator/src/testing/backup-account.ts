@@ -103,7 +103,8 @@ export class BackupAccount {
         /#(verify|load)|systemctl (stop) \S+ moult-await|systemctl (start) --no-block "\$service/.exec(text);
       const isOk =
         step === null || (this.#step(`${step.slice(1).join('')} ${instance}`) && this.isReachable(instance));
-      const stdout = JSON.stringify(isOk ? this.runScript(instance, text, step?.slice(1).join('')) : {});
+      const output = isOk ? this.runScript(instance, text, step?.slice(1).join('')) : {};
+      const stdout = typeof output === 'string' ? output : JSON.stringify(output);
       return { ended: { kind: 'exited', code: isOk ? 0 : 1 }, stdout, stderr: '' };
     };
     const open = (instance: string): Promise<object> =>
@@ -129,8 +130,8 @@ export class BackupAccount {
     return seen;
   }
 
-  /** Returns the JSON output of a script that succeeds. */
-  protected runScript(_instance: string, text: string, _step: string | undefined): object {
+  /** Returns the output of a script that succeeds, as text or JSON. */
+  protected runScript(_instance: string, text: string, _step: string | undefined): object | string {
     const status = { imageTest: 'passed', service: 'running', volume: { kind: 'unmounted' }, addresses: [] };
     return text.includes('imageTest') ? status : { kind: 'done' };
   }

@@ -67,3 +67,27 @@ test('a cluster without clients has addresses, but no endpoints', () => {
     [],
   );
 });
+
+test('a database gives a connection string instead of HTTPS endpoints', () => {
+  const served = {
+    port: 5432,
+    authority: 'ca',
+    buildConnectionString: (all: readonly string[]) => `db://${all.join()}`,
+  };
+  const client = {
+    port: 5432,
+    addresses: 'each',
+    example: '',
+    settings: () => ({ variables: {}, files: {} }),
+    served,
+  } as const;
+  const open = {
+    securityGroupId: 'sg-1',
+    from: [],
+    ports: [{ name: 'client', port: 5432, protocol: 'tcp' as const }],
+  };
+  const found = outputsOf({ ...etcd, clients: open }, { client }, null);
+  const endpoints = etcd.nodes.map(({ serviceAddress }) => `${serviceAddress}:5432`).join();
+  expect(parametersOf(found)).toMatchObject({ endpoints, 'connection-string': `db://${endpoints}` });
+  expect(outputLines(found).join('\n')).toContain(`db://${endpoints}`);
+});

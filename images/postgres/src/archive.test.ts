@@ -1,0 +1,106 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+
+const folder = join(import.meta.dirname, '../cluster/archive');
+const day = 86_400;
+
+/** Runs shell code with the archive's functions. `pgbackrest info` lists these backups, as [day, type, timeline] by stanza. */
+function run(code: string, stanzas: Record<string, [number, string, number][]> = {}, status = 0) {
+  const cwd = mkdtempSync(join(tmpdir(), 'moult-archive-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const info = Object.entries(stanzas).map(([name, backups]) => ({
+    name,
+    status: { code: status },
+    repo: [{ status: { message: 'timeout' } }],
+    db: [{ version: '17' }],
+    backup: backups.map(([at, type, timeline]) => ({
+      type,
+      label: `day${String(at)}`,
+      timestamp: { stop: at * day },
+      archive: { stop: `0000000${String(timeline)}0000000000000001` },
+      info: { size: 1 },
+    })),
+  }));
+  writeFileSync(join(cwd, 'info'), JSON.stringify(info));
+  writeFileSync(join(cwd, 'settings'), 'days=14 hours=24');
+  const script = `run=. data=.
+. ${folder}/archive-schedule.sh
+. ${folder}/archive-recovery.sh
+die() { echo "$*"; exit 1; }
+backrest() { case $* in *info) cat info ;; *delete) echo "delete \${1#*=}" ;; esac; }
+${code}`;
+  const { status: exit, stdout, stderr } = spawnSync('sh', ['-euc', script], { cwd, encoding: 'utf8' });
+  return { exit, said: (stdout + stderr).trim().replaceAll('\n', '; ') };
+}
+
+const schedule = (
+  today: number,
+) => `major_here() { :; }; read_stanza() { echo own; }; sleep() { :; }; query() { :; }
+date() { echo ${String(today * day)}; }; run_on_primary() { echo "\${1#*=}"; }
+back_up_if_due 00000002`;
+
+test.each<[string, Parameters<typeof run>[1], RegExp]>([
+  ['an empty archive', {}, /^full/],
+  ['a new history', { old: [[19.5, 'full', 2]] }, /^full/],
+  [
+    'a week after the last full one',
+    {
+      own: [
+        [12, 'full', 2],
+        [18, 'diff', 2],
+      ],
+    },
+    /^full/,
+  ],
+  ['a day after the last one', { own: [[18, 'full', 2]] }, /^diff/],
+  ['a new timeline', { own: [[19.5, 'full', 1]] }, /^diff/],
+  ['a history that is resumed', { own: [[19.25, 'full', 2]], other: [[19.5, 'full', 2]] }, /^diff/],
+  ['a recent one', { own: [[19.5, 'full', 2]] }, /^1771201$/],
+])('the backup that is due for %s', (_, stanzas, expected) => {
+  expect(run(schedule(20), stanzas).said).toMatch(expected);
+});
+
+test('a history is deleted only when the retention no longer reaches into it', () => {
+  const stanzas: Parameters<typeof run>[1] = {
+    own: [[1, 'full', 1]],
+    a: [[2, 'full', 1]],
+    b: [[10, 'full', 1]],
+  };
+  expect(run(schedule(23), stanzas).said).not.toContain('delete');
+  expect(run(schedule(25), stanzas).said.match(/delete \w+/g)).toEqual(['delete a']);
+});
+
+test('an unreadable archive is not taken for an empty one', () => {
+  expect(run(schedule(20), { own: [] }, 99)).toEqual({ exit: 5, said: 'the archive is unreadable: timeout' });
+});
+
+test('a time is recovered from the history that the cluster had then', () => {
+  const choose = (time: number) =>
+    run(`list_backups | choose_backup ${String(time)}`, { z: [[1, 'full', 1]], a: [[3, 'full', 1]] }).said;
+  expect([day, 3 * day, 3 * day + 1].map(choose)).toEqual([
+    'the earliest time in the archive is 1970-01-02T00:00:01Z',
+    'z day1 17 1',
+    'a day3 17 1',
+  ]);
+});
+
+test('an archive that ends early is accepted only at its last commit', () => {
+  const finish = (time: string) =>
+    run(`echo 'LOG: last completed transaction was at log time 2026-01-01 11:00:00.25+01
+FATAL: recovery ended before configured recovery target was reached' >postgres.log
+replay_wal() { echo promoted; }
+finish_at_end ${time}`);
+  expect(finish('2026-01-01T10:00:00.250001Z').said).toMatch(/--to 2026-01-01T10:00:00.250000Z$/);
+  expect(finish('2026-01-01T10:00:00.25Z').said).toBe('promoted');
+});
+
+test('an error of S3 aborts a recovery, and only a missing file ends it', () => {
+  const [get = ''] = /^get_wal.*?^}/ms.exec(readFileSync(join(folder, 'archive'), 'utf8')) ?? [];
+  const exits = [0, 1, 103].map(
+    (code) => run(`${get}\nbackrest() { return ${String(code)}; }\nget_wal a b c`).exit,
+  );
+  expect(exits).toEqual([0, 1, 255]);
+});

@@ -1,0 +1,41 @@
+import { etcd } from '@moult/etcd-probe/service';
+import type { ClusterSettingsSupport } from '@moult/service';
+import { expect, test } from 'vitest';
+import { resolveAccess } from '../definition/resolve.js';
+import { FailingAccount } from '../testing/failing-account.js';
+import { applyClusterSettings, findDatabaseProblems, planClusterSettings } from './cluster-settings.js';
+
+test('a member restarts only while all are healthy', async () => {
+  const account = new FailingAccount();
+  const { session, machines } = account;
+  const [pending, serving] = [[...machines], new Array<number>()];
+  const restart = () => {
+    serving.push(machines.filter(({ isServing }) => isServing).length);
+    let observations = 0;
+    Object.defineProperty(pending.shift(), 'isServing', { get: () => (observations += 1) > 100 });
+    return Promise.resolve();
+  };
+  const clusterSettings: ClusterSettingsSupport = {
+    validate: () => [],
+    listChanges: () => Promise.resolve(pending.map(({ node }) => node)),
+    findStep: () => Promise.resolve(pending.length === 0 ? null : { says: '', perform: restart }),
+  };
+  Object.assign(session.release, { clusterSettings: { limit: 1 } });
+  Object.assign(session.release.service.provisioning ?? {}, { clusterSettings });
+  expect(await applyClusterSettings(session, 3)).toBe(3);
+  expect(await planClusterSettings(session)).toBe(true);
+  expect(await applyClusterSettings(session, 0)).toBe(0);
+  expect(serving).toEqual([3, 3, 3]);
+  expect(await planClusterSettings(session)).toBe(false);
+});
+
+test('a service without these capabilities refuses their keys, unless they are turned off', () => {
+  const environments = {
+    on: { clusterSettings: { a: 1 }, pointInTimeRecovery: true },
+    off: { clusterSettings: {}, pointInTimeRecovery: false },
+  };
+  const written = { name: 'kv', service: { name: 'etcd', version: '3.5.30' }, environments };
+  const listKeys = (name: string) =>
+    findDatabaseProblems(resolveAccess(written, name, '.').definition, etcd).map(({ key }) => key);
+  expect(['on', 'off'].map(listKeys)).toEqual([['clusterSettings', 'pointInTimeRecovery'], []]);
+});

@@ -25,6 +25,7 @@ import type { Software } from './machines/port.js';
 import { probeEnforcement } from './machines/traffic-self-test.js';
 import { sharedAccount } from './endpoint/shared-account.js';
 import { MotoClient, type SharedAccount } from './moto/client.js';
+import { typedCommand } from './typed-command.js';
 import { startMoto } from './moto/process.js';
 import { defaultAccountId, type HostWiring, type Settings, type StartOptions } from './options.js';
 import { announce, withdraw } from './running-clouds.js';
@@ -108,6 +109,8 @@ async function startControlPlane(
   options: StartOptions,
   teardown: Teardown,
 ): Promise<Plane> {
+  if (options.host === undefined && process.getuid?.() !== 0)
+    throw new Error(`Machines need root on Linux. "${typedCommand('doctor', process.env)}" says more.`);
   const endpoint = await listen(settings.port);
   teardown.add(() => endpoint[Symbol.asyncDispose]());
   const keys = new KeyRing();

@@ -173,6 +173,8 @@ export async function runCheck(subject: string, question: () => Promise<Finding>
     return await question();
   } catch (error) {
     const says = errorMessage(error);
+    // Credentials that are invalid, or not valid in this region, would fail every later command too.
+    if (error instanceof Error && error.name === 'AuthFailure') return { subject, state: 'refused', says };
     if (!(error instanceof CommandFailed))
       return { subject, state: 'warning', says: `could not be checked: ${says}` };
     return { subject, state: 'refused', says, ...(error.next === undefined ? {} : { next: error.next }) };

@@ -74,6 +74,7 @@ export { lossesAhead } from './ec2/previous-instance.js';
 export { type AddressLost, findLostAddresses, describeLostAddress } from './ec2/public-address.js';
 export {
   type CalledService,
+  type ReachedService,
   readVpcRoutes,
   type VpcRoutes,
   subnetRoute,

@@ -9,8 +9,11 @@ import {
 } from '@aws-sdk/client-ec2';
 import { ifReadable } from './instance-settings.js';
 
-/** An AWS API that instances call: `ssm` for their secrets, `ec2` for their peers, `s3` for their archive. */
-export type CalledService = 'ec2' | 's3' | 'ssm';
+/** An AWS API that instances call at boot: `ssm` for their secrets, `ec2` for their peers. */
+export type CalledService = 'ec2' | 'ssm';
+
+/** An AWS API that instances must reach, which includes `s3` if they write an archive. */
+export type ReachedService = CalledService | 's3';
 
 /** A VPC's route tables and endpoints, which determine its access to AWS APIs. */
 export interface VpcRoutes {
@@ -30,7 +33,7 @@ export interface VpcRoutes {
  */
 export type SubnetRoute =
   | { readonly kind: 'way'; readonly says: string }
-  | { readonly kind: 'none'; readonly missing: readonly CalledService[]; readonly through?: string };
+  | { readonly kind: 'none'; readonly missing: readonly ReachedService[]; readonly through?: string };
 
 /** Reads routes and endpoints of a VPC. Rejects with EC2's error. */
 export async function readVpcRoutes(ec2: EC2Client, vpc: string): Promise<VpcRoutes> {
@@ -79,7 +82,7 @@ async function anyEndpoint(ec2: EC2Client, vpc: string): Promise<string | null> 
 export function subnetRoute(
   ways: VpcRoutes,
   subnet: string,
-  machines: { readonly call: readonly CalledService[]; readonly publicAddress: 'yes' | 'no' },
+  machines: { readonly call: readonly ReachedService[]; readonly publicAddress: 'yes' | 'no' },
 ): SubnetRoute {
   const { call, publicAddress } = machines;
   const routes = tableOf(ways.tables, subnet)?.Routes?.filter(({ State }) => State !== 'blackhole') ?? [];
@@ -101,7 +104,7 @@ export function subnetRoute(
 }
 
 function endpointsFor(
-  call: readonly CalledService[],
+  call: readonly ReachedService[],
   { endpoints, nameless = new Set() }: VpcRoutes,
 ): SubnetRoute {
   if ('one' in endpoints)

@@ -1,15 +1,15 @@
-import { type CalledService, readVpcRoutes, subnetRoute } from '@moult/aws';
+import { type ReachedService, readVpcRoutes, subnetRoute } from '@moult/aws';
 import type { ClusterDescription, ExistingNetwork } from '@moult/cluster-stack';
 import { CommandFailed } from '@moult/service';
 import type { EC2Client } from '@aws-sdk/client-ec2';
 
 /** The AWS APIs that instances call if the service lists none. */
-const called: readonly CalledService[] = ['ec2', 'ssm'];
+const called: readonly ReachedService[] = ['ec2', 'ssm'];
 
 /** The account of the instances, and the AWS APIs that they call when they boot. */
 export interface RouteNeeds {
   readonly account: string | undefined;
-  readonly calls?: readonly CalledService[] | undefined;
+  readonly calls?: readonly ReachedService[] | undefined;
 }
 
 /**

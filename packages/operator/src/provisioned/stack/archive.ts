@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { backupKeyFolder, type CalledService, ClusterSecrets } from '@moult/aws';
+import { backupKeyFolder, type ReachedService, ClusterSecrets } from '@moult/aws';
 import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack';
 import { clusterId, type ClusterSession, secretsOf } from '../session/cluster-session.js';
 
@@ -45,7 +45,7 @@ export function addArchive(
 }
 
 /** The AWS APIs that the instances must reach. Pure. */
-export function listAwsCalls({ service, archive }: ClusterSession['release']): readonly CalledService[] {
+export function listAwsCalls({ service, archive }: ClusterSession['release']): readonly ReachedService[] {
   const calls = service.provisioning?.awsCalls ?? ['ec2', 'ssm'];
   return archive === undefined ? calls : [...calls, 's3'];
 }

@@ -44,6 +44,7 @@ export { scriptDefinition, type ScriptImage } from './definition/script-definiti
 export { withServiceVersion } from './definition/service-version.js';
 export type { LockedFile, SourceLock } from './definition/source-lock.js';
 export type {
+  ArchivePackage,
   CondaBuild,
   FileSignature,
   PublishedRelease,

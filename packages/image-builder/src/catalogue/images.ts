@@ -20,6 +20,8 @@ export interface CatalogueImage {
   readonly keepUntil?: string;
   /** The value of the sources tag, for example `consul=debian:1.8.7:…`. */
   readonly sources: string;
+  /** The id of the base image. */
+  readonly base?: string | undefined;
   readonly state: string;
 }
 
@@ -72,6 +74,7 @@ function fromImage(image: Image): CatalogueImage | undefined {
     ...(found === undefined ? {} : { found }),
     ...(keepUntil === undefined ? {} : { keepUntil }),
     sources: record[tagKeys.sources] ?? '',
+    base: record[tagKeys.base],
     state: image.State ?? '',
   };
 }

@@ -18,7 +18,7 @@ const maxDefinitionBytes = 16 * 1024 * 1024;
 export interface LoadedDefinition {
   readonly definition: ImageDefinition;
   readonly contents: Contents;
-  /** The recorded checksums of files from their publishers (`sources.lock.json`). Omitted if no source has a `release` field. */
+  /** The recorded checksums of files from their publishers (`sources.lock.json`). Omitted if no source has `release` or `archive`. */
   readonly lock?: SourceLock | undefined;
   /** The service version requested for this build. No fallback to another version is allowed. */
   readonly exactly?: string | undefined;
@@ -63,7 +63,7 @@ export async function checkDefinition(
   }
   const definition = { ...parsed.data, parameters: { ...parsed.data.parameters, ...parameters } };
   const contents = await readContents(definition, folder, file, place.contents);
-  const hasRelease = definition.sources.some(({ release }) => release !== undefined);
+  const hasRelease = definition.sources.some(({ release, archive }) => (release ?? archive) !== undefined);
   return hasRelease ? { definition, contents, lock: await readLock(folder) } : { definition, contents };
 }
 

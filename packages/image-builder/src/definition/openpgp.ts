@@ -1,7 +1,7 @@
 import { createHash, createPublicKey, type KeyObject, verify } from 'node:crypto';
 
 /**
- * An OpenPGP packet (https://www.rfc-editor.org/rfc/rfc4880). This module verifies only detached version 4 signatures with RSA and SHA-2,
+ * An OpenPGP packet (https://www.rfc-editor.org/rfc/rfc4880). This module verifies only version 4 signatures with RSA and SHA-2,
  * using Node.js for the cryptography. Any other signature is treated as invalid.
  */
 interface Packet {
@@ -10,6 +10,8 @@ interface Packet {
 }
 
 const tags = { signature: 2, publicKey: 6, publicSubkey: 14 } as const;
+
+const signatureTypes = { binary: 0, text: 1 } as const;
 
 /** Hash algorithm ids from RFC 4880 section 9.4. MD5 and SHA-1 are omitted because they are broken. */
 const digests: Readonly<Record<number, string>> = { 8: 'sha256', 9: 'sha384', 10: 'sha512' };
@@ -47,9 +49,30 @@ export function readPinnedKey(downloaded: Buffer, fingerprint: string): Publishe
 }
 
 /** Whether one of the publisher's keys signed the document. The signature may be binary or in ASCII armour. */
-export function isSignedBy({ keys }: PublisherKey, document: Buffer, signature: Buffer): boolean {
-  const signatures = packetsOf(unarmoured(signature)).filter(({ tag }) => tag === tags.signature);
+export function isSignedBy(
+  { keys }: PublisherKey,
+  document: Buffer,
+  signature: Buffer,
+  type: 'binary' | 'text' = 'binary',
+): boolean {
+  const signatures = packetsOf(unarmoured(signature)).filter(
+    ({ tag, body }) => tag === tags.signature && body[1] === signatureTypes[type],
+  );
   return signatures.some(({ body }) => keys.some((key) => isSignature(body, document, key)));
+}
+
+/** Returns the signed text of a cleartext message (RFC 4880 section 7), or undefined unless the publisher signed it. */
+export function readSignedText(key: PublisherKey, message: Buffer): string | undefined {
+  const all = message
+    .toString('latin1')
+    .split('\n')
+    .map((line) => line.trimEnd());
+  const end = all.indexOf('-----BEGIN PGP SIGNATURE-----');
+  const lines = all.slice(all.indexOf('') + 1, end).map((line) => line.replace(/^- /, ''));
+  const signature = Buffer.from(all.slice(end).join('\n'));
+  return isSignedBy(key, Buffer.from(lines.join('\r\n'), 'latin1'), signature, 'text')
+    ? lines.join('\n')
+    : undefined;
 }
 
 /**
@@ -57,10 +80,9 @@ export function isSignedBy({ keys }: PublisherKey, document: Buffer, signature: 
  * bytes, signature value.
  */
 function isSignature(body: Buffer, document: Buffer, key: KeyObject): boolean {
-  const [version, type, algorithm, hash] = body;
+  const [version, , algorithm, hash] = body;
   const digest = digests[hash ?? 0];
-  // Type 0 is a signature of a binary document.
-  if (version !== 4 || type !== 0 || !rsa.has(algorithm) || digest === undefined) return false;
+  if (version !== 4 || !rsa.has(algorithm) || digest === undefined) return false;
   if (body.length < 6) return false;
   const signedLength = 6 + body.readUInt16BE(4);
   if (body.length < signedLength + 2) return false;

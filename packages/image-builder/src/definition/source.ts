@@ -70,13 +70,31 @@ export interface FileSignature {
   readonly otherFingerprints?: readonly string[] | undefined;
 }
 
+/** A package in the publisher's signed apt archive. Its file and checksum are recorded in `sources.lock.json` at the first download. */
+export interface ArchivePackage {
+  /** The folder that contains `dists` and `pool`, without a final slash. */
+  readonly url: string;
+  /** The environment variable that may name a mirror of `url`. */
+  readonly mirrorVariable: string;
+  /** The publisher's public key, in ASCII armour. */
+  readonly key: string;
+  readonly suite: string;
+  readonly architecture: string;
+  readonly package: string;
+  /** An upstream version, or a series such as `17` for its newest release. Default: the newest release. */
+  readonly version?: string | undefined;
+}
+
 /**
- * Software that the builder downloads, verifies and uploads to the instance. It comes from the publisher (`release`), or else from the
- * first reachable variant.
+ * Software that the builder downloads, verifies and uploads to the instance. It comes from the publisher (`release` or `archive`), or
+ * else from the first reachable variant.
  */
 export interface Source {
   readonly name: string;
   readonly release?: PublishedRelease | undefined;
+  readonly archive?: ArchivePackage | undefined;
+  /** An earlier source that this one completes. It comes from the same kind of origin, and is omitted if it has none of that kind. */
+  readonly follows?: string | undefined;
   readonly variants: readonly SourceVariant[];
 }
 
@@ -95,6 +113,10 @@ const url = z.url({ protocol: /^https$/ });
 /** A pinned checksum protects the file on any transport. */
 const pinnedUrl = z.url({ protocol: /^(https?|file)$/ });
 
+const publicKey = z
+  .string()
+  .refine((key) => readPublisherKey(key) !== undefined, 'must be an RSA public key in ASCII armour');
+
 const releaseSchema: z.ZodType<PublishedRelease> = z.strictObject({
   version: word,
   url,
@@ -102,9 +124,7 @@ const releaseSchema: z.ZodType<PublishedRelease> = z.strictObject({
   signature: z
     .strictObject({
       url,
-      key: z
-        .string()
-        .refine((key) => readPublisherKey(key) !== undefined, 'must be an RSA public key in ASCII armour'),
+      key: publicKey,
     })
     .optional(),
   fileSignature: z
@@ -121,6 +141,18 @@ export const sourceSchema: z.ZodType<Source> = z
   .strictObject({
     name: sourceName,
     release: releaseSchema.optional(),
+    archive: z
+      .strictObject({
+        url,
+        mirrorVariable: word,
+        key: publicKey,
+        suite: word,
+        architecture: word,
+        package: word,
+        version: word.optional(),
+      })
+      .optional(),
+    follows: sourceName.optional(),
     variants: z.array(
       z.discriminatedUnion('kind', [
         z.strictObject({ kind: z.literal('url'), version: word, url: pinnedUrl, sha256 }),
@@ -146,7 +178,7 @@ export const sourceSchema: z.ZodType<Source> = z
       ]),
     ),
   })
-  .refine(({ release, variants }) => release !== undefined || variants.length > 0, {
+  .refine(({ release, archive, variants }) => (release ?? archive) !== undefined || variants.length > 0, {
     path: ['variants'],
     error: 'needs at least one variant',
   });

@@ -32,7 +32,7 @@ async function mainArchive(environment: Readonly<Record<string, string | undefin
   }).catch(() => null);
   const mirror = mirrorIn(targets?.stdout ?? '');
   if (mirror !== undefined) return mirror;
-  throw new Unreachable('apt has no Debian source on this host; set MOULT_DEBIAN_MIRROR');
+  throw new Unreachable('apt has no Debian source on this host');
 }
 
 /** Finds the main Debian archive in lines of `URI ORIGIN`. The security archive is skipped, because it has no complete suite. */

@@ -4,17 +4,21 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { sha256 } from '../definition/contents.js';
 import type { SourceVariant } from '../definition/source.js';
+import { serveFolder, type ServedFolder } from '../testing/publisher.js';
 import { reason } from './fetch-debian.js';
 import { obtain } from './obtain.js';
 import { partName } from './part.js';
 
 let cacheDir: string;
 let bin: string;
+let snapshot: ServedFolder;
 beforeEach(async () => {
+  snapshot = await serveFolder({});
   cacheDir = await mkdtemp(join(tmpdir(), 'debian-'));
   bin = await mkdtemp(join(tmpdir(), 'bin-'));
 });
 afterEach(async () => {
+  await snapshot[Symbol.asyncDispose]();
   vi.unstubAllEnvs();
   for (const folder of [cacheDir, bin]) await rm(folder, { recursive: true, force: true });
 });
@@ -40,7 +44,7 @@ async function aptWithoutNetwork(): Promise<void> {
 const offline = (): ReturnType<typeof obtain> =>
   obtain({ name: 'demo', version: 'v1', sources: [{ name: 'tool', variants: [variant] }] }, 0, {
     cacheDir,
-    environment: { MOULT_DEBIAN_MIRROR: 'http://127.0.0.1:9' },
+    environment: { MOULT_DEBIAN_MIRROR: 'http://127.0.0.1:9', MOULT_DEBIAN_SNAPSHOT: snapshot.url },
   });
 
 test('without a network a package comes from the cache of verified downloads', async () => {
@@ -52,9 +56,35 @@ test('without a network a package comes from the cache of verified downloads', a
 test("without a network or cache the package is unreachable, with apt's error and no leftover files", async () => {
   await aptWithoutNetwork();
   await expect(offline()).rejects.toThrow(
-    /^image\.ts of demo v1: sources\[0\]: "tool" is unreachable: variants\[0\]: apt cannot get tool 1\.8\.7-1 \(E: Unable to locate package tool\)\.$/,
+    /^image\.ts of demo v1: sources\[0\]: "tool" is unreachable: variants\[0\]: apt cannot get tool 1\.8\.7-1 \(E: Unable to locate package tool\), and \S+ answers 404\.$/,
   );
   expect(await readdir(cacheDir)).toEqual([]);
+});
+
+const listing = 'mr/binary/tool/1.8.7-1/binfiles';
+
+function publishSnapshot(architecture: string, content: string): void {
+  const result = [
+    { architecture: 'arm64', hash: 'aa' },
+    { architecture, hash: 'bb' },
+  ];
+  snapshot.files.set(listing, JSON.stringify({ result })).set('file/bb', content);
+}
+
+test('a package that the mirror has dropped comes from the snapshot archive', async () => {
+  await aptWithoutNetwork();
+  publishSnapshot('amd64', 'the package');
+  expect((await offline()).content.toString()).toBe('the package');
+});
+
+test('a host without apt-get uses the snapshot archive, and verifies its answers', async () => {
+  vi.stubEnv('PATH', bin);
+  snapshot.files.set(listing, '<html>');
+  await expect(offline()).rejects.toThrow('is not a list of package files');
+  publishSnapshot('all', 'another package');
+  await expect(offline()).rejects.toThrow('the definition pins');
+  publishSnapshot('all', 'the package');
+  expect((await offline()).content.toString()).toBe('the package');
 });
 
 // A killed build leaves apt's folder behind, and only its name shows that it can be removed.

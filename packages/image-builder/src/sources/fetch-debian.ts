@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { childEnvironment } from '../child-environment.js';
 import type { SourceVariant } from '../definition/source.js';
 import { debianMirror } from './debian-mirror.js';
+import { fetchSnapshot } from './debian-snapshot.js';
 import type { FetchContext } from './obtain.js';
 import { partName } from './part.js';
 import { Unreachable } from './unreachable.js';
@@ -14,11 +15,31 @@ const run = promisify(execFile);
 const aptMs = 180_000;
 
 /**
+ * Downloads a pinned Debian package. A host with apt uses its mirror first, with apt's proxies and credentials. Any other host, and a
+ * version that Debian has replaced, use the snapshot archive.
+ */
+export async function fetchDebian(
+  variant: Extract<SourceVariant, { kind: 'debian' }>,
+  context: FetchContext,
+): Promise<Buffer> {
+  const reasons: string[] = [];
+  for (const fetchPackage of [fetchWithApt, fetchSnapshot]) {
+    try {
+      return await fetchPackage(variant, context);
+    } catch (error) {
+      if (!(error instanceof Unreachable)) throw error;
+      reasons.push(error.message);
+    }
+  }
+  throw new Unreachable(reasons.join(', and '));
+}
+
+/**
  * Downloads a package of any Debian suite with a private apt state, so the host's sources are neither needed nor changed. The host's apt
  * proxy settings still apply. apt's signature check is disabled: the pinned checksum is stronger, and also works for suites whose keys have
  * expired.
  */
-export async function fetchDebian(
+async function fetchWithApt(
   variant: Extract<SourceVariant, { kind: 'debian' }>,
   { cacheDir, environment, signal }: FetchContext,
 ): Promise<Buffer> {

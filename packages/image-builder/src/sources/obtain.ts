@@ -2,7 +2,15 @@ import { BuildRefused } from '../build-refused.js';
 import { sha256 } from '../definition/contents.js';
 import type { ImageDefinition } from '../definition/definition.js';
 import type { SourceLock } from '../definition/source-lock.js';
-import type { Source, SourceVariant } from '../definition/source.js';
+import type { ArchivePackage, PublishedRelease, Source, SourceVariant } from '../definition/source.js';
+import {
+  type ArchiveContext,
+  findInArchive,
+  findLocked,
+  lockFragment,
+  matchesVersion,
+  toMirrorUrl,
+} from './apt-archive.js';
 import { nameOf, originOf } from './describe.js';
 import { fromDownloadCache, keepDownload } from './download-cache.js';
 import { fetchConda } from './fetch-conda.js';
@@ -20,6 +28,10 @@ export interface ObtainedSource {
   readonly content: Buffer;
   /** Where the checksum came from, if this upstream file is not yet in the lock file. */
   readonly accordingTo?: string;
+  /** The file's key in the lock file. Default: its URL. */
+  readonly lockKey?: string;
+  /** Set if the source only completes another one. */
+  readonly isCompanion?: true;
   /** The reasons why earlier choices were skipped; empty if the first choice was used. */
   readonly passedOver: readonly string[];
   /** The download locations that were tried first and were unreachable. Omitted if the publisher's own file was used. */
@@ -43,7 +55,9 @@ const fetchVariant: Fetcher = (variant, context) => {
 };
 
 /** Options for downloading sources. */
-export interface ObtainOptions extends FetchContext {
+export interface ObtainOptions extends FetchContext, ArchiveContext {
+  /** The version of the source that this one follows. */
+  readonly followedVersion?: string | undefined;
   /** Restricts downloads to this kind. An upstream `release` counts as `url`. */
   readonly only?: SourceVariant['kind'] | undefined;
   readonly fetcher?: Fetcher | undefined;
@@ -94,34 +108,72 @@ export async function obtain(
     .map((variant, at): Placed => ({ variant, at: `variants[${at}]` }))
     .filter(({ variant: { kind } }) => options.only === undefined || kind === options.only)
     .filter(({ variant }) => isAllowedFallback(variant, source, options.exactly));
-  const hasRelease = source.release !== undefined && (options.only ?? 'url') === 'url';
+  const hasRelease = usesPublisher(source, options.only);
   if (eligible.length === 0 && !hasRelease) {
     const which = options.exactly === undefined ? '' : ` and version ${options.exactly}`;
     const why = `"${source.name}" has no variant of kind "${options.only ?? ''}"${which}.`;
     throw new BuildRefused('source', `${asked.place}.variants: ${why}`);
   }
-  const released = hasRelease ? await fromRelease(asked) : [];
+  const released = hasRelease ? await fromPublisher(asked) : [];
   if ('content' in released) return released;
   return (
     (await fromCache(asked, eligible, released)) ?? (await downloadFirstReachable(asked, eligible, released))
   );
 }
 
+/** Whether a source has a download at its publisher that the restriction to one kind allows. */
+export function usesPublisher({ release, archive }: Source, only: SourceVariant['kind'] = 'url'): boolean {
+  return (release ?? archive) !== undefined && only === 'url';
+}
+
 function isAllowedFallback(
   { version }: SourceVariant,
-  { release }: Source,
+  { release, archive }: Source,
   exactly: string | undefined,
 ): boolean {
-  return exactly === undefined || release?.version !== exactly || version === exactly;
+  if (exactly === undefined) return true;
+  return matchesVersion(version, archive?.version) && (release?.version !== exactly || version === exactly);
+}
+
+async function fromPublisher(asked: Asked): Promise<ObtainedSource | readonly Missed[]> {
+  const { release, archive } = asked.source;
+  if (release !== undefined) return fromRelease(release, asked);
+  return archive === undefined ? [] : fromArchive(archive, asked);
+}
+
+/** Obtains a package of the publisher's apt archive, or returns why it is unreachable. */
+async function fromArchive(
+  archive: ArchivePackage,
+  { source: { name }, place, options }: Asked,
+): Promise<ObtainedSource | readonly Missed[]> {
+  const fragment = lockFragment(archive, options.followedVersion);
+  const locked = findLocked(options.lock, fragment);
+  options.tell?.(`getting ${archive.package}`);
+  try {
+    const { accordingTo, ...file } = locked ?? (await findInArchive(archive, options));
+    const variant = { kind: 'url', ...file } as const;
+    const mirrored = { ...variant, url: toMirrorUrl(file.url, archive, options) };
+    const content =
+      (await fromDownloadCache(options.cacheDir, file.sha256)) ??
+      (await download({ variant: mirrored, at: 'archive' }, place, options));
+    const isNew = locked === undefined ? { accordingTo, lockKey: file.url + fragment } : {};
+    return { name, variant, content, passedOver: [], ...isNew };
+  } catch (error) {
+    if (!(error instanceof Unreachable)) throw error;
+    // An outage must not replace a locked package by another distributor's build, which may be older or use other libraries.
+    if (locked !== undefined && options.exactly !== undefined)
+      throw new BuildRefused('source', `${place}: the locked "${name}" is unreachable: ${error.message}.`);
+    const isMirrored = toMirrorUrl(archive.url, archive, options) !== archive.url;
+    const origin = isMirrored ? archive.mirrorVariable : new URL(archive.url).host;
+    return [{ kind: 'url', at: 'archive', because: error.message, origin }];
+  }
 }
 
 /** Obtains the upstream file, or returns why it is unreachable. A locked and cached file needs no network. */
-async function fromRelease({
-  source: { name, release },
-  place,
-  options,
-}: Asked): Promise<ObtainedSource | readonly Missed[]> {
-  if (release === undefined) return [];
+async function fromRelease(
+  release: PublishedRelease,
+  { source: { name }, place, options }: Asked,
+): Promise<ObtainedSource | readonly Missed[]> {
   const { cacheDir, lock, signal, fetcher = fetchVariant } = options;
   const { version, url, fileSignature } = release;
   const locked = lock?.files[url];
@@ -216,8 +268,9 @@ async function download({ variant, at }: Placed, place: string, options: ObtainO
   const content = await fetcher(variant, options);
   const found = sha256(content);
   if (found !== variant.sha256) {
-    const [field, pinned] =
-      at === 'release' ? [at, 'its publisher lists'] : [`${at}.sha256`, 'the definition pins'];
+    const [field, pinned] = at.startsWith('variants')
+      ? [`${at}.sha256`, 'the definition pins']
+      : [at, 'its publisher lists'];
     throw new BuildRefused(
       'source',
       `${place}.${field}: ${nameOf(variant)} has SHA-256 ${found}, ${pinned} ${variant.sha256}: not used.`,

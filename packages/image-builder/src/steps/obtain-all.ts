@@ -1,10 +1,12 @@
+import { BuildRefused } from '../build-refused.js';
 import type { BuildLog } from '../build/log.js';
 import type { BuildSettings } from '../build/settings.js';
 import type { LoadedDefinition } from '../definition/load.js';
 import { type SourceLock, writeLock } from '../definition/source-lock.js';
 import type { Source } from '../definition/source.js';
+import { matchesVersion } from '../sources/apt-archive.js';
 import { originOf } from '../sources/describe.js';
-import { obtain, type ObtainedSource } from '../sources/obtain.js';
+import { obtain, type ObtainedSource, type ObtainOptions, usesPublisher } from '../sources/obtain.js';
 import { removeDeadParts } from '../sources/part.js';
 
 /**
@@ -19,8 +21,13 @@ export async function obtainAll(
   const { cacheDir, environment, sourceKind: only, signal, fetcher } = settings;
   await removeDeadParts(cacheDir);
   const obtained: ObtainedSource[] = [];
-  const options = { cacheDir, environment, only, signal, fetcher, lock, exactly, tell };
+  const indexes = new Map<string, Promise<string>>();
+  const options = { indexes, cacheDir, environment, only, signal, fetcher, lock, exactly, tell };
   for (const [index, source] of definition.sources.entries()) {
+    if (source.follows !== undefined) {
+      obtained.push(...(await obtainFollower(definition, source, obtained, options)));
+      continue;
+    }
     const one = await obtain(definition, index, options);
     for (const because of one.passedOver) log?.write(`source ${source.name}: ${because}\n`);
     const text = fallbackLine(source, one);
@@ -31,12 +38,29 @@ export async function obtainAll(
     obtained.push(one);
     // Obtain each dependency at the array index of the source that needs it, so that error messages point to where it is declared.
     for (const dependency of dependenciesOf(one)) {
+      if (obtained.some(({ name }) => name === dependency.name)) continue;
       const sources = definition.sources.with(index, dependency);
-      obtained.push(await obtain({ ...definition, sources }, index, options));
+      obtained.push({ ...(await obtain({ ...definition, sources }, index, options)), isCompanion: true });
     }
   }
   if (lock !== undefined) await lockNew(lock, { obtained, watch: settings.watch });
   return obtained;
+}
+
+/** Obtains a source from the same kind of origin as the one that it follows. Returns nothing if it has no such origin. */
+async function obtainFollower(
+  definition: LoadedDefinition['definition'],
+  source: Source,
+  obtained: readonly ObtainedSource[],
+  options: ObtainOptions,
+): Promise<readonly ObtainedSource[]> {
+  const followed = obtained.find(({ name }) => name === source.follows);
+  if (followed === undefined)
+    throw new BuildRefused('definition', `The source "${source.name}" must follow an earlier source.`);
+  const { kind: only, version: followedVersion } = followed.variant;
+  if (!usesPublisher(source, only) && !source.variants.some(({ kind }) => kind === only)) return [];
+  const index = definition.sources.indexOf(source);
+  return [{ ...(await obtain(definition, index, { ...options, only, followedVersion })), isCompanion: true }];
 }
 
 function dependenciesOf({ variant }: ObtainedSource): readonly Source[] {
@@ -46,13 +70,13 @@ function dependenciesOf({ variant }: ObtainedSource): readonly Source[] {
 
 /** Describes a source's fallback in one line; undefined if the preferred download was used. */
 function fallbackLine(
-  { name, release, variants }: Source,
+  { name, release, archive, variants }: Source,
   { variant, passedOver, unreachable = [] }: ObtainedSource,
 ): string | undefined {
   const isOtherThanRelease = release !== undefined && variant.version !== release.version;
   if (passedOver.length === 0 && !isOtherThanRelease) return undefined;
-  const wanted = (release ?? variants[0] ?? variant).version;
-  const instead = wanted === variant.version ? '' : ` instead of ${wanted}`;
+  const wanted = [release, archive, variants[0]].find((one) => one !== undefined)?.version;
+  const instead = matchesVersion(variant.version, wanted) ? '' : ` instead of ${String(wanted)}`;
   const used = `${originOf(variant)}'s ${variant.version}`;
   if (unreachable.length === 0)
     return `${name}: using ${used}${passedOver.length === 0 ? '' : ' from the download cache'}${instead}`;
@@ -65,9 +89,9 @@ async function lockNew(
   { obtained, watch }: { readonly obtained: readonly ObtainedSource[] } & Pick<BuildSettings, 'watch'>,
 ): Promise<void> {
   const added = Object.fromEntries(
-    obtained.flatMap(({ variant, accordingTo }) =>
+    obtained.flatMap(({ variant, accordingTo, lockKey }) =>
       variant.kind === 'url' && accordingTo !== undefined
-        ? [[variant.url, { sha256: variant.sha256, accordingTo }]]
+        ? [[lockKey ?? variant.url, { sha256: variant.sha256, accordingTo }]]
         : [],
     ),
   );

@@ -34,3 +34,11 @@ test('sources that still do not fit in the tag are refused, not truncated', () =
     'image.ts of demo v1: sources: the tag moult:sources holds 256 characters, but these 8 sources need 257',
   );
 });
+
+test('companions and checksums are omitted if the tag would be too long', () => {
+  const companions = Array.from({ length: 12 }, (_, at) => ({
+    ...source(`lib${at}`),
+    isCompanion: true as const,
+  }));
+  expect(sourcesTag(definition, [source('tool'), ...companions])).toMatch(/^tool=\w+:[\d.]+$/);
+});

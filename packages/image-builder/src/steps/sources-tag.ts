@@ -11,11 +11,12 @@ const shortChecksum = 12;
 
 /**
  * Formats the sources tag as a comma-separated list of entries like `consul=debian:1.8.7:<sha256>`. Checksums are shortened if necessary.
+ * Next, the checksums and the companions of other sources are omitted.
  * If the value is still too long, the build is refused, because truncation would silently drop a source.
  */
 export function sourcesTag(
   { name: image, version }: Pick<ImageDefinition, 'name' | 'version'>,
-  sources: readonly Pick<ObtainedSource, 'name' | 'variant'>[],
+  sources: readonly Pick<ObtainedSource, 'name' | 'variant' | 'isCompanion'>[],
 ): string {
   const withChecksumsOf = (digits: number): string =>
     sources
@@ -28,6 +29,9 @@ export function sourcesTag(
   if (whole.length <= valueLength) return whole;
   const text = withChecksumsOf(shortChecksum);
   if (text.length <= valueLength) return text;
+  const main = sources.filter(({ isCompanion }) => isCompanion !== true);
+  const versions = main.map(({ name, variant }) => `${name}=${variant.kind}:${variant.version}`).join(',');
+  if (main.length < sources.length && versions.length <= valueLength) return versions;
   throw new BuildRefused(
     'definition',
     `image.ts of ${image} ${version}: sources: the tag ${tagKeys.sources} holds ${valueLength} characters, but these ${sources.length} sources need ${text.length}. Shorten their names or use fewer sources.`,

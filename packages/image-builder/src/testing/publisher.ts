@@ -9,6 +9,8 @@ export interface Publisher {
   readonly key: string;
   /** A detached signature, as `gpg --detach-sign` writes it. */
   sign(document: Buffer | string): Buffer;
+  /** A signed message, as `gpg --clearsign` writes it. */
+  clearSign(text: string): string;
 }
 
 const packet = (tag: number, body: Buffer): Buffer => {
@@ -31,16 +33,25 @@ export function newPublisher(): Publisher {
   const numbers = [n, e].map((text) => number(Buffer.from(text, 'base64url')));
   const body = packet(6, Buffer.concat([Buffer.from([4, 0, 0, 0, 0, 1]), ...numbers]));
   const armour = (edge: string): string => `-----${edge} PGP PUBLIC KEY BLOCK-----`;
+  const signAs = (type: number, document: Buffer | string): Buffer => {
+    // Signature header: version 4, binary (0) or text (1), RSA, SHA-256, no subpackets.
+    const head = Buffer.from([4, type, 1, 8, 0, 0]);
+    const trailer = Buffer.from([4, 0xff, 0, 0, 0, head.length]);
+    const signed = sign('sha256', Buffer.concat([Buffer.from(document), head, trailer]), pair.privateKey);
+    const first = signed.findIndex((byte) => byte !== 0);
+    return packet(2, Buffer.concat([head, Buffer.alloc(4), number(signed.subarray(first))]));
+  };
   return {
     key: `${armour('BEGIN')}\n\n${body.toString('base64')}\n${armour('END')}\n`,
-    sign: (document) => {
-      // Signature header: version 4, binary document, RSA, SHA-256, no subpackets.
-      const head = Buffer.from([4, 0, 1, 8, 0, 0]);
-      const trailer = Buffer.from([4, 0xff, 0, 0, 0, head.length]);
-      const signed = sign('sha256', Buffer.concat([Buffer.from(document), head, trailer]), pair.privateKey);
-      const first = signed.findIndex((byte) => byte !== 0);
-      return packet(2, Buffer.concat([head, Buffer.alloc(4), number(signed.subarray(first))]));
-    },
+    sign: (document) => signAs(0, document),
+    clearSign: (text) =>
+      [
+        '-----BEGIN PGP SIGNED MESSAGE-----\nHash: SHA256\n',
+        text,
+        '-----BEGIN PGP SIGNATURE-----\n',
+        signAs(1, text.replaceAll('\n', '\r\n')).toString('base64'),
+        '-----END PGP SIGNATURE-----\n',
+      ].join('\n'),
   };
 }
 

@@ -1,4 +1,4 @@
-import type { EC2Client } from '@aws-sdk/client-ec2';
+import { DescribeImagesCommand, type EC2Client } from '@aws-sdk/client-ec2';
 import { listImages } from '@moult/image-builder';
 import type { ImageFacts, SourceFacts } from '@moult/report';
 
@@ -6,22 +6,30 @@ import type { ImageFacts, SourceFacts } from '@moult/report';
 export async function imageFacts(ec2: EC2Client, imageId: string): Promise<ImageFacts | null> {
   const [image] = await listImages(ec2, { imageId });
   if (image === undefined) return null;
-  const { name, version, digest, sources } = image;
+  const { name, version, digest, sources, base } = image;
   return {
     id: imageId,
     name,
     version,
-    base: null,
+    base: base === undefined ? null : await readImageName(ec2, base),
     digest: digest === '' ? null : digest,
     sources: sourceFacts(sources),
   };
 }
 
-/** Parses the image builder's tag, `consul=debian:1.8.7:SHA256,…`. Skips malformed entries. Pure. */
+/** The name of an image, or its id if it has been deregistered. */
+async function readImageName(ec2: EC2Client, id: string): Promise<string> {
+  const Filters = [{ Name: 'image-id', Values: [id] }];
+  const { Images = [] } = await ec2.send(new DescribeImagesCommand({ Filters, IncludeDeprecated: true }));
+  return Images[0]?.Name ?? id;
+}
+
+/** Parses the image builder's tag, `consul=debian:1.8.7:SHA256,…`. A long list has short checksums or none. Skips malformed entries. Pure. */
 export function sourceFacts(text: string): readonly SourceFacts[] {
   return text.split(',').flatMap((one) => {
-    const [, name, from, version, sha256] = /^([^=]+)=([^:]+):(.+):([0-9a-f]{64})$/.exec(one) ?? [];
-    return name === undefined || from === undefined || version === undefined || sha256 === undefined
+    const [, name, from, version, sha256 = ''] =
+      /^([^=]+)=([^:]+):((?:\d+:)??[^:]+)(?::([0-9a-f]{64}|[0-9a-f]{12}))?$/.exec(one) ?? [];
+    return name === undefined || from === undefined || version === undefined
       ? []
       : [{ name, version, sha256, from }];
   });

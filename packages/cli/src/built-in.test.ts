@@ -143,3 +143,16 @@ test("Consul's recipe has the checksums of the released image", async () => {
   expect(released).not.toEqual([]);
   for (const [url, { sha256 }] of released) expect(recipeOf('consul').checksums?.[url]?.sha256).toBe(sha256);
 });
+
+test.each(['cassandra', 'consul', 'etcd', 'mongodb'])(
+  'service.source replaces every download of %s, without a fallback',
+  async (service) => {
+    const source = { url: 'https://mirror.example.test/linux-amd64.tgz', sha256: 'a'.repeat(64) };
+    for (const architecture of ['x86_64', 'arm64'] as const) {
+      const { sources } = (await load(service, { source, architecture })).definition;
+      const variants = [{ kind: 'url', version: recipeOf(service).defaultVersion, ...source }];
+      const names = service === 'etcd' ? ['etcd', 'etcdctl'] : [service];
+      expect(sources).toEqual(names.map((name) => ({ name, variants })));
+    }
+  },
+);

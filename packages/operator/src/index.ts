@@ -112,7 +112,12 @@ export {
   removeRehearsalRecord,
   writeRehearsalRecord,
 } from './definition/rehearsal-record.js';
-export { type ClusterSource, imageIdentity, type ResolvedCluster } from './definition/resolved.js';
+export {
+  type ClusterSource,
+  imageIdentity,
+  recipeDigest,
+  type ResolvedCluster,
+} from './definition/resolved.js';
 export { accessSettings } from './definition/settings.js';
 export { adoptedChange, rehearseAdopted, requireAdoptedAs } from './defined/adopted-change.js';
 export {

@@ -119,3 +119,11 @@ test('etcd 3.4 is refused unless authentication is off', async () => {
   const open = await definedCluster(invocation(folder), { ...cluster, authentication: false }, null);
   expect(open.definition.authentication).toBe(false);
 });
+
+test('keys that a service does not support are refused', async () => {
+  const service = { name: 'etcd', version: '3.5.30', extensions: ['pgvector'], upgradeFrom: 3 };
+  const cluster = { name: 'shop', service, image: { debian: 10 }, environments: {} };
+  await expect(definedCluster(invocation(await emptyFolder()), cluster, null)).rejects.toThrow(
+    /service.extensions: is not supported[^]*service.upgradeFrom: is not supported[^]*image.debian: must be 12 or 13/,
+  );
+});

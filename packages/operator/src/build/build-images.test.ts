@@ -30,6 +30,7 @@ describe('the lock file', () => {
     expect(await project.pins()).toMatchObject([
       { imageId: original, account: cloud.account, region: 'eu-north-1' },
     ]);
+    expect((await project.pins())[0]?.guestScripts).toHaveProperty(['/usr/lib/moult/configure']);
   });
 
   test('--refresh builds another version of the image, and its copy has that version too', async () => {

@@ -3,7 +3,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clients } from '@moult/aws';
 import { type BuildResult, type LoadedDefinition, Waits } from '@moult/image-builder';
-import { moultBuild, readRehearsalRecord } from '@moult/operator';
+import { moultBuild, readRehearsalRecord, recipeDigest } from '@moult/operator';
 import { expect, test, vi } from 'vitest';
 import { provideBothImages } from '../rehearse/both-images.js';
 import { runProgram } from '../rehearse/program.js';
@@ -37,7 +37,11 @@ async function editedProject(more = ''): Promise<ProjectFolder> {
 }
 
 /** Runs `moult rehearse` in a project folder, with a stub rehearsal that returns `result` at once. */
-async function run({ folder }: ProjectFolder, line: string, result: RehearsalResult = passed()) {
+async function run(
+  { folder }: Pick<ProjectFolder, 'folder'>,
+  line: string,
+  result: RehearsalResult = passed(),
+) {
   const written = { out: '', err: '' };
   const requests: RehearsalRequest[] = [];
   const code = await runProgram(line.split(' ').filter(Boolean), {
@@ -220,4 +224,32 @@ test('a rehearsal runs hooks only with --hooks, and no other check', async () =>
   expect(await checksOf('')).toBeUndefined();
   expect(await checksOf('--hooks')).toEqual({ hooks });
   expect((await run(await editedProject(), '--hooks')).err).toContain('checks.hooks is not set');
+});
+
+test('a refused version step starts no rehearsal', async () => {
+  const project = await editedProject();
+  await project.define('3.6.17');
+  const { err, request } = await run(project, '');
+  expect(request).toBeUndefined();
+  expect(err).toMatch(/3\.5\.36[^]*version-path/);
+});
+
+test('the verdict names a pinned image with older guest scripts, and a substituted throughput', async () => {
+  const project = await ProjectFolder.create();
+  await project.define('3.5.16');
+  await project.commit();
+  const pinned = { imageId: 'ami-00000001', account: '1', region: 'r', serviceVersion: '3.5.16', base: 'b' };
+  const orders = { [recipeDigest((await project.cluster()).definition)]: pinned };
+  await project.write('moult.lock.json', JSON.stringify({ version: 1, clusters: { orders } }));
+  await project.define('3.5.30', 'volume: { throughput: 250 }');
+  expect((await run(project, '')).err).toMatch(
+    /substituted: .*throughput[^]*substituted: .*ami-00000001.*guest scripts/,
+  );
+});
+
+test("in a subfolder, the parent's cluster is rehearsed", async () => {
+  const project = await editedProject();
+  await project.write('inner/file', '');
+  await run({ folder: join(project.folder, 'inner') }, '');
+  expect(await recordsIn(project)).toHaveLength(1);
 });

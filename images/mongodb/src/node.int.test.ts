@@ -53,7 +53,7 @@ describe('the first node of a new cluster', () => {
       'moult:initialise': volume,
       'moult:service-address': address,
     });
-    await node.root('systemctl set-environment GLIBC_TUNABLES=glibc.pthread.rseq=0');
+    await node.root('systemctl set-environment GLIBC_TUNABLES=inherited');
     await assignAddress(testbed, address, node.instanceId);
     await attachVolume(testbed, volume, node.instanceId);
     await accepting();
@@ -81,10 +81,12 @@ describe('the first node of a new cluster', () => {
     );
   });
 
-  test('does not inherit GLIBC_TUNABLES', async () => {
+  test('gets the glibc tunables for its kernel, and leaves the host’s kernel settings alone', async () => {
     const pid = await node.root('systemctl show -p MainPID --value mongodb');
     const environment = `setpriv --reuid=mongodb --regid=mongodb --clear-groups cat /proc/${pid}/environ`;
-    expect(await node.root(environment)).not.toContain('GLIBC_TUNABLES');
+    expect(await node.root(environment)).toContain((await node.root('cat /run/mongodb/environment')).trim());
+    expect(await node.root(environment)).not.toContain('inherited');
+    expect(await node.root('journalctl -t tune-kernel')).toContain('skipped');
   });
 
   // The instance still has the tag that allows bootstrapping a new cluster. So only the marker that the first start left can make it refuse

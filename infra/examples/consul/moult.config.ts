@@ -5,7 +5,7 @@ export const discovery: ClusterDefinition = defineCluster({
   name: 'discovery',
   service: {
     name: 'consul',
-    version: '1.8.7',
+    version: '2.1.0',
     settings: { telemetry: { prometheus_retention_time: '60s' } },
   },
   tags: { team: 'platform' },
@@ -15,6 +15,6 @@ export const discovery: ClusterDefinition = defineCluster({
   },
   environments: {
     staging: {},
-    prod: { nodes: 5, requireRehearsal: true },
+    prod: { nodes: 5, instanceType: 'm7i.large', volume: { sizeGiB: 100 }, requireRehearsal: true },
   },
 });

@@ -3,7 +3,7 @@ import { type ClusterDefinition, defineCluster } from '@moult/moult';
 /** A key-value store with a team's own additions to the image. */
 export const orders: ClusterDefinition = defineCluster({
   name: 'orders',
-  service: { name: 'etcd', version: '3.5.30', settings: { 'quota-backend-bytes': 4_294_967_296 } },
+  service: { name: 'etcd', version: '3.6.18', settings: { 'quota-backend-bytes': 4_294_967_296 } },
   image: {
     files: [{ from: 'motd', to: '/etc/motd' }],
     scripts: ['limit-journal.sh'],
@@ -12,6 +12,6 @@ export const orders: ClusterDefinition = defineCluster({
   tags: { team: 'payments' },
   environments: {
     staging: {},
-    prod: { instanceType: 'm7i.large', requireRehearsal: true },
+    prod: { instanceType: 'm7i.large', volume: { sizeGiB: 40 }, requireRehearsal: true },
   },
 });

@@ -19,10 +19,7 @@ export async function start(program: Program, args: readonly string[]): Promise<
   if (isThere(new URL('infra/v1/src/main.js', root).href))
     process.env['MOULT_RELEASES'] ??= fileURLToPath(root);
   const folder = (await import('@moult/operator/flags')).findProjectFolder();
-  const home = homeOf(folder);
-  loadFoundTools(home);
-  // A rehearsal in a subfolder shares the project's images and tools.
-  if (program.name === 'rehearse' && folder !== process.cwd()) process.env['MOULT_HOME'] = home;
+  useProjectHome(program, folder);
   process.argv.splice(
     2,
     Infinity,
@@ -38,9 +35,12 @@ export async function start(program: Program, args: readonly string[]): Promise<
   await load(program.main);
 }
 
-function homeOf(folder: string): string {
+/** Uses the project's tools, and in a rehearsal its images, also from a subfolder. */
+function useProjectHome(program: Program, folder: string): void {
   const given = process.env['MOULT_HOME']?.trim() ?? '';
-  return resolve(folder, given === '' ? '.moult' : given);
+  const home = resolve(folder, given === '' ? '.moult' : given);
+  loadFoundTools(home);
+  if (program.name === 'rehearse' && folder !== process.cwd()) process.env['MOULT_HOME'] = home;
 }
 
 /** Loads the paths that a rehearsal saved after installing Terraform or finding a provider mirror. Existing variables take precedence. */

@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import { withConfigFlags } from '@moult/operator/flags';
+import { findProjectFolder, withConfigFlags } from '@moult/operator/flags';
 import type { MoultInvocation } from './cluster-commands.js';
 import { exampleText } from './examples.js';
 import { eventsOption, resultOption } from './output-options.js';
@@ -13,7 +13,7 @@ export function projectCommands(
   ended: (code: number) => void,
 ): void {
   const services = invocation.services.filter(({ images }) => images !== undefined).map(({ name }) => name);
-  const inFolder = (options: Options) => ({ ...invocation, options, folder: process.cwd() });
+  const inFolder = (options: Options) => ({ ...invocation, options, folder: findProjectFolder() });
   top
     .command('init')
     .description('write moult.config.ts, or a CI workflow; existing files are never overwritten')
@@ -30,7 +30,7 @@ export function projectCommands(
     )
     .action(async (service: string | undefined, options: Options) => {
       const { init } = await import('../project/init.js');
-      ended(await init(inFolder(options), service));
+      ended(await init({ ...inFolder(options), folder: process.cwd() }, service));
     });
   const build = top
     .command('build')

@@ -27,6 +27,7 @@ import {
   hintsFor,
 } from '@moult/operator';
 import { withManagedAdopted } from '@moult/operator/cluster';
+import { findProjectFolder } from '@moult/operator/flags';
 import type { ClusterCommandName, MoultInvocation } from './cluster-commands.js';
 import { CommandFailed, type ExitCode } from '@moult/service';
 
@@ -89,7 +90,7 @@ const adoptedWorks: Readonly<Record<ClusterCommandName, Does>> = {
       const { id, region, environment } = account;
       await refuseUnrehearsedUpgrade(
         { name: cluster.name, account: id, region, image: options.image, managed: one },
-        { args: [], options: { ...options }, environment, folder: process.cwd() },
+        { args: [], options: { ...options }, environment, folder: findProjectFolder() },
       );
       return upgradeCluster(one);
     }),

@@ -20,9 +20,11 @@ import {
   withAdopted,
 } from '@moult/operator/cluster';
 import { printJson, recordResult, say } from '@moult/operator/errors';
+import { findProjectFolder } from '@moult/operator/flags';
 import { CommandFailed } from '@moult/service';
 import type { DefinedCommandName } from './defined-commands.js';
 import { sayError } from './error-report.js';
+import { withProjectDescriptions } from './services.js';
 
 /** The options, as Commander parses them. */
 interface Options
@@ -154,7 +156,10 @@ export async function runDefinedCommand(
   given: Omit<DefinedInvocation, 'folder'>,
   [environment = '', ...operands]: readonly string[],
 ): Promise<number> {
-  const invocation = { ...given, environment: commandEnvironment(given.environment), folder: process.cwd() };
+  const folder = findProjectFolder();
+  const services =
+    folder === process.cwd() ? given.services : withProjectDescriptions(given.services, folder);
+  const invocation = { ...given, services, environment: commandEnvironment(given.environment), folder };
   const options: Options = invocation.options;
   const all = await loadClusters(invocation.folder, chooseScope(name));
   const selection = { cluster: options.cluster, environment };

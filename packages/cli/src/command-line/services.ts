@@ -32,3 +32,12 @@ export function listServices(
   ];
   return all.filter((one) => one === all.findLast(({ name }) => name === one.name));
 }
+
+/** Adds the descriptions in a project's folder, for a command in one of its subfolders. They replace services of the same name. */
+export function withProjectDescriptions(
+  services: readonly ServiceEntry[],
+  folder: string,
+): readonly ServiceEntry[] {
+  const own = listServices(folder).filter((one) => one.isOwnDescription === true);
+  return [...services.filter(({ name }) => !own.some((one) => one.name === name)), ...own];
+}

@@ -13,7 +13,7 @@ export interface PendingFinalization {
 
 /** The capability to finalize an upgrade. It is never part of the upgrade itself. */
 export interface Finalization {
-  /** How long the command waits for the change (ms). Default: five minutes. */
+  /** How long the command waits for the change (ms), from the last new message of an `again`. Default: five minutes. */
   readonly deadlineMs?: number;
   /**
    * Returns the finalization that is pending for the newest version that a member runs; null once every responding member is finalized.

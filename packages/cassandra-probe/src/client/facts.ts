@@ -21,8 +21,8 @@ export interface MemberFacts extends Identity {
   readonly version: string;
   /** The gossip status of each node: `NORMAL`, `shutdown`, `BOOT`, `LEAVING` and so on. A member that has crashed stays `NORMAL`. */
   readonly statuses: ReadonlyMap<string, string>;
-  /** The nodes for which this member holds hints. */
-  readonly hintsFor: readonly string[];
+  /** The nodes for which this member holds hints, with the number of files. */
+  readonly hints: readonly { readonly node: string; readonly files: number }[];
   /**
    * Whether the member is sending hints right now. This is tracked separately, because the table `pending_hints` omits a hint file while it
    * is being sent.
@@ -136,7 +136,7 @@ export async function readFacts(
     readIdentity(member, nameOf, limits),
     readSettings(member, limits),
     view('gossip_info', { address: asText, status_with_port: optionalText }),
-    view('pending_hints', { address: asText.nullable() }),
+    view('pending_hints', { address: asText.nullable(), files: z.number() }),
     view('thread_pools', { active_tasks: z.number() }, "WHERE name = 'HintsDispatcher'"),
     view('streaming', { status: optionalText }),
     // Read running repairs from the coordinator's table. The participants' tables are unreliable, because their rows stay incomplete for
@@ -149,7 +149,7 @@ export async function readFacts(
     statuses: new Map(
       gossip.map((row) => [nameOf(row.address), row.status_with_port?.split(',')[0] ?? 'starting']),
     ),
-    hintsFor: hints.flatMap(({ address }) => (address === null ? [] : nameOf(address))),
+    hints: hints.flatMap(({ address, files }) => (address === null ? [] : { node: nameOf(address), files })),
     isSendingHints: pools.some((pool) => pool.active_tasks > 0),
     isStreaming: streams.some(({ status }) => status === 'init' || status === 'start'),
     isRepairing: repairs.some(({ completed }) => completed === false),

@@ -22,6 +22,7 @@ import { absenceCaution, answerOf, clusterFindings } from './health.js';
 import { probesOf, seenUpBy } from './liveness.js';
 import { replicaGroups } from './placement.js';
 import { Sentinels } from './sentinels.js';
+import { readWork } from './work.js';
 
 /** The deadline of one query. An observation has up to four rounds of queries; a member that hangs delays only the first. */
 function limitsOf(connection: ClusterConnection): CallOptions {
@@ -95,8 +96,10 @@ export async function observe(
     answer: await answer(reply).catch(silenceOf),
   }));
   const silent = nodes.filter((_, index) => replies[index]?.status === 'rejected');
+  const work = all.map((facts) => readWork(memberOf(connection, facts.node), facts, silent, limits));
   return {
     members: await Promise.all(members),
+    work: (await Promise.all(work)).flat(),
     guard: { kind: 'not-needed' },
     ...clusterFindings(all),
     // Warn about unreachable members only if some member responded. If none did, the cluster is new or unreachable as a whole.

@@ -16,7 +16,7 @@ function facts(node: string, changes: Partial<MemberFacts> = {}): MemberFacts {
     tokens: ['1', '2'],
     schema: 's1',
     statuses: new Map(nodes.map((name) => [name, 'NORMAL'])),
-    hintsFor: [],
+    hints: [],
     isSendingHints: false,
     isStreaming: false,
     isRepairing: false,
@@ -42,7 +42,11 @@ test('a member is healthy if it is NORMAL and sees a peer', () => {
 });
 
 test('a member waits for hints that a peer holds or is sending', () => {
-  const all = [facts('a'), facts('b', { hintsFor: ['a'] }), facts('c', { isSendingHints: true })];
+  const all = [
+    facts('a'),
+    facts('b', { hints: [{ node: 'a', files: 1 }] }),
+    facts('c', { isSendingHints: true }),
+  ];
   expect(all.map((one) => answerOf(one, new Set(nodes), all).waitsFor?.length)).toEqual([2, 1, 0]);
 });
 

@@ -38,7 +38,7 @@ export function answerOf(
     voters: members,
     sees,
     waitsFor: all.flatMap((peer) => {
-      if (peer.hintsFor.includes(node)) return `${peer.node} holds hints for it`;
+      if (peer.hints.some((one) => one.node === node)) return `${peer.node} holds hints for it`;
       return peer.isSendingHints && peer !== facts ? `${peer.node} is sending hints` : [];
     }),
     member: memberId(facts),

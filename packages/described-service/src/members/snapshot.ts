@@ -15,8 +15,11 @@ import {
 import type { Description } from '../format/description.js';
 import type { DescribedMember } from './member.js';
 
-/** The limit for taking a snapshot, and again for inspecting it (ms). A download may receive nothing for this long. */
+/** The limit for inspecting a download (ms), which may also receive nothing for this long. */
 const deadlineMs = 10 * 60_000;
+
+/** The limit of a snapshot command on a node (ms). It reports no progress, so the deadline of `save-snapshot` normally ends the wait. */
+const commandMs = 2 * 3_600_000;
 
 const suffix = '.snap';
 
@@ -31,7 +34,7 @@ export async function takeSnapshot(
   options: CallOptions,
 ): Promise<string | null> {
   const { inspect, program } = snapshot;
-  const limits = { ...options, deadlineMs };
+  const limits = { ...options, deadlineMs: commandMs };
   if (snapshot.run !== undefined && inspect !== 'gzip') {
     await leader.send(snapshot, limits);
     return leader.send({ run: inspect, ...(program === undefined ? {} : { program }) }, limits).then(

@@ -232,6 +232,17 @@ test('a service may ask for more time than the default', async () => {
   expect(await world.finalize()).toBe(0);
 });
 
+test('each new stage of the work restarts the deadline', async () => {
+  const world = await pending();
+  const { clock } = world.session.opened.look;
+  const [began, carryOut] = [clock.now(), world.service.onRequest];
+  world.service.onRequest = (target) => {
+    const node = Math.floor((clock.now() - began) / 200_000);
+    return node < 3 ? Promise.resolve({ kind: 'again', because: `node ${String(node)}` }) : carryOut(target);
+  };
+  expect(await world.finalize()).toBe(0);
+});
+
 test('a refusal ends a new finalization, but not one that may have had an effect', async () => {
   const world = await pending();
   world.service.onRequest = () => Promise.resolve({ kind: 'refused', because: 'not authorized' });

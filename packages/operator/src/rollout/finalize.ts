@@ -251,8 +251,12 @@ async function applyAndVerify(
       .catch((error: unknown) => ({ kind: 'unknown', because: errorMessage(error) }) as const);
   };
   const started = clock.now();
-  const deadline = started + (finalization.deadlineMs ?? deadlineMs);
-  const report = progressReporter(runner.say);
+  const limitMs = finalization.deadlineMs ?? deadlineMs;
+  let deadline = started + limitMs;
+  const report = progressReporter((line) => {
+    runner.say(line);
+    deadline = clock.now() + limitMs;
+  });
   let outcome = await request();
   if (outcome.kind === 'refused') return outcome;
   for (;;) {
@@ -269,13 +273,13 @@ async function applyAndVerify(
   }
 }
 
-/** Prints what the service is working on, whenever that changes. */
+/** Reports each new stage of the service's work once. A stage that returns is no progress. */
 function progressReporter(say: (line: string) => void): (outcome: Outcome) => void {
-  let last = '';
+  const stages = new Set<string>();
   return (outcome) => {
-    if (outcome.kind !== 'again' || outcome.because === last) return;
-    last = outcome.because;
-    say(last);
+    if (outcome.kind !== 'again' || stages.has(outcome.because)) return;
+    stages.add(outcome.because);
+    say(outcome.because);
   };
 }
 

@@ -1,5 +1,6 @@
 import { addressInvariants } from './data/addresses.js';
 import { adoptionInvariants } from './data/adoption.js';
+import { archiveInvariants } from './data/archive.js';
 import { backupInvariants } from './data/backups.js';
 import { stagedCopyInvariants } from './data/staged-copies.js';
 import { survivorInvariants } from './data/survivors.js';
@@ -14,6 +15,7 @@ import { evidenceInvariants } from './data/evidence.js';
 import { formattingInvariants } from './data/formatting.js';
 import { leaseInvariants } from './data/leases.js';
 import { mongodbInvariants } from './data/mongodb.js';
+import { newNodeInvariants } from './data/new-nodes.js';
 import { postgresInvariants } from './data/postgres.js';
 import { remedyInvariants } from './data/remedies.js';
 import { removalInvariants } from './data/removal.js';
@@ -26,6 +28,7 @@ import { checkPointRules } from './engine/check-point-rules.js';
 import { checkResultRules } from './engine/check-result-rules.js';
 import { dataRules } from './engine/data-rules.js';
 import { groupRules } from './engine/group-rules.js';
+import { monitorRules } from './engine/monitor-rules.js';
 import { moveRules } from './engine/move-rules.js';
 import { planRules } from './engine/plan-rules.js';
 import { repairRules } from './engine/repair-rules.js';
@@ -53,6 +56,7 @@ export const engineRules: readonly Mutation[] = [
   ...groupRules,
   ...checkPointRules,
   ...checkResultRules,
+  ...monitorRules,
 ];
 
 /** The data invariants of docs/design/invariants.md. */
@@ -81,6 +85,8 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...evidenceInvariants,
   ...adviceInvariants,
   ...distanceInvariants,
+  ...newNodeInvariants,
+  ...archiveInvariants,
 ];
 
 /** All mutation tests, with their rule names prefixed by `engine: ` or `data/ID: `. */

@@ -124,8 +124,8 @@ export const groupRules: readonly Mutation[] = [
   {
     rule: 'a leaderless member keeps its id',
     file: 'decide/steps/after.ts',
-    find: 'after: backOnNewInstance',
-    put: 'after: healthGates',
+    find: '...backOnNewInstance',
+    put: '...healthGates',
     test: ['proof/group-rules.test.ts', 'if it is another member'],
   },
   {

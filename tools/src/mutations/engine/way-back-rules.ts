@@ -164,9 +164,9 @@ export const wayBackRules: readonly Mutation[] = [
   },
   {
     rule: 'a run applies its service’s downgrade rules',
-    file: 'perform/run.ts',
-    find: 'called, rules,',
-    put: 'called,',
+    file: 'perform/monitor.ts',
+    find: '...situation, rules,',
+    put: '...situation,',
     test: [limits, 'if the rules allow it'],
   },
   {

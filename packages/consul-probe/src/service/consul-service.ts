@@ -9,6 +9,7 @@ import type {
 import { consulAccess } from '../access/consul-access.js';
 import { consulKeyring } from '../client/keyring.js';
 import { consulDriver } from '../driver/driver.js';
+import { checkProviderFiles } from '../driver/provider-files.js';
 import { consulRules } from '../driver/rules.js';
 import { traitsOf } from '../driver/traits.js';
 import { snapshotFolder } from '../snapshot/store.js';
@@ -104,8 +105,8 @@ export const consulLoopback: ServiceDefinition = {
   contractVersion: 1,
   name: 'consul',
   rules: (seen, version) => consulRules(traitsOf(seen, { version, electionTimeoutMs })),
-  driver: ({ connection, rules, snapshots }) =>
-    consulDriver({
+  driver: ({ connection, rules, snapshots }) => ({
+    ...consulDriver({
       rules,
       nodes: connection.nodes,
       connect: (node) => consulMember(connection, node),
@@ -113,6 +114,15 @@ export const consulLoopback: ServiceDefinition = {
       now: connection.now,
       timing: connection,
     }),
+    checkImage: async (node) => {
+      const [transport, { token = null }] = await Promise.all([
+        consulTransport(connection, node),
+        callerOf(connection),
+      ]);
+      // Consul waits up to 7 s for a leader before it responds.
+      return checkProviderFiles({ transport, token, deadlineMs: 10_000 }, connection, node);
+    },
+  }),
   provisioning: loopbackProvisioning,
   adoption: consulAdoption,
   rebuild: consulRebuild,

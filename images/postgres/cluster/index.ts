@@ -3,18 +3,30 @@ import {
   type Arm64Packages,
   baseName,
   clusterImage,
+  overrideWarnings,
   type Problem,
   type ReservedSettings,
   settingProblems,
 } from '@moult/guest-files/cluster';
-import { recipeFolder, type ServiceImageRequest, type ServiceImages } from '@moult/image-builder';
-import { debianPostgres, postgresImage } from '../shared-1/index.js';
+import {
+  type ImageDefinitionInput,
+  recipeFolder,
+  type ServiceImageRequest,
+  type ServiceImages,
+} from '@moult/image-builder';
+import { postgresImage } from '../shared-1/index.js';
 import { addArchive } from './archive.js';
+import { chooseDebian, chooseSources, extensionPackages, majorOf, publishedPackage } from './sources.js';
 
-type Version = keyof typeof debianPostgres;
+const defaultVersion = '18.7';
 
-/** The Debian release whose libraries each version is installed with. */
-const debianRelease: Readonly<Record<Version, number>> = { '15.18': 12, '15.20': 13, '17.12': 13 };
+/** The supported major versions, with the final releases of https://www.postgresql.org/support/versioning/ */
+const series = {
+  15: { ran: true, endOfLife: '2027-11-11' },
+  16: { ran: false, endOfLife: '2028-11-09' },
+  17: { ran: true, endOfLife: '2029-11-08' },
+  18: { ran: true, endOfLife: '2030-11-14' },
+};
 
 const reserved: readonly ReservedSettings[] = [
   {
@@ -74,14 +86,47 @@ const arm64: Arm64Packages = {
   'postgresql-client-17 17.12-0+deb13u1': 'a88feef6dc8e219b1294c8dbc551bdd393d7a91eba9dc01271b7a3f603e50393',
 };
 
-function isSupported(version: string): version is Version {
-  return Object.hasOwn(debianRelease, version);
+function softwareProblems({
+  version,
+  upgradeFrom,
+  debian = 13,
+  extensions = [],
+}: ServiceImageRequest): readonly Problem[] {
+  const majors = Object.keys(series).join(', ');
+  const found: Problem[] = [];
+  if (!/^\d+\.(0|[1-9]\d*)$/.test(version) || !(majorOf(version) in series))
+    found.push({
+      key: 'service.version',
+      message: `must be an exact release of ${majors}, such as ${defaultVersion}`,
+    });
+  if (upgradeFrom !== undefined && !(upgradeFrom in series && upgradeFrom < Number(majorOf(version))))
+    found.push({
+      key: 'service.upgradeFrom',
+      message: `must be one of ${majors}, and an older major version than service.version`,
+    });
+  if (debian !== 12 && debian !== 13) found.push({ key: 'image.debian', message: 'must be 12 or 13' });
+  const known = Object.keys(extensionPackages);
+  for (const name of extensions.filter((one) => !known.includes(one))) {
+    const message = `has ${name}, but takes only ${known.join(' and ')}: PostgreSQL's own extensions are always installed, and image.scripts can install others`;
+    found.push({ key: 'service.extensions', message });
+  }
+  return found;
 }
 
-function problems({ version, settings }: ServiceImageRequest): readonly Problem[] {
-  const versions = `must be one of ${Object.keys(debianRelease).join(', ')}`;
+function addExtensions(recipe: ImageDefinitionInput, request: ServiceImageRequest): ImageDefinitionInput {
+  if (request.extensions === undefined) return recipe;
+  const { url, suite, key } = publishedPackage(request, 'postgis');
+  return {
+    ...recipe,
+    parameters: { ...recipe.parameters, PUBLISHER_SUITE: `${url} ${suite}`, PUBLISHER_KEY: key },
+    provision: [...(recipe.provision ?? []), { script: 'service/install-extensions.sh' }],
+  };
+}
+
+function problems(request: ServiceImageRequest): readonly Problem[] {
+  const { settings } = request;
   return [
-    ...(isSupported(version) ? [] : [{ key: 'service.version', message: versions }]),
+    ...softwareProblems(request),
     ...settingProblems(settings, reserved),
     ...Object.entries(settings)
       .filter(([, value]) => typeof value === 'object')
@@ -94,16 +139,30 @@ function problems({ version, settings }: ServiceImageRequest): readonly Problem[
 
 /** The image recipe for PostgreSQL clusters. */
 export const images: ServiceImages = {
-  defaultVersion: '17.12',
+  defaultVersion,
+  supports: ['debian', 'extensions', 'source', 'upgradeFrom'],
+  series,
+  production: { instanceType: 'm7i.large', volumeGiB: 100, minMemoryGiB: 8, minVolumeGiB: 20 },
   problems,
+  warnings: ({ settings }) =>
+    overrideWarnings(settings, [
+      ['hot_standby_feedback', 'on', 'lets the index check finish on a standby'],
+      [
+        'max_slot_wal_keep_size',
+        'of a quarter of the volume',
+        "keeps an absent member's WAL from filling it",
+      ],
+    ]),
   image: (request) => {
-    const { version } = request;
-    if (!isSupported(version)) throw new Error(`PostgreSQL ${version} is not supported.`);
-    const base = baseName(request, debianRelease[version]);
-    const recipe = postgresImage({ version, base, sources: debianPostgres[version] });
-    return clusterImage(addArchive(recipe), request, {
+    const base = baseName(request, chooseDebian(request));
+    const server = postgresImage({ version: request.version, base, sources: chooseSources(request) });
+    const recipe = addArchive(addExtensions(server, request));
+    const image = clusterImage(recipe, request, {
       folder: recipeFolder(import.meta.dirname),
       arm64,
+      kernel: true,
     });
+    // The configuration test also covers the extensions, so it runs without settings too.
+    return { ...image, tests: [...recipe.tests, { script: 'service/test-settings.sh' }] };
   },
 };

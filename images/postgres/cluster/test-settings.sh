@@ -1,9 +1,47 @@
-# PostgreSQL accepts the settings of the cluster definition. Patroni would drop an invalid one with only a warning.
+# Every PostgreSQL of the image starts with Moult's parameters merged with service.settings, and can create service.extensions.
+# Patroni would drop an invalid setting with only a warning.
 set -eu
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-: >"$work/postgresql.conf"
-jq -j 'to_entries[] | "-c\u0000\(.key)=\(.value)\u0000"' /usr/lib/moult/settings.json >"$work/arguments"
-# With -C, PostgreSQL validates its parameters, prints one and exits.
-xargs -0 -a "$work/arguments" "/usr/lib/postgresql/${MOULT_SOURCE_POSTGRES_VERSION%%.*}/bin/postgres" -C port -D "$work" >/dev/null ||
-  { echo "PostgreSQL $MOULT_SOURCE_POSTGRES_VERSION rejects service.settings"; exit 1; }
+. /usr/lib/moult/postgres-data.sh
+work=$(mktemp -d -p /var/tmp)
+cd "$work"
+as_postgres() { runuser -u postgres -- env LC_ALL=C.UTF-8 "$@"; }
+stop_server() { [ ! -e data/postmaster.pid ] || as_postgres "$programs/pg_ctl" -D data -m immediate stop >/dev/null; }
+trap 'stop_server; rm -rf "$work"' EXIT
+refuse() { # what failed
+  echo "PostgreSQL $version $1: $(sed -En 's/^.*(LOG|WARNING|ERROR|FATAL|error): +//p' log | grep -v '^database system\|^listening\|^starting' | head -n 2 | paste -sd ';')"
+  exit 1
+}
+query() { as_postgres "$programs/psql" -X -q -h "$work" -d postgres -c "$1" >log 2>&1; }
+
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=test -keyout server.pem -out certificate.pem 2>/dev/null
+cat certificate.pem >>server.pem
+generate_parameters "$work" "$work/server.pem" | jq '{ postgresql: { parameters: . } }' >patroni.json
+[ ! -x /usr/lib/moult/apply-settings ] || /usr/lib/moult/apply-settings patroni.json
+chown -R postgres .
+
+for version in "$MOULT_SOURCE_POSTGRES_VERSION" ${MOULT_SOURCE_POSTGRES_BEFORE_VERSION:-}; do
+  programs=/usr/lib/postgresql/${version%%.*}/bin
+  as_postgres "$programs/initdb" -D data -E UTF8 --locale en_US.UTF-8 --no-sync >log 2>&1 || refuse 'cannot create a cluster'
+  jq -r --arg quote "'" '.postgresql.parameters | to_entries[]
+    | .key + " = " + $quote + (.value | tostring | gsub("(?<c>[\\\\" + $quote + "])"; .c + .c) | gsub("\n"; "\\n")) + $quote' patroni.json >merged.conf
+  # Until the data is converted, Patroni omits the settings that only the newer version has.
+  "$programs/postgres" --describe-config | cut -f 1 |
+    awk -v version="v$version" -v main="v$MOULT_SOURCE_POSTGRES_VERSION" \
+      'NR == FNR { known[tolower($1)]; next } version == main || $1 in known || $1 ~ /[.]/' - merged.conf >>data/postgresql.conf
+  # This validates the values and loads the preloaded libraries, without allocating memory. The options replace clusterSettings.
+  options='-c wal_level=logical -c max_connections=200'
+  # shellcheck disable=SC2086 # a list of options
+  as_postgres "$programs/postgres" -C shared_memory_size -D data $options >log 2>&1 || refuse 'rejects service.settings'
+  # The test instance has less memory than a node, and neither a data volume nor an archive.
+  as_postgres "$programs/pg_ctl" -w -D data start -o "$options -c listen_addresses= -c shared_buffers=32MB -c huge_pages=off \
+    -c archive_mode=off -c logging_collector=off -c log_destination=stderr -c log_min_messages=warning" >server.log 2>&1 ||
+    { cp server.log log; refuse 'does not start with service.settings'; }
+  # An invalid setting of a library is only a warning.
+  if grep 'WARNING: .*parameter' server.log >log; then refuse 'rejects service.settings'; fi
+  query 'select' || refuse 'accepts no session with service.settings'
+  for extension in ${MOULT_SOURCE_PGVECTOR_VERSION:+vector} ${MOULT_SOURCE_POSTGIS_VERSION:+postgis}; do
+    PGOPTIONS='-c statement_timeout=0' query "create extension $extension schema public" || refuse "cannot create the extension $extension"
+  done
+  stop_server
+  rm -rf data
+done

@@ -49,7 +49,7 @@ export function postgresImage({ version, base, sources }: PostgresImageOptions):
       ...guestFiles({ base }),
       { from: from('files/lib/service.sh'), to: '/usr/lib/moult/service.sh' },
       { from: from('files/lib/postgres-data.sh'), to: '/usr/lib/moult/postgres-data.sh' },
-      ...(hasTwo ? ['check-data.sh', 'sort-order.sh', 'go-back.sh'] : []).map((name) => ({
+      ...['check-data.sh', 'sort-order.sh', 'go-back.sh'].map((name) => ({
         from: from(`files/lib/${name}`),
         to: `/usr/lib/moult/${name}`,
       })),
@@ -60,9 +60,10 @@ export function postgresImage({ version, base, sources }: PostgresImageOptions):
         fromEtcd('files/lib/etcd-founded'),
         from('files/lib/etcd-of-postgres'),
         from('files/lib/postgres-configure'),
-        ...(hasTwo ? [from('files/lib/convert-data')] : []),
+        from('files/lib/convert-data'),
         from('files/lib/postgres-extensions'),
         from('files/programs/rebuild-indexes'),
+        from('files/programs/unpack-conda'),
       ].map((path) => ({
         from: path,
         to: `/usr/lib/moult/${path.slice(path.lastIndexOf('/') + 1)}`,
@@ -82,7 +83,7 @@ export function postgresImage({ version, base, sources }: PostgresImageOptions):
       { script: fromEtcd('provision/10-packages.sh'), deadlineSeconds: 600 },
       { script: from('provision/15-older-packages.sh'), deadlineSeconds: 300 },
       { script: fromEtcd('provision/20-etcd.sh'), deadlineSeconds: 120 },
-      { script: from('provision/25-postgres.sh'), deadlineSeconds: 120 },
+      { script: from('provision/25-postgres.sh'), deadlineSeconds: 300 },
       { script: fromEtcd('provision/30-units.sh'), deadlineSeconds: 60 },
     ],
     tests: [

@@ -13,7 +13,7 @@ export interface PostgresSources {
 type Pin = readonly [suite: string, name: string, packageVersion: string, sha256: string];
 
 /** A pinned Debian package as a source. Its version omits Debian's suffix. */
-function debian([suite, name, packageVersion, sha256]: Pin): SourceVariant {
+export function debian([suite, name, packageVersion, sha256]: Pin): SourceVariant {
   const [version = packageVersion] = packageVersion.split(/[+-]/);
   return { kind: 'debian', version, suite, package: name, packageVersion, architecture: 'amd64', sha256 };
 }

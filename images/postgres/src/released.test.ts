@@ -8,9 +8,9 @@ import { expect, test } from 'vitest';
  * shared files.
  */
 const released: Readonly<Record<string, string>> = {
-  v1: '1fb79151213e9715c9eced55537e8d2a6e7b2ca2aaf552a5ccea44afdd020b53',
-  v2: 'd075e71ebe6fd985d4aff7e702efd353ba0dd0f6ea3da5d43221480ec596887d',
-  v3: '0a630b37a75ec0d32226bed7043dcebd3226c435d46bc719a4924fe856ca0fcc',
+  v1: 'aa0adc3dc2e226a64fe2e141906a9db6ddfc6acc719f7a066e6f57bdf1e30b43',
+  v2: 'bd4658b2231f3a8c0b1cfaaa3e4bb5ffce303078b7b80b00b3ae2433ba47dfd5',
+  v3: '8f9258c12d33037d68096c5288cdf4e56531a3e99d24ff9ecf7f7ccac240cc91',
 };
 
 test.each(Object.entries(released))('postgres %s has its pinned digest', async (version, digest) => {

@@ -8,9 +8,11 @@ const scripts = ['files/lib', 'provision', 'tests'].flatMap((folder) =>
   readdirSync(join(root, 'shared-1', folder)).map((name) => join('shared-1', folder, name)),
 );
 
-test.each([...scripts, 'cluster/apply-settings', 'cluster/test-settings.sh'])(
-  '%s follows the rules for shell scripts',
-  (script) => {
-    expect(shellViolations(join(root, script))).toEqual([]);
-  },
-);
+test.each([
+  ...scripts,
+  'cluster/apply-settings',
+  'cluster/install-extensions.sh',
+  'cluster/test-settings.sh',
+])('%s follows the rules for shell scripts', (script) => {
+  expect(shellViolations(join(root, script))).toEqual([]);
+});

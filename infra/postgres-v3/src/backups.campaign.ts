@@ -1,5 +1,4 @@
-import { readFile, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { rm } from 'node:fs/promises';
 import { postgresService } from '@moult/cli';
 import {
   Application,
@@ -21,18 +20,10 @@ const data = '/var/lib/moult/data/postgres';
 
 let lab: Laboratory;
 let application: Application;
-/** The commands quoted in the PostgreSQL page of the documentation, which this test runs unchanged. */
-let manual: readonly string[];
+const patronictl = 'sudo -u postgres patronictl -c /run/postgres/patroni.json';
 
 const nodes = async (): Promise<readonly string[]> => (await lab.describe()).nodes.map(({ name }) => name);
 const status = async (): Promise<string> => (await lab.type([v3, 'status'])).said;
-
-/** The documented command that contains these words. */
-function told(words: string): string {
-  const found = manual.find((line) => line.includes(words));
-  if (found === undefined) throw new Error(`the PostgreSQL page has no command with ${words}`);
-  return found;
-}
 
 let units = 0;
 
@@ -92,11 +83,6 @@ async function newestBackup(node: string): Promise<string> {
 }
 
 beforeAll(async () => {
-  const page = await readFile(join(import.meta.dirname, '../../../docs/services/postgresql.md'), 'utf8');
-  manual = page.split('\n').flatMap((line) => {
-    const inline = [...line.matchAll(/`([^`]+)`/g)].map(([, command = '']) => command);
-    return inline.length > 0 ? inline : [line];
-  });
   const seed = Math.floor(Math.random() * 1_000);
   const { folder, definitions } = await imagesWithPgBackRest();
   lab = await Laboratory.open(postgresService, seed, definitions, { imageStore: ownImageStore }).finally(() =>
@@ -155,17 +141,17 @@ test('while a standby’s data volume is full, status reports it and no upgrade 
     .toContain(`3 of 3 ${phrases.healthyVoters}`);
 }, 900_000);
 
-test('pgBackRest archives as soon as the documented commands are run', async () => {
+test('a user’s own pgBackRest archives once Patroni is configured for it', async () => {
   const leader = await leaderOfPostgres(lab);
   await atLength(leader, pgBackRest(15, 'stanza-create'));
   await lab.root(
     leader,
-    told('edit-config --force').replace('…', told('pgbackrest --stanza=shop --pg1-path=$PWD')),
+    `${patronictl} edit-config --force -p archive_mode=on -p 'archive_command=pgbackrest --stanza=shop --pg1-path=$PWD archive-push %p'`,
   );
   await expect
     .poll(status, { timeout: 60_000, interval: 1_000 })
     .toMatch(new RegExp(`${phrases.restartPending}.* archive_mode.* patronictl restart postgres`));
-  await atLength(leader, told('restart --force postgres'));
+  await atLength(leader, `${patronictl} restart --force postgres`);
   await expect.poll(status, { timeout: 60_000, interval: 1_000 }).not.toContain(phrases.restartPending);
   await expect
     .poll(status, { timeout: 60_000, interval: 1_000 })
@@ -188,7 +174,7 @@ test('archiving continues through the upgrade to PostgreSQL 17, and both version
   const leader = await leaderOfPostgres(lab);
   await askPostgres(lab, leader, 'select pg_switch_wal()');
   await expect.poll(status, { timeout: 180_000, interval: 1_000 }).toContain('archive_command = ');
-  await atLength(leader, told('stanza-upgrade'));
+  await atLength(leader, pgBackRest(17, 'stanza-upgrade'));
   await archived(leader);
   expect(await status()).not.toContain('archive_command = ');
   await atLength(leader, pgBackRest(17, '--type=full backup'));

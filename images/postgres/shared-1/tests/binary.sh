@@ -1,5 +1,6 @@
 # The programs run, have their libraries, and are of the versions that the sources were pinned to.
 set -eu
+: "${MOULT_SOURCE_PSQL_VERSION:=$MOULT_SOURCE_POSTGRES_VERSION}"
 expect() { # what, version, expected
   [ "$2" = "$3" ] || { echo "$1 is ${2:-of no known version}, expected $3"; exit 1; }
 }

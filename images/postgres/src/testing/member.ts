@@ -102,6 +102,11 @@ export class Member {
     for (const [path, text] of Object.entries(data)) this.#write(`data/postgres/${path}`, text);
   }
 
+  /** Makes these major versions available for a conversion. */
+  installVersions(...majors: readonly string[]): void {
+    for (const major of majors) this.#write(`postgresql/${major}/bin/pg_upgrade`, '', 0o755);
+  }
+
   /** Replaces a program on the member's PATH with these shell commands. */
   replaceProgram(name: string, commands: string): void {
     this.#write(`bin/${name}`, `#!/bin/sh\n${commands}\n`, 0o755);

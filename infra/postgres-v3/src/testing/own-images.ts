@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readFile, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { imageStore } from '@moult/laboratory';
 
@@ -13,6 +13,13 @@ export const ownImageStore: string = join(kept, 'images-with-pgbackrest');
 
 /** The PostgreSQL version (a key of `debianPostgres`) of each image version. */
 const versions = { v2: '15.20', v3: '17.12' };
+
+const install = `set -eu
+export DEBIAN_FRONTEND=noninteractive
+apt-get -q update
+apt-get -q install -y --no-install-recommends pgbackrest
+rm -f /etc/ssl/private/ssl-cert-snakeoil.key
+`;
 
 /** Adds a TLS proxy, because pgBackRest requires TLS for S3 and the local cloud has none. */
 const localCloud = `apt-get -q install -y --no-install-recommends socat
@@ -37,7 +44,7 @@ UNIT
 systemctl enable s3-tls.service
 `;
 
-/** Writes definitions of the PostgreSQL images v2 and v3 with pgBackRest added as the manual describes. The caller removes the folder. */
+/** Writes definitions of the PostgreSQL images v2 and v3 with pgBackRest added by a user's script. The caller removes the folder. */
 export async function imagesWithPgBackRest(): Promise<{
   readonly folder: string;
   readonly definitions: readonly string[];
@@ -45,15 +52,11 @@ export async function imagesWithPgBackRest(): Promise<{
   const folder = await mkdtemp(join(kept, 'own-images-'));
   for (const name of ['etcd', 'guest']) await symlink(join(images, name), join(folder, name));
   await mkdir(join(folder, 'postgres'));
-  const readme = await readFile(join(images, '../docs/services/postgresql.md'), 'utf8');
-  const install = [...readme.matchAll(/```sh\n([^`]+)```/g)].find(([, script]) =>
-    script?.includes('apt-get'),
-  )?.[1];
   await symlink(join(images, 'postgres/shared-1'), join(folder, 'postgres/shared-1'));
   const made = Object.entries(versions).map(async ([version, postgres]) => {
     const own = join(folder, 'postgres', version);
     await mkdir(own);
-    await writeFile(join(own, 'install-pgbackrest.sh'), `${install ?? ''}${localCloud}`);
+    await writeFile(join(own, 'install-pgbackrest.sh'), `${install}${localCloud}`);
     await writeFile(
       join(own, 'image.ts'),
       `import { debianPostgres, postgresImage } from '@moult/postgres-images/shared-1';

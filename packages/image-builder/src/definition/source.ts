@@ -83,6 +83,8 @@ export interface ArchivePackage {
   readonly package: string;
   /** An upstream version, or a series such as `17` for its newest release. Default: the newest release. */
   readonly version?: string | undefined;
+  /** Excludes this version and later ones. */
+  readonly below?: string | undefined;
 }
 
 /**
@@ -150,6 +152,7 @@ export const sourceSchema: z.ZodType<Source> = z
         architecture: word,
         package: word,
         version: word.optional(),
+        below: word.optional(),
       })
       .optional(),
     follows: sourceName.optional(),

@@ -30,8 +30,9 @@ export function matchesVersion(version: string, wanted: string | undefined): boo
 
 /** The suffix of a package's URL in the lock file. It names the request, so that a locked file is found without the index. */
 export function lockFragment(wanted: ArchivePackage, followedVersion: string | undefined): string {
-  const { suite, architecture, version = 'newest' } = wanted;
-  return `#${suite}/${architecture}/${wanted.package}=${version}${followedVersion === undefined ? '' : `/${followedVersion}`}`;
+  const { suite, architecture, below, version = 'newest' } = wanted;
+  const range = below === undefined ? version : `${version}<${below}`;
+  return `#${suite}/${architecture}/${wanted.package}=${range}${followedVersion === undefined ? '' : `/${followedVersion}`}`;
 }
 
 /** The file that an earlier build locked for the request that `fragment` names. */
@@ -65,7 +66,9 @@ export async function findInArchive(wanted: ArchivePackage, context: ArchiveCont
     // A tilde marks a beta or a release candidate.
     .filter(({ version }) => !version.includes('~'))
     .sort((one, other) => compare(one.version, other.version) || compare(one.path, other.path));
-  const found = builds.findLast(({ version }) => matchesVersion(version, wanted.version));
+  const found = builds
+    .filter(({ version }) => wanted.below === undefined || compare(version, wanted.below) < 0)
+    .findLast(({ version }) => matchesVersion(version, wanted.version));
   if (found === undefined) {
     const versions = [...new Set(builds.map(({ version }) => version))].join(', ') || 'none';
     const what = `${wanted.package} ${wanted.version ?? 'release'} for ${wanted.architecture}`;

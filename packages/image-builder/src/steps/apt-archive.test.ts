@@ -50,7 +50,10 @@ afterEach(async () => {
 });
 
 /** Obtains `db` and its library with an empty cache, and returns their contents. The fallback is Debian's 17.10. */
-async function obtainVersion(version?: string, { substitute = false } = {}): Promise<string[]> {
+async function obtainVersion(
+  version?: string,
+  { substitute = false, below }: { substitute?: boolean; below?: string } = {},
+): Promise<string[]> {
   const place = { suite: 'stable', architecture: 'amd64', package: 'db' };
   const archive = {
     ...place,
@@ -66,7 +69,7 @@ async function obtainVersion(version?: string, { substitute = false } = {}): Pro
     sha256: sha256('fallback'),
   } as const;
   const sources: Source[] = [
-    { name: 'db', archive: { ...archive, version }, variants: [fallback] },
+    { name: 'db', archive: { ...archive, version, below }, variants: [fallback] },
     { name: 'lib', follows: 'db', archive: { ...archive, package: 'db-lib' }, variants: [] },
   ];
   const loaded = await checkDefinition(
@@ -93,6 +96,11 @@ test.each([
 ])('version %s selects %s, with one download of the index', async (version, build) => {
   expect(await obtainVersion(version)).toEqual([build, 'db-lib_3.0-1']);
   expect(served.asked.filter((path) => path.endsWith(index))).toHaveLength(1);
+});
+
+test('an upper bound excludes later releases, even a locked one', async () => {
+  await obtainVersion('17');
+  expect(await obtainVersion('17', { below: '17.10' })).toContain('db_17.9-1');
 });
 
 test('a compressed index is read', async () => {

@@ -26,3 +26,22 @@ test('a conversion can be rolled back while the old files are kept', () => {
   expect(postgresRules.wayBack({ ...way, facts: { kept: '16' } })).not.toHaveProperty('converts');
   expect(postgresRules.wayBack(way)).not.toHaveProperty('converts');
 });
+
+test.each(['18.6', '16.4'])(
+  'an image with %s instead of the running 17 is refused with the key to set',
+  (to) => {
+    expect(postgresRules.versionPath('17.10', to, [])).toHaveProperty(
+      'because',
+      expect.stringContaining('service.upgradeFrom: 17'),
+    );
+  },
+);
+
+test.each([
+  ['17.12', '18.6', false],
+  ['15.20', '17.11', false],
+  ['17.11', '18.6', true],
+  ['17.12', '18.7', true],
+])('whether %s can be converted to %s is %s', (from, to, converts) => {
+  expect('converts' in postgresRules.versionPath(from, to, [])).toBe(converts);
+});

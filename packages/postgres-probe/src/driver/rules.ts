@@ -12,7 +12,7 @@ export const postgresRules: ServiceRules = {
     electionTimeoutMs: 5_000,
     snapshot: 'volume',
   },
-  versionPath: step,
+  versionPath: upgradeStep,
   wayBack: back,
 };
 
@@ -22,6 +22,26 @@ export const adoptedRules: ServiceRules = {
   versionPath: minorStep,
   wayBack: ({ from, to }) => minorStep(from, to),
 };
+
+/** By major version, the first minor release that gives columns the option `pg_attver`. The pg_upgrade of an earlier one rejects it. */
+const columnVersionsSince: Readonly<Record<number, number>> = { 15: 20, 16: 16, 17: 12, 18: 7 };
+
+function hasColumnVersions(version: string, major: number): boolean {
+  return Number(version.split('.')[1]) >= (columnVersionsSince[major] ?? 0);
+}
+
+function upgradeStep(from: string, to: string): Ruling {
+  const ruling = step(from, to);
+  const [major, next] = [majorOf(from), majorOf(to)];
+  if (ruling.kind === 'allowed' || major === null || next === null) return ruling;
+  if (major < next && hasColumnVersions(from, major) && !hasColumnVersions(to, next)) {
+    const because = `${to} was released before ${from}, and cannot convert its tables: use the newest release of ${String(next)}`;
+    return { kind: 'refused', because };
+  }
+  // The planner prints this refusal if the image lacks the running major version.
+  const remedy = `To upgrade to a later major version, build its image with service.upgradeFrom: ${String(major)}`;
+  return { ...ruling, because: `${ruling.because}. ${remedy}` };
+}
 
 function minorStep(from: string, to: string): Ruling {
   const ruling = step(from, to);

@@ -45,6 +45,13 @@ export const postgresInvariants: readonly DataInvariant[] = [
     id: 'postgres-one-version',
     rules: [
       {
+        rule: 'failsafe mode blocks a conversion',
+        file: `${scripts}/check-data.sh`,
+        find: 'true | on | yes | 1)',
+        put: 'never)',
+        test: ['images/postgres/src/check-data.test.ts', 'a conversion is refused in failsafe mode'],
+      },
+      {
         rule: 'a version with a leader is not abandoned',
         file: script,
         find: '[ -z "$leader" ] ||',
@@ -74,6 +81,13 @@ export const postgresInvariants: readonly DataInvariant[] = [
       },
     ],
     callSites: [
+      {
+        rule: 'the check of the primary looks for failsafe mode',
+        file: `${scripts}/check-data.sh`,
+        find: 'then refuse_obstacles',
+        put: 'then :',
+        test: ['images/postgres/src/check-data.test.ts', 'a conversion is refused in failsafe mode'],
+      },
       {
         rule: 'a standby checks for a leader',
         file: script,

@@ -1,11 +1,13 @@
 # Sourced by convert-data: whether the data of this member can be converted. Nothing is stopped for that.
 
 upgrade_by() { # options of pg_upgrade...
+  # This option exists since PostgreSQL 17.
+  [ "$new" -lt 17 ] || set -- --sync-method=syncfs "$@"
   install -d -m 700 -o postgres -g postgres "$data/upgrade"
   (
     cd "$data/upgrade"
     as_postgres "$(programs_of "$new")/pg_upgrade" -b "$(programs_of "$old")" -B "$(programs_of "$new")" \
-      -d "$data/$old" -D "$data/$new" -U postgres --sync-method=syncfs "$@"
+      -d "$data/$old" -D "$data/$new" -U postgres "$@"
   ) >"$run/upgrade.log" 2>&1 || {
     # Its own words are before the line that only says that it failed.
     grep -v '^$\|^Failure, exiting\|^Performing\|^Checking .* ok$\|^---' "$run/upgrade.log" | tail -n 12 >&2
@@ -32,7 +34,9 @@ failure_in() { sed -n 's/^.*\(FATAL\|PANIC\): *//p' | tail -n 1; }
 # An empty cluster of the new version, beside the data in use.
 prepare() {
   rm -rf "${data:?}/$new" "$data/upgrade"
+  # Both clusters must agree on checksums, which initdb enables by default since PostgreSQL 18.
   checksums=
+  [ "$new" -lt 18 ] || checksums=--no-data-checksums
   [ "$(query 'show data_checksums')" = off ] || checksums=--data-checksums
   segment=$(query "select setting::bigint / 1048576 from pg_settings where name = 'wal_segment_size'")
   # shellcheck disable=SC2086 # an option or nothing
@@ -46,6 +50,11 @@ prepare() {
 
 # What would be lost without a word, or would end the conversion half-way.
 refuse_obstacles() {
+  # Safety rule: go-back.sh relies on a primary stopping when its leader lock expires. In failsafe mode it would go on.
+  settings=$(settings_of "$(scope_of "$old")")
+  case $(printf '%s' "$settings" | jq -r '.failsafe_mode | tostring | ascii_downcase') in
+  true | on | yes | 1) die "failsafe_mode could let two versions accept writes: turn it off with patronictl edit-config until the upgrade is complete" ;;
+  esac
   found=$(query "select string_agg(spcname, ', ') from pg_tablespace where spcname not in ('pg_default', 'pg_global')")
   [ -z "$found" ] || die "the tablespaces $found cannot be converted: move what is in them to pg_default, and drop them"
   found=$(query "select string_agg(slot_name, ', ') from pg_replication_slots where slot_type = 'logical'")
@@ -62,6 +71,8 @@ check_data() {
   for major in "$old" "$new"; do
     [ -x "$(programs_of "$major")/pg_upgrade" ] || die "this image does not have PostgreSQL $major"
   done
+  # A rollback or an undo would mistake the files of an earlier major upgrade for those of this one.
+  forget
   if leads; then
     refuse_obstacles
     prepare
@@ -69,7 +80,6 @@ check_data() {
     [ -z "$sorted" ] || tell "ICU sorts $sorted MB of indexes. They are checked during the conversion, and nobody can write meanwhile"
     return
   fi
-  rm -rf "${data:?}/$new"
   needed=$(du -sm "$data/$old" | cut -f 1)
   free=$(df -P --block-size=1M "$data" | awk 'NR == 2 { print $4 }')
   [ "$free" -gt $((needed + needed / 10 + 64)) ] ||

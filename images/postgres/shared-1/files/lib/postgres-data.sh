@@ -43,3 +43,23 @@ scope_of() { # major
 is_whole() { # major
   [ -e "$data/$1/global/pg_control" ] && { [ -e "$data/$1/backup_manifest" ] || [ -e "$data/$1/postmaster.opts" ]; }
 }
+
+# Prints Moult's PostgreSQL parameters for this machine as JSON.
+generate_parameters() { # socket folder, file with the certificate and its key
+  # A quarter of the memory, as PostgreSQL's manual advises for a dedicated server.
+  memory=$(awk '$1 == "MemTotal:" { print int($2 / 4096) }' /proc/meminfo)
+  volume=$(df -P --block-size=1M /var/lib/moult/data | awk 'NR == 2 { print "[" $2 "," $4 "]" }')
+  jq -n --arg run "$1" --arg own "$2" --argjson memory "$memory" --argjson volume "$volume" '
+    def megabytes: "\(floor)MB";
+    $volume as [$size, $free] | {
+      unix_socket_directories: $run, shared_buffers: ($memory | megabytes),
+      # WAL is bounded, because a full volume stops PostgreSQL and etcd. The limit of 16 GB bounds crash recovery.
+      max_slot_wal_keep_size: ($size / 4 | megabytes),
+      max_wal_size: ([([$size / 4, 1024] | min), ([$size / 10, $free / 4, 16384] | min)] | max | megabytes),
+      # Without it, a busy primary cancels long queries on a standby, such as the index check.
+      hot_standby_feedback: "on",
+      ssl: "on", ssl_cert_file: $own, ssl_key_file: $own,
+      # The image has no JIT compiler.
+      jit: "off"
+    }'
+}

@@ -13,6 +13,7 @@ import { emptyStartInvariants } from './data/empty-start.js';
 import { adviceInvariants } from './data/advice.js';
 import { evidenceInvariants } from './data/evidence.js';
 import { formattingInvariants } from './data/formatting.js';
+import { imageInvariants } from './data/images.js';
 import { leaseInvariants } from './data/leases.js';
 import { mongodbInvariants } from './data/mongodb.js';
 import { newNodeInvariants } from './data/new-nodes.js';
@@ -87,6 +88,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...distanceInvariants,
   ...newNodeInvariants,
   ...archiveInvariants,
+  ...imageInvariants,
 ];
 
 /** All mutation tests, with their rule names prefixed by `engine: ` or `data/ID: `. */

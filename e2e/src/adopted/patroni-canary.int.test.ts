@@ -20,7 +20,7 @@ for unit in etcd patroni; do
 done`;
 
 /** How long each index takes to check (s). The last one outlasts the deadline of `prove`. */
-const durations = [1, 14, 15, 16, 85];
+const durations = [1, 14, 15, 16, 17, 85];
 
 /** Indexes whose expression logs each check on a standby, and then works for its duration. Their tables grow in the order of the check. */
 const slowIndexes = `begin;
@@ -64,7 +64,10 @@ test('a PostgreSQL canary halts without an extension, and its index check surviv
   await expect.poll(streaming, { timeout: 180_000, interval: 2_000 }).toEqual(['15.18', '15.18']);
   const primary = clients[(await statuses()).findIndex(({ recovering }) => !recovering)];
   await owner.onNodes(
-    onPrimary('postgres', `create database "Our shop" template template0 locale 'en_US.utf8'`),
+    onPrimary(
+      'postgres',
+      `create extension amcheck; create database "Our shop" template template0 locale 'en_US.utf8'`,
+    ),
   );
   await owner.onNodes(onPrimary('Our shop', 'create extension hstore; create extension amcheck'));
   const moult = async (line: string, code: number | undefined, stopAt?: RegExp): Promise<Ended> => {
@@ -94,8 +97,8 @@ test('a PostgreSQL canary halts without an extension, and its index check surviv
   await owner.onNodes(onCanary(`cp /root/hstore.so ${library}`));
   const resume = 'cluster resume db --because installed';
   expectReason(await moult(`${resume} --deadline prove=3h`, 4), 'unsafe-setting');
-  await moult(`${resume} --deadline prove=65s`, undefined, /\b[1-4] of 5\b/);
-  await moult(resume, undefined, /\b[2-4] of 5\b/);
+  await moult(`${resume} --deadline prove=65s`, undefined, /words_\d\d/);
+  await moult(resume, undefined, /words_\d\d/);
   await moult(resume, 130, /prove +✓/);
   const reads = `reads=$(journalctl -u patroni -o cat | sed -n 's/.*index read: //p' | xargs); echo "$reads" >&2`;
   await owner.onNodes(onCanary(`${reads}; [ "$reads" = '${durations.join(' ')}' ]`));

@@ -7,6 +7,8 @@ const convert = `${scripts}/convert-data`;
 const configure = `${scripts}/postgres-configure`;
 const tests = 'images/postgres/src/go-back.test.ts';
 const callTests = 'images/postgres/src/go-back-calls.test.ts';
+const sources = 'packages/image-builder/src/sources';
+const archiveTests = 'packages/image-builder/src/steps/apt-archive.test.ts';
 const probe = 'packages/postgres-probe/src';
 const localEtcd = `${probe}/adopted/local-etcd.ts`;
 const localEtcdTests = `${probe}/adopted/local-etcd.test.ts`;
@@ -178,6 +180,34 @@ export const postgresInvariants: readonly DataInvariant[] = [
         find: '&& ! may_have_written "$new"',
         put: '',
         test: [callTests, 'is not rolled back automatically'],
+      },
+    ],
+  },
+  {
+    id: 'signed-archive',
+    rules: [
+      {
+        rule: 'the index must match InRelease',
+        file: `${sources}/apt-archive.ts`,
+        find: 'sha256(content) !== listed.get(path)',
+        put: 'false',
+        test: [archiveTests, 'a changed index is refused, even if unsigned text lists it'],
+      },
+      {
+        rule: 'a locked package is not replaced by a fallback',
+        file: `${sources}/obtain.ts`,
+        find: 'locked !== undefined && options.exactly !== undefined',
+        put: 'false',
+        test: [archiveTests, 'a locked package has no fallback'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'the signature of InRelease is verified',
+        file: `${sources}/apt-archive.ts`,
+        find: 'readSignedText(key,',
+        put: 'String(',
+        test: [archiveTests, 'an index that another key signed is refused'],
       },
     ],
   },

@@ -19,8 +19,8 @@ for unit in etcd patroni; do
   printf '[Unit]\nConditionPathIsMountPoint=/data\nConditionPathExists=!/data/.moult-files\n' >/etc/systemd/system/$unit.service.d/data.conf
 done`;
 
-/** How long each index takes to check (s). The last one outlasts the deadline of `prove`. */
-const durations = [1, 14, 15, 16, 17, 85];
+/** How long each index takes to check (s). The last one outlasts the leases of both killed runs, and then the deadline of `prove`. */
+const durations = [1, 14, 15, 16, 150];
 
 /** Indexes whose expression logs each check on a standby, and then works for its duration. Their tables grow in the order of the check. */
 const slowIndexes = `begin;

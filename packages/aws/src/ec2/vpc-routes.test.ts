@@ -94,3 +94,14 @@ test('an endpoint without private DNS may be reachable through the owner’s own
   const through = 'endpoints without private DNS';
   expect(subnetRoute(ways, 'subnet-1', machines)).toEqual({ kind: 'none', missing: ['ec2'], through });
 });
+
+test('an archive needs a route to S3, such as a gateway endpoint', () => {
+  const find = (Routes: object[]) =>
+    subnetRoute(
+      { tables: [{ Associations: [{ Main: true }], Routes }], endpoints: new Set(['ssm']) },
+      'subnet-1',
+      { ...machines, call: ['ssm', 's3'] },
+    );
+  expect(find([])).toEqual({ kind: 'none', missing: ['s3'] });
+  expect(find([{ DestinationPrefixListId: 'pl-1', GatewayId: 'vpce-1' }]).kind).toBe('way');
+});

@@ -6,7 +6,7 @@ import { bakerySubnet, Laboratory } from '@moult/laboratory';
 import { expect, test } from 'vitest';
 import { terraformVariables } from '../own-cluster/small-cluster.js';
 import { TeamFolder } from '../own-cluster/team-folder.js';
-import { buildGoArchive } from './go-archive.js';
+import { buildGoArchive } from '../test-support/go-archive.js';
 
 const values = new Map([['orders/1', 'paid']]);
 

@@ -4,7 +4,7 @@ import { imageStore } from '@moult/laboratory';
 import { expect, test } from 'vitest';
 import { terraformVariables } from '../own-cluster/small-cluster.js';
 import { TeamFolder } from '../own-cluster/team-folder.js';
-import { buildGoArchive } from './go-archive.js';
+import { buildGoArchive } from '../test-support/go-archive.js';
 
 const commit =
   'git init -q && git add moult.config.ts && git -c user.name=a -c user.email=a@example.com commit -qm a';

@@ -1,6 +1,6 @@
 import { chmod, cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, resolve, sep } from 'node:path';
-import { build } from 'esbuild';
+import { build, type Plugin } from 'esbuild';
 import { glob } from 'tinyglobby';
 import { licencesOf } from './licences.js';
 import { lateImports } from './late-imports.js';
@@ -23,6 +23,18 @@ export const shippedDescriptions = 'packages/described-service/descriptions/*';
 
 /** Optional native add-ons, which are not bundled because they are compiled per machine. `ssh2` and `pg` are only slower without them. */
 const native = ['cpu-features', 'pg-native', '*.node'];
+
+/**
+ * Makes tsyringe, which the certificate library uses, import the polyfill that it needs while it loads. Its importers do that too, but
+ * esbuild runs a shared chunk before their code.
+ */
+const reflectionFirst: Plugin = {
+  name: 'reflection-first',
+  setup: (bundler) =>
+    bundler.onLoad({ filter: /[\\/]tsyringe[\\/]dist[\\/]esm\w+[\\/]index\.js$/ }, async ({ path }) => ({
+      contents: `import 'reflect-metadata';\n${await readFile(path, 'utf8')}`,
+    })),
+};
 
 /**
  * Empties a folder and bundles programs with all their dependencies into it, so that they need only Node.js. The output is reproducible.
@@ -51,7 +63,7 @@ export async function writeBundle(
     external: native,
     // Prefer ES modules to CommonJS, because they can be tree-shaken.
     mainFields: ['module', 'main'],
-    plugins: [lateImports, preserveSourcePaths(root)],
+    plugins: [lateImports, reflectionFirst, preserveSourcePaths(root)],
     metafile: true,
     write: false,
     logLevel: 'warning',

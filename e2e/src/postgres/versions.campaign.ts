@@ -56,12 +56,13 @@ test.each([
 ])(
   'a rehearsal from %s to %s keeps the data of pgvector',
   async (from, to, keys) => {
-    await using team = await TeamFolder.withCheckout();
+    await using team = await TeamFolder.installPacked();
     team.variables = { ...buildVariables(), MOULT_HOME: dirname(imageStore) };
     const command = ['sh', join(import.meta.dirname, 'vector-hook.sh'), team.path];
     const dev = { checks: { hooks: [{ name: 'vectors', on: ['before-node', 'run-end'], command }] } };
     await writeDefinition(team, { version: from }, dev);
-    const commit = 'git init -q && git add . && git -c user.name=a -c user.email=a@example.com commit -qm a';
+    const commit =
+      'git init -q && git add moult.config.ts && git -c user.name=a -c user.email=a@example.com commit -qm a';
     expect(await team.run('sh', '-c', commit)).toEqual({ code: 0, said: '' });
     await writeDefinition(team, { version: to, ...keys }, dev);
     const said = await team.moult('rehearse dev --from HEAD --hooks');

@@ -162,7 +162,8 @@ export const images: ServiceImages = {
       arm64,
       kernel: true,
     });
+    const parameters = { ...image.parameters, UPGRADE_FROM: String(request.upgradeFrom ?? '') };
     // The configuration test also covers the extensions, so it runs without settings too.
-    return { ...image, tests: [...recipe.tests, { script: 'service/test-settings.sh' }] };
+    return { ...image, parameters, tests: [...recipe.tests, { script: 'service/test-settings.sh' }] };
   },
 };

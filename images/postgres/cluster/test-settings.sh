@@ -19,7 +19,8 @@ generate_parameters "$work" "$work/server.pem" | jq '{ postgresql: { parameters:
 [ ! -x /usr/lib/moult/apply-settings ] || /usr/lib/moult/apply-settings patroni.json
 chown -R postgres .
 
-for version in "$MOULT_SOURCE_POSTGRES_VERSION" ${MOULT_SOURCE_POSTGRES_BEFORE_VERSION:-}; do
+# The 15.20 that 17.12 includes by default is skipped, because a cluster of 17 need not have its libraries for 15.
+for version in "$MOULT_SOURCE_POSTGRES_VERSION" ${MOULT_PARAMETER_UPGRADE_FROM:+"$MOULT_SOURCE_POSTGRES_BEFORE_VERSION"}; do
   programs=/usr/lib/postgresql/${version%%.*}/bin
   as_postgres "$programs/initdb" -D data -E UTF8 --locale en_US.UTF-8 --no-sync >log 2>&1 || refuse 'cannot create a cluster'
   jq -r --arg quote "'" '.postgresql.parameters | to_entries[]

@@ -1,5 +1,5 @@
 import { asService, builtInServices } from '@moult/cli';
-import { imageStore, Laboratory } from '@moult/laboratory';
+import { bakerySubnet, imageStore, Laboratory } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { defineSmallCluster } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
@@ -21,7 +21,9 @@ beforeAll(async () => {
   cleanUp.push(() => team[Symbol.asyncDispose]());
   lab = await Laboratory.open(asService(service), 3, [], { imageStore });
   cleanUp.push(() => lab[Symbol.asyncDispose]());
-  await defineSmallCluster(team, lab, 'postgres', ['copy']);
+  // Debian 12 and, after the major upgrade, Debian 13 have different versions of pgBackRest.
+  const oldest = { name: 'postgres', version: '15.18', settings: {} };
+  await defineSmallCluster(team, lab, oldest, ['copy']);
   await team.edit('"volume":{', '"pointInTimeRecovery":true,"volume":{"throughput":250,');
   await moult('apply dev --yes');
 }, timeout);
@@ -125,8 +127,32 @@ test('cluster settings rise and fall in place, and others keep their values', { 
   await moult('plan dev');
 });
 
+test(
+  'a limit below its use is refused, and one that stops a standby is taken back',
+  { timeout },
+  async () => {
+    await query(
+      await findPrimary(),
+      "select pg_replication_origin_create('o' || n) from generate_series(1, 9) n",
+    );
+    await team.edit('"max_connections":150', '"max_replication_slots":8');
+    expect(await moult('plan dev', 4)).toContain('reason: setting-refused');
+    await team.edit('"max_replication_slots":8', '"max_connections":262143');
+    await moult('apply dev --yes', 3);
+    await expect.poll(() => queryAll('show max_connections'), slowly).toEqual(['150']);
+    await team.edit('"max_connections":262143,"max_worker_processes":12,"wal_keep_size":"128MB"', '');
+  },
+);
+
+test('a major upgrade starts a new history by itself', { timeout }, async () => {
+  await team.edit('"15.18"', '"18.6","upgradeFrom":15');
+  await moult(`build --subnet ${await bakerySubnet(lab.clients.ec2)}`);
+  await moult('apply dev --yes');
+  await waitForHistories(4);
+  expect(await moult(`restore dev --to ${early} --yes`, 4)).toContain('ran PostgreSQL 15 then');
+});
+
 test('a copy has its own archive, and that of its source outlives the cluster', { timeout }, async () => {
-  await team.edit('"max_connections":150,"max_worker_processes":12,"wal_keep_size":"128MB"', '');
   await moult('backup dev');
   await insert('h');
   await lab.root(await findPrimary(), 'cd /; runuser -u postgres -- /usr/lib/moult/archive flush');

@@ -117,8 +117,8 @@ interface ArchiveRecovery {
 
 /** Point-in-time recovery from an archive that the nodes write. One node recovers the data, and the others copy it. Root runs the scripts. */
 export interface ArchiveSupport {
-  /** The service settings that archiving sets. */
-  readonly reservedSettings: readonly string[];
+  /** Why an image with this version, these settings and this Debian release cannot archive. Null if it can. Pure. */
+  findConflict(version: string, settings: readonly string[], debian: number | undefined): string | null;
   /** Archives all writes up to now, if this member is the leader. */
   readonly flushScript: string;
   /**

@@ -21,7 +21,7 @@ async function createAccount(...states: string[]) {
     }
   })({
     archive: {
-      reservedSettings: [],
+      findConflict: () => null,
       flushScript: '',
       buildRecoveryScript: ({ time }) => `#recover ${time}`,
       buildLoadScript: () => '#load',

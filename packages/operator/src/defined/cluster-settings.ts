@@ -13,7 +13,7 @@ const healthyMs = 900_000;
 
 /** The mistakes in `clusterSettings` and `pointInTimeRecovery`. Pure. */
 export function findDatabaseProblems(
-  { clusterSettings, pointInTimeRecovery, service }: ResolvedCluster,
+  { clusterSettings, pointInTimeRecovery, service, image }: ResolvedCluster,
   { name, provisioning, backup }: ServiceDefinition,
 ): readonly Problem[] {
   const message = `is not supported for ${name}: remove it`;
@@ -21,14 +21,17 @@ export function findDatabaseProblems(
     provisioning?.clusterSettings
       ?.validate(clusterSettings ?? {})
       .map((one) => ({ ...one, key: `clusterSettings.${one.key}` })) ?? [{ key: 'clusterSettings', message }];
-  const archive = (): readonly Problem[] =>
-    backup?.archive?.reservedSettings
-      .filter((key) => Object.keys(service.settings).some((one) => one.toLowerCase() === key))
-      .map((key) => ({
-        key: `service.settings.${key}`,
-        message: 'is set by pointInTimeRecovery: remove one of them',
-      })) ?? [{ key: 'pointInTimeRecovery', message }];
-  return [...(clusterSettings ? settings() : []), ...(pointInTimeRecovery ? archive() : [])];
+  const conflict = backup?.archive?.findConflict(
+    service.version,
+    Object.keys(service.settings),
+    image.debian,
+  );
+  return [
+    ...(clusterSettings ? settings() : []),
+    ...(pointInTimeRecovery && conflict !== null
+      ? [{ key: 'pointInTimeRecovery', message: conflict ?? message }]
+      : []),
+  ];
 }
 
 /**

@@ -23,3 +23,10 @@ test.each([
   expect(names.filter((node) => loader.selectData?.(buildInput(node)) !== undefined)).toEqual([seed]);
   expect(names.filter((node) => loader.script(buildInput(node)).includes('--single'))).toEqual([seed]);
 });
+
+test('point-in-time recovery conflicts with another archive, and with an old pgBackRest', () => {
+  const { archive } = postgresBackup;
+  expect(archive?.findConflict('15.18', ['archive_timeout'], 12)).toBeNull();
+  expect(archive?.findConflict('17.12', ['Archive_Command'], 13)).toContain('Archive_Command');
+  expect(archive?.findConflict('17.12', [], 12)).toContain('image.debian 13');
+});

@@ -20,7 +20,13 @@ programs=/usr/lib/postgresql/$major/bin`;
 const parseMajor = (version: string): string => version.split('.')[0] ?? version;
 
 const archive: ArchiveSupport = {
-  reservedSettings: ['archive_mode', 'archive_command', 'archive_library'],
+  findConflict: (version, settings, debian) => {
+    const own = settings.find((name) => /^archive_(mode|command|library)$/i.test(name));
+    if (own !== undefined) return `sets ${own} itself: remove that from service.settings`;
+    return debian === 12 && parseMajor(version) !== '15'
+      ? "needs image.debian 13, because Debian 12's pgBackRest supports only PostgreSQL 15"
+      : null;
+  },
   flushScript: 'timeout 120 runuser -u postgres -- /usr/lib/moult/archive flush',
   buildRecoveryScript: ({ folder, time, serviceVersion }) =>
     `/usr/lib/moult/archive recover ${folder} ${time} ${parseMajor(serviceVersion)}`,

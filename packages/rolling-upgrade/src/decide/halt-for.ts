@@ -4,7 +4,8 @@ import { subjectOf } from '../journal/progress.js';
 import type { Verdict } from '../journal/verdict.js';
 import type { StepName, Subject } from '../model/step-name.js';
 import { halfConverted } from './data-site.js';
-import { nodesOut, type Situation } from './site.js';
+import { downgradeRefusal } from './downgrade.js';
+import { moveOf, nodeSite, nodesOut, type Situation } from './site.js';
 import { findTerminatedPeers } from './terminated-peers.js';
 import { whatIsSafe } from './what-is-safe.js';
 
@@ -18,7 +19,7 @@ interface Stuck {
 
 /** Builds a halt for the operator, with the evidence, the current state of the data, and the commands to run next. */
 export function haltFor(situation: Situation, stuck: Stuck): Halt {
-  const usual = nextCommands(situation, stuck);
+  const usual = adviseOnImage(situation, stuck, nextCommands(situation, stuck));
   // Resuming would revoke the abort, whereas a second abort skips this step.
   const isAborting = situation.progress.phase.kind === 'aborting' && stuck.step === 'restore-guard';
   const next = isAborting ? usual.toReversed() : usual;
@@ -72,6 +73,25 @@ function nextCommands(situation: Situation, { subject, step }: Stuck): readonly 
   // If an upgrade halts while its first node tests the image, suggest a rollback first: resuming with a bad image would halt again.
   const isOnTrial = isSuspect && trialSteps.has(step) && plan.forms === 'no' && plan.intent === 'upgrade';
   return isOnTrial ? [rollback, resume, abort] : [resume, abort, rollback];
+}
+
+/** If an image lacks something and the service forbids the downgrade, the remedy is a corrected image instead of a rollback. */
+function adviseOnImage(
+  situation: Situation,
+  { subject, step, evidence }: Stuck,
+  usual: readonly NextCommand[],
+): readonly NextCommand[] {
+  const isLacking =
+    step === 'prove' && evidence.some(({ kind, on }) => kind === 'no' && on === 'image-fits-data');
+  if (!isLacking || downgradeRefusal(nodeSite(situation, moveOf(situation.plan, subject))) === null)
+    return usual;
+  return [
+    {
+      command: 'abort',
+      when: `to end the run here, and then upgrade to a corrected image${guardAfterAbort(situation, step)}`,
+    },
+    ...usual.filter(({ command }) => command === 'resume'),
+  ];
 }
 
 /** Safety rule: while another member does not answer, a halt says nothing about the image, and a rollback would replace that member too. */

@@ -136,3 +136,14 @@ test('a rollback to an image that the data has outgrown halts before the leader'
   const end = await run(await scenario.mustPlan('rollback', '1'), onlyIn('1'));
   expect(end).toMatchObject({ halt: { subject: 'kv-3', step: 'hand-over' } });
 });
+
+test.each([
+  [{ kind: 'allowed' }, ['rollback', 'resume', 'abort']],
+  [{ kind: 'refused', because: 'no downgrade' }, ['abort', 'resume']],
+])('the halt advises a rollback only if the downgrade is possible: %j', async (ruling, commands) => {
+  const { upgrade, scenario } = cluster({ strategy: 'replace-root-volume' });
+  Object.assign(scenario.rules, { wayBack: () => ruling });
+  expect(await upgrade(onlyIn('2'))).toMatchObject({
+    halt: { next: commands.map((command) => ({ command })) },
+  });
+});

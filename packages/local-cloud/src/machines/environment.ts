@@ -18,9 +18,9 @@ export interface CloudEnvironment {
 export function environmentLines({ endpoint, region }: CloudEnvironment, caFile?: string): string {
   const variables = {
     AWS_ENDPOINT_URL: endpoint,
-    AWS_CA_BUNDLE: endpoint && caFile,
     AWS_REGION: region,
     AWS_DEFAULT_REGION: region,
+    AWS_CA_BUNDLE: endpoint && caFile,
   };
   return Object.entries(variables)
     .filter(([, value]) => value !== undefined)

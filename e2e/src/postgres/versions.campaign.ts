@@ -103,3 +103,38 @@ test("Debian's pgvector runs on 17.12, and a major upgrade that cannot succeed i
   expect(await team.moult('apply dev --yes', 4)).toContain('newest release of 18');
   expect(lab.changes()).toEqual(changes);
 }, 1_800_000);
+
+test('a cluster has two major upgrades, which need service.upgradeFrom', async () => {
+  await using team = await TeamFolder.withCheckout();
+  await using lab = await Laboratory.open(postgresService, 3, [], { imageStore });
+  team.variables = { ...lab.env('dev'), ...buildVariables(), MOULT_HOME: '' };
+  const dev = { network: { cidr: `10.${String(await takeBlock(64, 26))}.0.0/16` } };
+  const subnet = await bakerySubnet(lab.clients.ec2);
+  const build = async (service: object): Promise<void> => {
+    await writeDefinition(team, service, dev);
+    await team.moult(`build --subnet ${subnet}`);
+  };
+  // Only the publisher has pgvector for 15.
+  await build({ version: '15.18', extensions: undefined });
+  await team.moult('apply dev --yes');
+  await askPostgres(lab, await leaderOfPostgres(lab), "create table words as select 'kept' as word");
+
+  await build({ version: '17.10' });
+  const changes = lab.changes();
+  expect(await team.moult('apply dev --yes', 4)).toContain('service.upgradeFrom: 15');
+  expect(lab.changes()).toEqual(changes);
+
+  for (const service of [
+    { version: '17.10', upgradeFrom: 15, extensions: undefined },
+    { version: '18.6', upgradeFrom: 17 },
+  ]) {
+    await build(service);
+    process.stdout.write(await team.moult('apply dev --yes'));
+  }
+  for (const { name } of (await lab.describe()).nodes) {
+    expect(await askPostgres(lab, name, "select current_setting('server_version'), word from words")).toBe(
+      '18.6|kept',
+    );
+    expect(await lab.root(name, 'cd /var/lib/moult/data/postgres && echo [0-9]*')).toBe('17 18');
+  }
+}, 2_400_000);

@@ -52,7 +52,7 @@ test.each([
       sources: [
         {
           name: 'x',
-          variants: [{ kind: 'url', version: '1', url: 'http://a.example/x', sha256: 'a'.repeat(64) }],
+          variants: [{ kind: 'url', version: '1', url: 'ftp://a.example/x', sha256: 'a'.repeat(64) }],
         },
       ],
     },

@@ -104,3 +104,10 @@ test('an error of S3 aborts a recovery, and only a missing file ends it', () => 
   );
   expect(exits).toEqual([0, 1, 255]);
 });
+
+test('a recovery gets the higher of the current limits and those of its backup', () => {
+  const { said } =
+    run(`write() { printf "max_prepared_transactions = '%s'\\nmax_replication_slots = '%s'\\n" "$@"; }
+write 100 8 >now; write 20 10 >old; raise_limits lost old; raise_limits now old; tail -n 2 old`);
+  expect(said).toBe("max_prepared_transactions = '100'; max_replication_slots = '10'");
+});

@@ -58,6 +58,7 @@ EOF
   backrest --stanza="$stanza" --pg1-path="$1/data" --set="$label" --type=none --process-max=4 --log-level-stderr=error restore
   # Patroni leaves a standby's empty recovery targets in the file, and PostgreSQL accepts only one kind.
   sed -i '/^recovery_target/d' data/postgresql.conf
+  raise_limits "$data/$major/postgresql.conf" data/postgresql.conf
   : >data/recovery.signal
   programs=/usr/lib/postgresql/$major/bin
   replay_wal -c "restore_command=$0 get $stanza %f %p" -c "recovery_target_time=$(date -ud "$2" '+%F %T.%6N+00')" || finish_at_end "$2"
@@ -65,6 +66,14 @@ EOF
   echo "from the base backup $label$(read_last_commit | sed 's/^/, with the last commit at /')" >summary
   sync -f .
   mv summary done
+}
+
+# The WAL may need limits that were raised after the base backup.
+raise_limits() { # current configuration, restored configuration
+  for name in max_prepared_transactions max_replication_slots; do
+    line=$(grep -hs "^$name = '" "$1" "$2" | sort -t "'" -k 2n | tail -n 1)
+    echo "$line" >>"$2"
+  done
 }
 
 # Runs PostgreSQL until it has recovered. It has no clients and no background workers, so subscriptions and scheduled jobs do not run twice.
@@ -79,6 +88,8 @@ replay_wal() { # options...
   server=$!
   until grep -qs '^ready' data/postmaster.pid; do
     kill -0 "$server" 2>/dev/null || return 1
+    # This also holds while no operator polls.
+    has_room . 0 10 || { kill -QUIT "$server"; wait; rm -rf data; die "$no_room"; }
     sleep 0.5
   done
   kill -INT "$server"

@@ -42,8 +42,8 @@ export class ArchiveData {
     try {
       say(`${this.#seed.name} has recovered the data ${(await this.#recover()).summary}`);
     } catch (error) {
-      await discardCopies(leased, target, members);
       leased.signals.leave.throwIfAborted();
+      await discardCopies(leased, target, members);
       throw CommandFailed.of('backup-incompatible', 4, `No data was replaced. ${errorMessage(error)}`);
     }
   }
@@ -72,7 +72,7 @@ export class ArchiveData {
     await discardStagedSnapshot(nodes.scripts(this.#seed));
   }
 
-  /** Waits for the recovery as long as it makes progress. It continues on the node if this command is killed. */
+  /** Waits for the recovery as long as it makes progress. It continues on the node if this command is interrupted. */
   async #recover(): Promise<{ readonly summary: string; readonly snapshot: Uint8Array }> {
     const [nodes, seed] = [this.#nodes, this.#seed];
     const { say, now } = nodes.leased.session;

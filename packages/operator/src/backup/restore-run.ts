@@ -108,6 +108,8 @@ async function runStages(
     if (stage === 'stop' && job.recovery !== undefined) continue;
     await recordStage(session, job, stage, mixedStages.includes(stage) && !isOnline ? { mixed: true } : {});
     await members[stage]().catch(async (error: unknown) => {
+      // An interrupt leaves the recovery of a point in time running, because it can take hours.
+      if (job.time !== undefined) nodes.leased.signals.leave.throwIfAborted();
       // A failure in `prepare` abandons the restore if the cluster is as before. One that it has created is still empty, and stays guarded.
       if (
         stage === 'prepare' &&

@@ -6,6 +6,8 @@ import { finalizeDefined, rollBackDefined } from '../defined/recover.js';
 import type { Interrupts } from '../program/interrupts.js';
 import { confirmEmptyVolumes } from '../provisioned/commands/confirm-empty-volumes.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
+import { applyClusterSettings } from '../defined/cluster-settings.js';
+import { isOngoing } from '../rollout/situation.js';
 import { controlRun } from '../rollout/control-run.js';
 import { finalizeCluster } from '../rollout/finalize.js';
 import type { ManagedCluster } from '../rollout/managed-cluster.js';
@@ -97,7 +99,12 @@ export function control(
   return withProvisioned(command, 'recorded', async (session) => {
     const managed = await readProvisioned(session);
     if (format !== undefined) await confirmEmptyVolumes(session, managed, format);
-    return controlRun(managed, request);
+    const code = await controlRun(managed, request);
+    const hasFinished =
+      request.kind === 'resume' &&
+      session.release.clusterSettings !== undefined &&
+      !isOngoing((await readProvisioned(session)).situation);
+    return hasFinished ? applyClusterSettings(session, code) : code;
   });
 }
 

@@ -21,11 +21,8 @@ export function findDatabaseProblems(
     provisioning?.clusterSettings
       ?.validate(clusterSettings ?? {})
       .map((one) => ({ ...one, key: `clusterSettings.${one.key}` })) ?? [{ key: 'clusterSettings', message }];
-  const conflict = backup?.archive?.findConflict(
-    service.version,
-    Object.keys(service.settings),
-    image.debian,
-  );
+  const debian = image.debian ?? Number(/^debian-(\d+)-/.exec(image.base?.name ?? '')?.[1]);
+  const conflict = backup?.archive?.findConflict(service.version, Object.keys(service.settings), debian);
   return [
     ...(clusterSettings ? settings() : []),
     ...(pointInTimeRecovery && conflict !== null

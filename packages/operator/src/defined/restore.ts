@@ -1,6 +1,7 @@
 import type { ExitCode } from '@moult/service';
 import { restore, type RestoreRequest } from '../backup/restore.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
+import { applyClusterSettings } from './cluster-settings.js';
 import type { DefinedCluster } from './context.js';
 import { applyChange } from './plan-and-apply.js';
 import { provisionedChange } from './provisioned-change.js';
@@ -21,5 +22,7 @@ export async function restoreDefined(
     create: async () =>
       applyChange(await provisionedChange(cluster, opened), { confirm: () => Promise.resolve(true) }),
   });
-  return restore(await loadRecordedSession(cluster, opened), { ...request, creator });
+  const code = await restore(await loadRecordedSession(cluster, opened), { ...request, creator });
+  // A backup brings its own cluster settings.
+  return applyClusterSettings(await loadRecordedSession(cluster, opened), code);
 }

@@ -29,17 +29,20 @@ describe('before and during an upgrade the driver', () => {
   });
 
   it('finds an archive that fails unsafe, until it works again', async () => {
-    const withArchive = (failedArchive: string | null) =>
+    const withArchive = (failedArchive: string | null, more = {}) =>
       fakeCluster({
         facts: (name) => {
           const facts = factsOf(name);
-          return { ...facts, database: { ...facts.database, failedArchive } };
+          return { ...facts, database: { ...facts.database, failedArchive, ...more } };
         },
       }).driver.look(nodes);
     const file = '000000020000000000000007';
     expect((await withArchive(file)).unsafe).toMatchObject([
       { node: 'pg-1', setting: 'archive_command', value: file },
     ]);
+    const own = await withArchive(file, { failedBackup: 'AccessDenied' });
+    expect(own.unsafe).toMatchObject([{ by: 'image' }]);
+    expect(own.cautions?.join()).toContain('AccessDenied');
     expect((await withArchive(null)).unsafe).toEqual([]);
   });
 

@@ -19,11 +19,16 @@ function paused({ patroni }: MemberFacts): readonly UnsafeSetting[] {
 }
 
 /** Reports a failing WAL archive. Only the primary is checked, because standbys do not archive by default. */
-function unarchived({ patroni, database: { failedArchive } }: MemberFacts): readonly UnsafeSetting[] {
+function unarchived({
+  patroni,
+  database: { failedArchive, failedBackup },
+}: MemberFacts): readonly UnsafeSetting[] {
   const because = 'it fails, so backups end at that file and WAL fills the volume; fix the archive first';
+  // Only Moult's own archive reports failed backups. If the last change has turned it on, a rollback is the remedy.
+  const origin = failedBackup === undefined ? {} : ({ by: 'image' } as const);
   return failedArchive === undefined || failedArchive === null
     ? []
-    : [{ node: patroni.name, setting: 'archive_command', value: failedArchive, because }];
+    : [{ node: patroni.name, setting: 'archive_command', value: failedArchive, because, ...origin }];
 }
 
 function ownSettings({ patroni: { name, version }, order = [] }: MemberFacts): readonly UnsafeSetting[] {

@@ -54,3 +54,11 @@ test('a route through another network, or a shared VPC, causes only a warning', 
   ]);
   expect(await look([byInternet], { owner: '2' })).toEqual([expect.stringMatching(/no route was found/)]);
 });
+
+test('an existing cluster does not begin to archive without a route to S3', async () => {
+  const { ec2Reads } = awsClients({ DescribeRouteTablesCommand: {}, DescribeVpcEndpointsCommand: {} });
+  const check = (current: typeof description) =>
+    checkAwsRoute(ec2Reads, network, current, { account: '1', calls: ['s3'] });
+  await expect(check(description)).rejects.toMatchObject({ reasons: ['no-route-to-aws'] });
+  expect(await check({ ...description, archiveAccess: true })).toHaveLength(1);
+});

@@ -15,7 +15,7 @@ export interface RouteNeeds {
 /**
  * Checks that existing subnets can reach AWS, where instances read their secrets and find their peers. Only warns if a route may exist that is not
  * visible here: the first new instance reveals it before any node is down.
- * @throws {CommandFailed} (4) if a new cluster's instances could not start.
+ * @throws {CommandFailed} (4) if a new cluster's instances could not start, or a new archive would be unreachable.
  */
 export async function checkAwsRoute(
   ec2: EC2Client,
@@ -40,6 +40,13 @@ export async function checkAwsRoute(
       'no-route-to-aws',
       4,
       `Machines in ${namesOf(unreachable)} could not reach AWS (${missing}), from where they read their secrets. Give the subnets a default route to a NAT gateway, or create VPC interface endpoints for ${missing} with private DNS.`,
+    );
+  // Only the primary archives, so no canary would reveal this.
+  if (current?.archiveAccess !== true && unreachable.some((one) => one.missing.includes('s3')))
+    throw CommandFailed.of(
+      'no-route-to-aws',
+      4,
+      `Machines in ${namesOf(unreachable)} could not reach S3 for pointInTimeRecovery. Add a gateway endpoint, or a default route.`,
     );
   const through = [...new Set(apart.flatMap((one) => one.through ?? []))].join(', ');
   const perhaps = through === '' ? '' : ` A route may exist through ${through}.`;

@@ -87,3 +87,13 @@ test("in an existing VPC, a volume is tagged with its node's placement unless th
     { Resources: ['vol-3'], Tags: tags('subnet-c', '10.0.2.9') },
   ]);
 });
+
+test('a throughput that the definition does not name falls only as far as its IOPS require', () => {
+  const fit = (more: object) =>
+    fitToVolumes(
+      { volumeType: 'gp3', ...more } as ClusterSpec,
+      new Map([['kv-1', { Throughput: 1_000 }]]),
+      'modified',
+    ).volumeThroughput;
+  expect([{}, { volumeIops: 4_000 }, { volumeThroughput: 200 }].map(fit)).toEqual([750, undefined, 200]);
+});

@@ -15,7 +15,10 @@ export function fitToVolumes(
   existing: ReadonlyMap<string, Volume>,
   mode: 'kept' | 'modified',
 ): ClusterSpec {
-  const spec = mode === 'kept' ? withSettingsOf(wanted, [...existing.values()]) : wanted;
+  const spec =
+    mode === 'kept'
+      ? withSettingsOf(wanted, [...existing.values()])
+      : limitThroughput(wanted, [...existing.values()]);
   const sizes = new Map([...existing].map(([node, { Size = 0 }]) => [node, Size]));
   if (mode === 'kept' && sizes.size > 0) {
     // A lost volume gets the size of the smallest other one, because it must hold the same data, and EC2 limits its IOPS by its size.
@@ -24,6 +27,13 @@ export function fitToVolumes(
   }
   const grown = [...sizes].filter(([, size]) => size > spec.dataVolumeGiB);
   return grown.length === 0 ? spec : { ...spec, volumeSizes: Object.fromEntries(grown) };
+}
+
+/** Volumes keep a throughput that the definition does not name, but EC2 allows gp3 at most 1 MiB/s for four IOPS. */
+function limitThroughput(wanted: ClusterSpec, volumes: readonly Volume[]): ClusterSpec {
+  const most = Math.floor((wanted.volumeIops ?? 3_000) / 4);
+  const isTooHigh = wanted.volumeType === 'gp3' && volumes.some(({ Throughput = 0 }) => Throughput > most);
+  return isTooHigh ? { volumeThroughput: most, ...wanted } : wanted;
 }
 
 /** Takes the size, type, IOPS and throughput from the existing volumes. A volume that has to be created again gets them too. */

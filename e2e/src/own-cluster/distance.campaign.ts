@@ -1,10 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { asService, builtInServices } from '@moult/cli';
 import { bakerySubnet, imageStore, Laboratory, phrases, takeBlock } from '@moult/laboratory';
 import { expect, test } from 'vitest';
-import { terraformVariables } from './small-cluster.js';
+import { packagedVersions, terraformVariables } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
 
 const operatorLink = { roundTripMs: 250, uplinkBitsPerSecond: 5_000_000 };
@@ -41,12 +40,9 @@ async function signIn(team: TeamFolder, lab: Laboratory): Promise<void> {
 
 /** Writes the definition of a small cluster, and returns a function that rewrites it with more keys. */
 async function define(team: TeamFolder, name: string): Promise<(more: object) => Promise<void>> {
-  // Use Consul 1.8.7, because no package repository has the version that `init` would choose.
-  await team.moult(`init ${name} --name ${name}${name === 'consul' ? ' --service-version 1.8.7' : ''}`);
-  const text = await readFile(join(team.path, 'moult.config.ts'), 'utf8');
   const definition = {
     name,
-    service: { name, version: /version: '([^']+)'/.exec(text)?.[1] },
+    service: { name, version: packagedVersions[name] },
     volume: { sizeGiB: 2 },
     rollout,
     environments: { dev: { network: { cidr: `10.${String(await takeBlock(64, 26))}.0.0/16` } } },

@@ -5,7 +5,7 @@ import { expect } from 'vitest';
 import type { TeamFolder } from './team-folder.js';
 
 /** The versions that Debian, conda-forge or Maven Central has, so that the tests need no publisher's download. */
-const packagedVersions: Readonly<Record<string, string>> = {
+export const packagedVersions: Readonly<Record<string, string>> = {
   cassandra: '5.0.9',
   consul: '1.8.7',
   etcd: '3.5.30',

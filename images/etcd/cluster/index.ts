@@ -78,41 +78,37 @@ const noAuthentication = {
 
 const corruptionCheck = 'experimental-initial-corrupt-check';
 
-/** From 3.6 on, Moult enables the corruption check with a feature gate. etcd exits if the older key is set too. */
-function gateProblems({ version, settings }: ServiceImageRequest): readonly Problem[] {
-  if (/^3\.[45]\./.test(version)) return [];
-  const { 'feature-gates': gates = '' } = settings;
-  const problem = (name: string, message: string): readonly Problem[] => [
-    { key: `service.settings.${name}`, message },
-  ];
-  if (corruptionCheck in settings)
-    return problem(
-      corruptionCheck,
-      'conflicts with the feature gate InitialCorruptCheck, which Moult enables: remove it',
-    );
-  if (typeof gates !== 'string') return problem('feature-gates', "must be a string like 'A=true,B=false'");
-  return /InitialCorruptCheck\s*=\s*[f0]/i.test(gates)
-    ? problem(
-        'feature-gates',
-        'cannot disable InitialCorruptCheck, which keeps a corrupt member from joining',
-      )
-    : [];
+function gateProblems({
+  settings: { 'feature-gates': gates = '' },
+}: ServiceImageRequest): readonly Problem[] {
+  const message = "must be a string like 'A=true,B=false'";
+  return typeof gates === 'string' ? [] : [{ key: 'service.settings.feature-gates', message }];
 }
 
 function warnings({ settings }: ServiceImageRequest): readonly string[] {
-  return overrideWarnings(settings, [
-    [corruptionCheck, true, 'keeps a corrupt member from joining'],
-    // In the mode `revision`, etcd reads Moult's retention of one hour as 3.6e12 revisions.
-    ...('auto-compaction-retention' in settings
-      ? []
-      : [
-          [
-            'auto-compaction-mode',
-            'periodic',
-            'compaction needs unless you set auto-compaction-retention too',
-          ] as const,
-        ]),
-  ]);
+  const { 'feature-gates': gates, 'auto-compaction-retention': retention = '1h' } = settings;
+  const joining = 'keeps a corrupt member from joining';
+  // In the mode `revision`, etcd reads a retention of one hour as 3.6e12 revisions.
+  const rules = [
+    [true, corruptionCheck, true, joining],
+    [
+      /InitialCorruptCheck\s*=\s*[f0]/i.test(String(gates)),
+      'feature-gates',
+      'InitialCorruptCheck=true',
+      joining,
+    ],
+    [
+      /^0*[hms]?$/.test(String(retention)),
+      'auto-compaction-retention',
+      '1h',
+      'keeps the data below its quota',
+    ],
+    [/\D/.test(String(retention)), 'auto-compaction-mode', 'periodic', 'a retention by time needs'],
+  ] as const;
+  return overrideWarnings(
+    settings,
+    rules.flatMap(([applies, ...rule]) => (applies ? [rule] : [])),
+  );
 }
 
 /** The image recipe for etcd clusters. */

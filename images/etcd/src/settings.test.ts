@@ -27,16 +27,19 @@ test("the user's feature gates are added to the corruption check", () => {
   expect(merge({ a: 1, b: 1 }, { b: 2 })).toEqual({ a: 1, b: 2 });
 });
 
-test('from 3.6, settings that collide with the corruption check are refused', () => {
-  const count = (version: string, settings: Record<string, unknown>): number =>
-    images.problems(request(version, settings)).length;
-  const older = { 'experimental-initial-corrupt-check': true };
-  expect([count('3.5.36', older), count('3.6.17', older)]).toEqual([0, 1]);
-  const gates = ['InitialCorruptCheck=true', 'A=true, InitialCorruptCheck = False', ['A=true']];
-  expect(gates.map((value) => count('3.7.4', { 'feature-gates': value }))).toEqual([0, 1, 1]);
+test('from 3.6, the older key of the corruption check becomes its feature gate', () => {
+  const [gate, key] = [{ 'feature-gates': 'InitialCorruptCheck=true' }, 'experimental-initial-corrupt-check'];
+  expect(merge(gate, { [key]: true })).toEqual(gate);
+  expect(merge(gate, { [key]: false })).toEqual({ 'feature-gates': 'InitialCorruptCheck=false' });
+  expect(merge({}, { [key]: true })).toEqual({ [key]: true });
+  expect(images.problems(request('3.7.4', { 'feature-gates': ['A=true'] }))).toHaveLength(1);
 });
 
 test.each([
+  [{ 'feature-gates': 'A=true, InitialCorruptCheck = False' }, 1],
+  [{ 'feature-gates': 'A=false' }, 0],
+  [{ 'auto-compaction-retention': '0' }, 1],
+  [{ 'auto-compaction-mode': 'revision', 'auto-compaction-retention': '1h' }, 1],
   [{ 'experimental-initial-corrupt-check': false }, 1],
   [{ 'experimental-initial-corrupt-check': true }, 0],
   [{ 'auto-compaction-mode': 'revision' }, 1],

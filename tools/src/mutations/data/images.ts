@@ -57,11 +57,11 @@ export const imageInvariants: readonly DataInvariant[] = [
     ],
     callSites: [
       {
-        rule: 'colliding settings are refused',
+        rule: 'gates that cannot be joined are refused',
         file: 'images/etcd/cluster/index.ts',
         find: '...gateProblems(request),',
         put: '',
-        test: ['images/etcd/src/settings.test.ts', 'settings that collide'],
+        test: ['images/etcd/src/settings.test.ts', 'becomes its feature gate'],
       },
     ],
   },

@@ -1,7 +1,7 @@
 # Nomad's servers. With ?stale a member answers from its own data.
 server: { process: nomad, openFile: server/raft/raft.db, port: 4646 }
 # A release works with the two before it, and 2.0 follows 1.11: https://developer.hashicorp.com/nomad/docs/upgrade
-upgrades: ['1.7+ -> +2', '1.10 -> 2.0', '1.11 -> 2.0']
+upgrades: ['1.7+ -> +2', '1.10 -> 2.0', '1.11 -> 2.0', '1.11 -> 2.1']
 electionTimeout: 2s
 http:
   headers: { X-Nomad-Token: '{secret.NOMAD_TOKEN}' }

@@ -19,6 +19,8 @@ test.each([
   ['nomad', '1.11.3', '2.0.0', 'allowed'],
   ['nomad', '1.8.4', '1.11.3', 'refused'],
   ['nomad', '1.9.7', '2.0.0', 'refused'],
+  ['nomad', '1.11.3', '2.1.0', 'allowed'],
+  ['nomad', '1.10.3', '2.1.0', 'refused'],
   ['valkey', '9.0.3', '9.1.0', 'allowed'],
   ['valkey', '8.1.0', '9.0.3', 'refused'],
 ])('%s from %s to %s is %s', async (name, from, to, kind) => {

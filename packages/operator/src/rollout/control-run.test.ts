@@ -46,6 +46,7 @@ test('resume journals higher deadlines; those of steps with every member up need
 
 test.each([
   ['outlast the log', { catchUp }],
+  ['a plan would only warn of', { catchUp: { ...catchUp, warnsOnly: true as const } }],
   ['cannot be compared with the log', { members: [] }],
 ])('deadlines that %s are refused, and the run stays as it was', async (_, seen) => {
   const { resume, progress } = await paused(seen);

@@ -31,5 +31,8 @@ test.each([
   [{}, 7_200_000],
   [{ member_slots_ttl: '5h' }, 18_000_000],
 ])('with the settings %j, WAL retention limits a run to %d ms for each node', async (settings, windowMs) => {
-  expect((await fakeCluster({ settings }).driver.look(nodes)).catchUp).toMatchObject({ windowMs });
+  expect((await fakeCluster({ settings }).driver.look(nodes)).catchUp).toMatchObject({
+    windowMs,
+    warnsOnly: true,
+  });
 });

@@ -32,9 +32,16 @@ export function guardIn(settings: ClusterSettings | undefined): GuardSeen {
 /** How long the primary retains WAL for an absent member during a run, according to one member's copy of the settings. */
 export function retentionOf(member: MemberFacts | undefined): Pick<ServiceSeen, 'catchUp'> {
   if (member === undefined) return {};
+  // A plan only warns, because existing definitions give `prove` hours for the index check, during which the member is up.
   const windowMs = Math.max(guardSeconds, secondsOf(member.settings[setting])) * 1_000;
   return {
-    catchUp: { node: member.patroni.name, setting, windowMs, remedy: 'Raise it with patronictl edit-config' },
+    catchUp: {
+      node: member.patroni.name,
+      setting,
+      windowMs,
+      remedy: 'Raise it with patronictl edit-config',
+      warnsOnly: true,
+    },
   };
 }
 

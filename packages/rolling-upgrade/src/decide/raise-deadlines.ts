@@ -1,7 +1,7 @@
 import { type Deadlines, deadlinesSchema } from '../model/settings.js';
 import { stepNames } from '../model/step-name.js';
 import { spanText } from '../model/time-text.js';
-import { catchUpWindowTooShort, stepsWhileOut } from '../plan/catch-up.js';
+import { findShortWindow, stepsWhileOut } from '../plan/catch-up.js';
 import { describeRefusal } from '../plan/refusal.js';
 import { deadlineOf } from './deadline.js';
 import type { Situation } from './site.js';
@@ -32,6 +32,6 @@ export function findCatchUpRisk(
     return 'No member answers, so it is unknown how long one may be down and still catch up.';
   const deadlinesMs = { ...settings.deadlinesMs, ...progress.deadlinesMs, ...raised };
   const release = { strategy, settings: { ...settings, deadlinesMs } };
-  const [refusal] = catchUpWindowTooShort({ intent: 'upgrade', release, observation });
+  const [refusal] = findShortWindow({ intent: 'upgrade', release, observation });
   return refusal === undefined ? null : describeRefusal(refusal);
 }

@@ -186,6 +186,8 @@ export interface ServiceSeen {
     readonly setting: string;
     readonly windowMs: number;
     readonly remedy: string;
+    /** Present if a plan with longer deadlines only gets a warning. Raising a deadline beyond the window is still refused. */
+    readonly warnsOnly?: true;
   };
 }
 

@@ -31,3 +31,21 @@ test('a short catch-up window blocks neither a repair nor a rollback', async () 
   expect(await refusals('heal', 1)).toEqual([]);
   expect(await refusals('rollback', 1)).toEqual([]);
 });
+
+test('a window that only warns leaves the plan possible', async () => {
+  const scenario = new Scenario({ seed: 1, nodes: 3 });
+  const seen = await scenario.observe();
+  const catchUp = {
+    node: 'kv-1',
+    setting: 'retention',
+    windowMs: 1,
+    remedy: 'Raise it',
+    warnsOnly: true,
+  } as const;
+  const observation = { ...seen, service: { ...seen.service, catchUp } };
+  expect(
+    planUpgrade({ intent: 'upgrade', release: scenario.release('2'), observation, rules: scenario.rules }),
+  ).toMatchObject({
+    plan: { cautions: [expect.stringContaining('retention')] },
+  });
+});

@@ -4,7 +4,7 @@ import { deadlinesOf } from '../model/settings.js';
 import type { StepName } from '../model/step-name.js';
 import { spanText } from '../model/time-text.js';
 import type { Intent } from './plan.js';
-import type { Refusal } from './refusal.js';
+import { describeRefusal, type Refusal } from './refusal.js';
 
 const restart: readonly StepName[] = [
   'take-down',
@@ -22,12 +22,26 @@ export const stepsWhileOut: Readonly<Record<StrategyName, readonly StepName[]>> 
   'replace-root-volume': [...restart, 'snapshot-root', 'replace-root', 'test-replacement'],
 };
 
-/** Refuses to stop members that might be unable to catch up within the run's deadlines. A repair or a rollback is never blocked by it. */
-export function catchUpWindowTooShort(request: {
+interface Request {
   readonly intent: Intent;
   readonly release: Pick<Release, 'settings' | 'strategy'>;
   readonly observation: Observation;
-}): readonly Refusal[] {
+}
+
+/** Refuses to stop members that might be unable to catch up within the run's deadlines. A repair or a rollback is never blocked by it. */
+export function catchUpWindowTooShort(request: Request): readonly Refusal[] {
+  return request.observation.service.catchUp?.warnsOnly === true ? [] : findShortWindow(request);
+}
+
+/** The warning about a short window that does not block the plan. */
+export function catchUpCautions(request: Request): readonly string[] {
+  return request.observation.service.catchUp?.warnsOnly === true
+    ? findShortWindow(request).map(describeRefusal)
+    : [];
+}
+
+/** Compares an upgrade's deadlines with the time for which a member can be down and still catch up. */
+export function findShortWindow(request: Request): readonly Refusal[] {
   const { intent, release, observation } = request;
   const { catchUp } = observation.service;
   if (catchUp === undefined || intent !== 'upgrade') return [];

@@ -5,6 +5,7 @@ import { narrowToNode, type NodeTarget } from '../model/node-targets.js';
 import type { Observation } from '../model/observation.js';
 import type { Release } from '../model/release.js';
 import type { KnownRoot } from '../model/roots.js';
+import { catchUpCautions } from './catch-up.js';
 import { checks } from './checks.js';
 import { conversionOf } from './conversion.js';
 import { seal } from './hash.js';
@@ -201,6 +202,7 @@ function cautionsOf(request: PlanRequest, states: readonly NodeState[]): readonl
       ({ node, image, serviceVersion }) =>
         `${node} will run another image: ${image}, with version ${serviceVersion}.`,
     ),
+    ...catchUpCautions(request),
     ...warningsOf(observation),
     ...(observation.service.cautions ?? []),
   ];

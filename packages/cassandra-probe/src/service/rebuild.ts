@@ -100,7 +100,7 @@ cat >${program} <<'PROGRAM'
 ${rebuildProgram}
 PROGRAM
 mkdir -p ${dropIns}
-printf '%s\\n' '[Service]' ExecStartPre= ExecStart= 'ExecStart=+/bin/sh ${program} ${seeds.join(',')}' >${rebuildDropIn}
+printf '%s\\n' '[Service]' ExecStartPre= ExecStartPre=-+/usr/lib/moult/tune-kernel ExecStart= 'ExecStart=+/bin/sh ${program} ${seeds.join(',')}' >${rebuildDropIn}
 sync -f /etc
 systemctl daemon-reload`;
     await runOnNode(connection, node.name, install);

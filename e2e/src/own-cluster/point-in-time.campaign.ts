@@ -128,7 +128,7 @@ test('cluster settings rise and fall in place, and others keep their values', { 
 });
 
 test(
-  'a limit below its use is refused, and one that stops a standby is taken back',
+  'a limit below its use is refused, and one that stops the primary is taken back',
   { timeout },
   async () => {
     await query(
@@ -137,10 +137,13 @@ test(
     );
     await team.edit('"max_connections":150', '"max_replication_slots":8');
     expect(await moult('plan dev', 4)).toContain('reason: setting-refused');
-    await team.edit('"max_replication_slots":8', '"max_connections":262143');
-    await moult('apply dev --yes', 3);
+    const primary = await findPrimary();
+    await query(primary, 'alter system set superuser_reserved_connections = 100');
+    await team.edit('"max_replication_slots":8', '"max_connections":90');
+    expect(await moult('apply dev --yes', 3)).toContain('its previous values are stored again');
     await expect.poll(() => queryAll('show max_connections'), slowly).toEqual(['150']);
-    await team.edit('"max_connections":262143,"max_worker_processes":12,"wal_keep_size":"128MB"', '');
+    await query(primary, 'alter system reset all');
+    await team.edit('"max_connections":90,"max_worker_processes":12,"wal_keep_size":"128MB"', '');
   },
 );
 

@@ -58,7 +58,7 @@ export async function applyClusterSettings(session: ClusterSession, before: Exit
   await session.interrupts
     .until('before the next restart', () => withClusterLease(session, performSteps))
     .catch((error: unknown) => {
-      if (error instanceof CommandFailed) throw error;
+      if (error instanceof CommandFailed || error instanceof DOMException) throw error;
       throw CommandFailed.of(
         'member-unhealthy',
         3,

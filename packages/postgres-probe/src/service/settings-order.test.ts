@@ -49,6 +49,7 @@ test('values are read in the usual notations, and those that Patroni would ignor
   expect(Object.values(wantedSchema.parse(given))).toEqual(['2048', 'logical', 'on', '25']);
   const wrong = {
     max_connections: 24,
+    max_wal_senders: 65_536,
     wal_level: 'minimal',
     work_mem: '4MB',
     constructor: 1,

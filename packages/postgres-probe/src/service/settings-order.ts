@@ -18,11 +18,11 @@ export interface MemberValues {
 const text = z.coerce.string().trim().toLowerCase();
 const megabytes: Readonly<Record<string, number>> = { gb: 2 ** 10, tb: 2 ** 20 };
 
-/** Patroni ignores a value below its own minimum. The maximum is PostgreSQL's limit of processes. */
+/** Patroni ignores a value below its own minimum. The maximum keeps the sum of processes below PostgreSQL's limit of 262,143. */
 function createCountSchema(least: number): z.ZodType<string> {
-  const message = `must be a whole number from ${String(least)} to 262143`;
+  const message = `must be a whole number from ${String(least)} to 65535`;
   return text.refine(
-    (one) => /^(0|[1-9]\d*)$/.test(one) && Number(one) >= least && Number(one) <= 262_143,
+    (one) => /^(0|[1-9]\d*)$/.test(one) && Number(one) >= least && Number(one) <= 65_535,
     message,
   );
 }

@@ -31,9 +31,9 @@ export interface VpcRoutes {
  * A subnet's route to AWS APIs, or the APIs without a known route. `through` names something that might still provide one, such as another
  * network or custom DNS.
  */
-export type SubnetRoute =
+export type SubnetRoute<Service extends ReachedService = CalledService> =
   | { readonly kind: 'way'; readonly says: string }
-  | { readonly kind: 'none'; readonly missing: readonly ReachedService[]; readonly through?: string };
+  | { readonly kind: 'none'; readonly missing: readonly Service[]; readonly through?: string };
 
 /** Reads routes and endpoints of a VPC. Rejects with EC2's error. */
 export async function readVpcRoutes(ec2: EC2Client, vpc: string): Promise<VpcRoutes> {
@@ -79,11 +79,11 @@ async function anyEndpoint(ec2: EC2Client, vpc: string): Promise<string | null> 
  * Determines how instances in a subnet reach AWS APIs. An internet gateway serves only instances with a public address; any other default
  * route is assumed to serve all. Pure.
  */
-export function subnetRoute(
+export function subnetRoute<Service extends ReachedService = CalledService>(
   ways: VpcRoutes,
   subnet: string,
-  machines: { readonly call: readonly ReachedService[]; readonly publicAddress: 'yes' | 'no' },
-): SubnetRoute {
+  machines: { readonly call: readonly Service[]; readonly publicAddress: 'yes' | 'no' },
+): SubnetRoute<Service> {
   const { call, publicAddress } = machines;
   const routes = tableOf(ways.tables, subnet)?.Routes?.filter(({ State }) => State !== 'blackhole') ?? [];
   const route = routes.find(({ DestinationCidrBlock }) => DestinationCidrBlock === '0.0.0.0/0');
@@ -103,10 +103,10 @@ export function subnetRoute(
   return through === undefined ? end : { ...end, through };
 }
 
-function endpointsFor(
-  call: readonly ReachedService[],
+function endpointsFor<Service extends ReachedService>(
+  call: readonly Service[],
   { endpoints, nameless = new Set() }: VpcRoutes,
-): SubnetRoute {
+): SubnetRoute<Service> {
   if ('one' in endpoints)
     return endpoints.one === null ? { kind: 'none', missing: call } : { kind: 'way', says: endpoints.one };
   const missing = call.filter((service) => !endpoints.has(service));

@@ -35,6 +35,17 @@ const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
     '@moult/rolling-upgrade/simulator: World',
     '@moult/rolling-upgrade/testing: MemoryJournal',
   ],
+  eb48edb5: [
+    // A journal may now have the fact `deadlines-raised`, but only if the caller has asked for it.
+    '@moult/rolling-upgrade/simulator: aftermath',
+    '@moult/rolling-upgrade/simulator: launchesOf',
+    '@moult/rolling-upgrade/simulator: Hands',
+    '@moult/rolling-upgrade/simulator: Scenario',
+    '@moult/rolling-upgrade/simulator: World',
+    '@moult/rolling-upgrade/simulator: breakNode',
+    '@moult/rolling-upgrade/simulator: recreateVolumes',
+    '@moult/rolling-upgrade/testing: MemoryJournal',
+  ],
 };
 
 // Skip the released commit b7c8857, because some union types have grown since then. The program in `b7c8857/program` checks its signatures

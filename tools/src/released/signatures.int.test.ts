@@ -36,7 +36,8 @@ const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
     '@moult/rolling-upgrade/testing: MemoryJournal',
   ],
   eb48edb5: [
-    // A journal may now have the fact `deadlines-raised`, but only if the caller has asked for it.
+    // A journal may now have the fact `deadlines-raised`, but only if the caller has asked for it. The ring of a `World`, which only the
+    // simulator constructs, has a new method.
     '@moult/rolling-upgrade/simulator: aftermath',
     '@moult/rolling-upgrade/simulator: launchesOf',
     '@moult/rolling-upgrade/simulator: Hands',

@@ -1,5 +1,6 @@
 import type { CallOptions } from '@moult/member-probe';
 import type { GuardSeen, ServiceSeen } from '@moult/rolling-upgrade';
+import { DeadlinePassed, poll } from '@moult/service';
 import type { PostgresClient } from '../client/client.js';
 import type { ClusterSettings } from '../client/patroni.js';
 import type { MemberFacts } from '../gather/seen.js';
@@ -54,7 +55,7 @@ export async function setGuard(
   const now = (await client.settings(options))[setting];
   if (secondsOf(now) >= guardSeconds) return { kind: 'done' };
   if (textOf(now) !== found[setting]) return { kind: 'changed-meanwhile' };
-  await client.changeSettings({ [setting]: guardSeconds }, options);
+  await storeRetention(client, guardSeconds, options);
   return { kind: 'done' };
 }
 
@@ -66,9 +67,26 @@ export async function restoreGuard(
 ): Promise<GuardOutcome> {
   const before = settings[setting] ?? 'null';
   const now = (await client.settings(options))[setting];
-  if (textOf(now) !== before)
-    await client.changeSettings({ [setting]: JSON.parse(before) as unknown }, options);
+  if (textOf(now) !== before) await storeRetention(client, JSON.parse(before), options);
   return { kind: 'done' };
+}
+
+/** How long a member may report the old value (ms): Patroni's default `loop_wait`. */
+const staleMs = 10_000;
+
+/** Stores the setting, and waits until the member reports it. Patroni answers from a copy, which its next cycle refreshes. */
+async function storeRetention(client: PostgresClient, value: unknown, options: CallOptions): Promise<void> {
+  await client.changeSettings({ [setting]: value }, options);
+  await poll(
+    async () =>
+      textOf((await client.settings(options))[setting]) === textOf(value)
+        ? { kind: 'done', value }
+        : { kind: 'not-yet', because: 'it reports the old value' },
+    { what: `Patroni to apply ${setting}`, everyMs: 50, deadlineMs: staleMs, isFatal: () => true },
+  ).catch((error: unknown) => {
+    // The change is stored, and the run's next observations decide whether it holds.
+    if (!(error instanceof DeadlinePassed)) throw error;
+  });
 }
 
 /** Serializes a setting as JSON, so that `30` and `"30"` stay distinct. An unset value gives `null`. */

@@ -92,6 +92,14 @@ describe('a cluster of image v1', () => {
     expect(Buffer.from(entry?.value ?? '').toString()).toBe('shed');
   });
 
+  test('does not let the service’s user configure commands that run as root', async () => {
+    const { machine } = cluster.place('etcd-3');
+    await machine.root(`runuser -u etcd -- sh -c 'echo "trace = /root/written-by-etcd" >~/.curlrc'`);
+    await machine.root('systemctl restart etcd.service && rm ~etcd/.curlrc');
+    expect(await machine.root('ls /root')).not.toContain('written-by-etcd');
+    await cluster.healthy();
+  });
+
   test('records on the data volume at its first start that it was bootstrapped', async () => {
     expect(await cluster.place('etcd-2').machine.root('ls /var/lib/moult/data')).toContain('founded');
   });

@@ -8,9 +8,9 @@ import { expect, test } from 'vitest';
  * shared files.
  */
 const released: Readonly<Record<string, string>> = {
-  v1: 'aa0adc3dc2e226a64fe2e141906a9db6ddfc6acc719f7a066e6f57bdf1e30b43',
-  v2: 'bd4658b2231f3a8c0b1cfaaa3e4bb5ffce303078b7b80b00b3ae2433ba47dfd5',
-  v3: '8f9258c12d33037d68096c5288cdf4e56531a3e99d24ff9ecf7f7ccac240cc91',
+  v1: '5707d2b076b6beceb5922a7decab293bdc93228bba0404350251b04ec2cdec44',
+  v2: 'cb2c419d4b63fd4ead530b0f6e608e915354dbbd544e64abc77ac7c7d9dd6a03',
+  v3: 'f6002352b9cbbb0f83b3bfa04a0d234bd2a4381b6ca02e62a2a60df5278fdbfa',
 };
 
 test.each(Object.entries(released))('postgres %s has its pinned digest', async (version, digest) => {

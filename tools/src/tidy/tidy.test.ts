@@ -4,6 +4,7 @@ import { folderCircles } from './folder-circles.js';
 import { links } from './links.js';
 import { manifests } from './manifests.js';
 import { places } from './places.js';
+import { rootCommands } from './root-commands.js';
 import type { SourceFile } from './rule.js';
 import { sizes } from './sizes.js';
 
@@ -28,6 +29,21 @@ describe('sizes', () => {
 
   test('a golden of synthesised Terraform may have any number of lines', () => {
     expect(sizes([file('infra/v1/src/__golden__/cdk.tf.json', lines(5000))])).toEqual([]);
+  });
+});
+
+describe('commands that a unit runs as root', () => {
+  const check = (...settings: string[]) =>
+    rootCommands([file('images/a/a.service', ['ExecStartPre=+/bin/configure', ...settings].join('\n'))]);
+
+  test('must not get a home that the unit’s user can write', () => {
+    expect(check('User=a')).toMatchObject([{ line: 1 }]);
+    expect(check('User=a', 'Environment=HOME=/nonexistent', 'Environment=HOME=/run/a')).toHaveLength(1);
+  });
+
+  test('are allowed without a home, and in a unit of root', () => {
+    expect(check('User=a', 'Environment=LANG=C HOME=/nonexistent')).toEqual([]);
+    expect(check()).toEqual([]);
   });
 });
 

@@ -27,7 +27,7 @@ systemctl stop systemd-random-seed.service >/dev/null 2>&1
 rm -f /var/lib/systemd/random-seed /var/lib/systemd/credential.secret /boot/efi/loader/random-seed
 rm -f /var/lib/dbus/machine-id
 : >/etc/machine-id
-rm -rf /var/tmp/* /var/lib/dhcp/*.leases /var/lib/systemd/coredump/* /var/backups/*
+rm -rf /var/tmp/* /var/lib/dhcp/*.leases /var/lib/dhcpcd/* /var/lib/systemd/coredump/* /var/backups/*
 find /tmp -xdev -mindepth 1 -delete 2>/dev/null
 # Delete the logs last, because the steps above may have added to them.
 rm -rf /var/log/journal/* /var/log/apt /var/log/installer
@@ -54,6 +54,7 @@ collect() { what=$1; shift; find "$@" 2>/dev/null >"$list"; report "$what" <"$li
 collect 'package' "$root/var/cache/apt/archives" -xdev -name '*.deb' -type f
 collect 'authorized keys in' "$root/root" "$root/home" "$root/etc" -xdev -name 'authorized_keys*' -type f
 collect 'shell history' "$root/root" "$root/home" -xdev -name '.*_history' -type f
+collect 'DHCP client state' "$root/var/lib/dhcpcd" -type f
 collect 'node id in' "$root/" -xdev -name node-id -type f
 collect 'log' "$root/var/log" -xdev -type f -size +0 -not -name lastlog -not -name wtmp
 collect 'instance state of cloud-init' "$root/var/lib/cloud/instances" -mindepth 1 -maxdepth 1

@@ -49,6 +49,7 @@ test('a machine that was cleaned has no residue', () => {
 test.each<[what: string, path: string, text: string]>([
   ['host key /etc/ssh/ssh_host_ed25519_key', 'etc/ssh/ssh_host_ed25519_key', 'key'],
   ['machine id in /etc/machine-id', 'etc/machine-id', '0123456789abcdef0123456789abcdef\n'],
+  ['DHCP client state /var/lib/dhcpcd/duid', 'var/lib/dhcpcd/duid', '00:01'],
   ['random seed', 'var/lib/systemd/random-seed', 'seed'],
   ['cloud-init state in /var/lib/cloud', 'var/lib/cloud/data/instance-id', 'i-1'],
   ['instance state of cloud-init /var/lib/cloud/instances/i-1', 'var/lib/cloud/instances/i-1', 'x'],

@@ -1,6 +1,8 @@
 import type { DataInvariant } from '../mutation.js';
 import { aws, operator } from './files.js';
 
+const scripts = 'packages/aws/src/guest/scripts';
+
 /** The mutation tests for the invariant that decides which volumes may be formatted. */
 export const formattingInvariants: readonly DataInvariant[] = [
   {
@@ -55,8 +57,22 @@ export const formattingInvariants: readonly DataInvariant[] = [
         put: 'false',
         test: [operator.formattingTest, 'a confirmation marks nothing'],
       },
+      {
+        rule: 'only a 404 shows that the permission is gone',
+        file: `${scripts}/preamble.ts`,
+        find: "'22  404') tag= ;;",
+        put: '*) tag= ;;',
+        test: [`${scripts}/read-tag.test.ts`, 'for an absent tag'],
+      },
     ],
     callSites: [
+      ...['mount', 'start-service'].map((script) => ({
+        rule: `${script} reads the permission`,
+        file: `${scripts}/${script}.ts`,
+        find: 'read_tag moult:initialise',
+        put: 'tag=',
+        test: [`${scripts}/read-tag.test.ts`, 'for an absent tag'] as const,
+      })),
       {
         rule: 'every first mount obtains a permit',
         file: aws.guests,

@@ -29,7 +29,7 @@ function answered(
       : `echo failed >${folder}/states`;
   writeFileSync(join(folder, 'states'), `${states.join('\n')}\n`);
   const programs = {
-    curl: 'case "$*" in *PUT*) echo token ;; *) cat >/dev/null; echo vol-1 ;; esac',
+    curl: 'case "$*" in *PUT*) echo token ;; *) cat >/dev/null; echo vol-1 200 ;; esac',
     jq: 'echo "$4 $7"',
     journalctl: 'echo its last words',
     mountpoint: `[ -e ${folder}/mounted ]`,

@@ -1,4 +1,4 @@
-import { metadata, preamble } from './preamble.js';
+import { preamble, readTag } from './preamble.js';
 
 /**
  * A script that mounts the data volume through the image's own unit. It first waits until the instance metadata shows the right tags:
@@ -8,7 +8,7 @@ import { metadata, preamble } from './preamble.js';
  * images, to which a rollback may return, do not.
  */
 export const mountScript: string = `${preamble}
-${metadata}
+${readTag}
 volume=$1
 node=$2
 format=$3
@@ -38,15 +38,13 @@ if mountpoint -q "$data"; then
   whose=$(sed -n 's/^node=//p' "$data/identity" 2>/dev/null | head -n 1)
   [ "$mounting" = activating ] || answer refused "what is mounted at $data belongs to \${whose:-an unknown owner}"
 fi
-imds_login
-[ -n "$imds_token" ] || answer again 'the metadata service does not answer'
-named=$(imds tags/instance/moult:volume || :)
-[ "$named" = "$volume" ] || answer refused "the machine is for the volume '$named', not for $volume"
-initialise=$(imds tags/instance/moult:initialise || :)
+read_tag moult:volume
+[ "$tag" = "$volume" ] || answer refused "the machine is for the volume '$tag', not for $volume"
+read_tag moult:initialise
 if [ "$format" = if-blank ]; then
-  [ "$initialise" = "$volume" ] || answer again 'the tag that allows formatting has not reached the machine yet'
+  [ "$tag" = "$volume" ] || answer again 'the tag that allows formatting has not reached the machine yet'
 else
-  [ -z "$initialise" ] || answer again 'the tag that allows formatting has not left the machine yet'
+  [ -z "$tag" ] || answer again 'the tag that allows formatting has not left the machine yet'
 fi
 [ -b "$device" ] || answer again "$volume has not appeared on the machine yet"
 # The image starts this unit itself when the volume appears, and may have read stale tags. Wait for that attempt to finish.

@@ -35,5 +35,21 @@ imds_token=
 imds_login() {
   imds_token=$(curl -sf -m 2 -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 300' "$imds_base/api/token" || :)
 }
-imds() { printf 'header = "X-aws-ec2-metadata-token: %s"\\n' "$imds_token" | curl -sf -m 2 -K - "$imds_base/meta-data/$1"; }
+imds() { printf 'header = "X-aws-ec2-metadata-token: %s"\\n' "$imds_token" | curl -sf -m 2 -K - -w "\${2:-}" "$imds_base/meta-data/$1"; }
 `.trimStart();
+
+/**
+ * The metadata functions, and one that stores an instance tag in `tag`. Safety rule: only a 404 shows that a tag is absent. After a timeout
+ * or an error, the tag that allows formatting and bootstrapping may still be set.
+ */
+export const readTag: string = `${metadata}read_tag() {
+  [ -n "$imds_token" ] || imds_login
+  [ -n "$imds_token" ] || answer again 'the metadata service does not answer'
+  tag=$(imds "tags/instance/$1" ' %{http_code}')
+  case "$? $tag" in
+    '0 '*' 200') tag=\${tag% 200} ;;
+    '22  404') tag= ;;
+    *) answer again "the metadata service does not answer for the tag $1" ;;
+  esac
+}
+`;

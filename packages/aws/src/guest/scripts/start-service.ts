@@ -1,24 +1,22 @@
-import { metadata, preamble } from './preamble.js';
+import { preamble, readTag } from './preamble.js';
 
 /**
  * A script that starts the service once its volume and address are present. The instance tag `moult:initialise` lets the image bootstrap a
  * new cluster, so it must be set when the script creates one (mode `form`), and absent otherwise.
  */
 export const startServiceScript: string = `${preamble}
-${metadata}
+${readTag}
 service=$1
 mode=$2
 address=$3
 [ "$(state_of "$service")" != active ] || answer done
 mountpoint -q "$data" || answer again "nothing is mounted at $data"
 ip -4 -o address show | grep -qF " $address/" || answer again "$address is not on the interface yet"
-imds_login
-[ -n "$imds_token" ] || answer again 'the metadata service does not answer'
-initialise=$(imds tags/instance/moult:initialise || :)
+read_tag moult:initialise
 if [ "$mode" = form ]; then
-  [ -n "$initialise" ] || answer again 'the tag that allows bootstrapping a cluster has not reached the machine yet'
+  [ -n "$tag" ] || answer again 'the tag that allows bootstrapping a cluster has not reached the machine yet'
 else
-  [ -z "$initialise" ] || answer again 'the tag that allows bootstrapping a cluster has not left the machine yet'
+  [ -z "$tag" ] || answer again 'the tag that allows bootstrapping a cluster has not left the machine yet'
 fi
 # A volume that was enlarged while its node had no instance may be too full for the service to start.
 resize2fs "$(findmnt -no SOURCE --mountpoint "$data")" </dev/null >/dev/null 2>&1 || :

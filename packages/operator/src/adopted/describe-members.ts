@@ -7,6 +7,7 @@ import {
 } from '@moult/rolling-upgrade';
 import { leadershipLine, leadershipOf } from '../render/leadership.js';
 import { cautionLine } from '../render/plan-lines.js';
+import { renameRoles, type RoleNames } from '../render/role-names.js';
 import { formatNodeHints } from '../render/ssh-command.js';
 import type { Described } from '../rollout/managed-cluster.js';
 import { type AdoptedSession, observeAdopted } from './adopted-target.js';
@@ -18,16 +19,17 @@ export async function describeMembers(
   { subjects, plan, phase }: Progress,
 ): Promise<Described> {
   const { account, cluster } = session;
+  const roles = session.opened.roleNames;
   const seen = await observeAdopted(session);
   const { members, cautions = [] } = seen.service;
   for (const { node, answer } of members) {
     const instance = cluster.nodes.find(({ name }) => name === node)?.instance ?? '';
     account.say(
-      `${node}  ${instance}  ${emptyStartOf(seen, instance, subjects[node]) ?? describeMember(node, answer)}`,
+      `${node}  ${instance}  ${emptyStartOf(seen, instance, subjects[node]) ?? describeMember(node, answer, roles)}`,
     );
   }
   const leadership = leadershipLine(null, leadershipOf(seen.service));
-  if (leadership !== null) account.say(leadership);
+  if (leadership !== null) account.say(renameRoles(leadership, roles));
   for (const caution of [...warningsOf(seen), ...cautions]) account.say(cautionLine(caution));
   account.say(formatNodeHints(account.typed));
   const described: object = { cluster, members, certificates: await listCertificates(session, seen.at) };
@@ -42,9 +44,10 @@ async function listCertificates({ opened }: AdoptedSession, now: number): Promis
   return shown.map(({ node, port, ends }) => describeExpiry(`${node}:${String(port)}`, ends, now));
 }
 
-function describeMember(node: string, answer: MemberSeen['answer']): string {
+function describeMember(node: string, answer: MemberSeen['answer'], roles: RoleNames): string {
   if (answer.kind === 'silent') return `unreachable: ${answer.because}`;
-  const health = answer.leader === node ? 'leader' : answer.healthy ? 'healthy' : 'not healthy';
+  const health =
+    answer.leader === node ? (roles?.leader ?? 'leader') : answer.healthy ? 'healthy' : 'not healthy';
   return [answer.version, answer.role?.name ?? [], health].flat().join(', ');
 }
 

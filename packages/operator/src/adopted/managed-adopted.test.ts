@@ -1,6 +1,7 @@
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { renderHtml, type RunReport } from '@moult/report';
+import type { ServiceDefinition } from '@moult/service';
 import { expect, test } from 'vitest';
 import { loadReport } from '../report/report-files.js';
 import { controlRun } from '../rollout/control-run.js';
@@ -55,6 +56,18 @@ test('an upgrade of an adopted cluster ends with the convergence check and a rep
     expect(instance.after).toBe(instance.before);
     expect(version.after).not.toBe(version.before);
   }
+});
+
+test('status of an adopted cluster uses the service’s terms', async () => {
+  const { session, lines } = await adoptedScenario('');
+  const roleNames = { leader: 'primary', follower: 'standby' };
+  const load = () => Promise.resolve({ adoption: {}, roleNames } as ServiceDefinition);
+  const account = { ...session.account, services: [{ name: 'etcd', load }] };
+  const cluster = await managedOf({ ...session, account, opened: { ...session.opened, roleNames } });
+  expect(cluster.runner.roleNames).toEqual(roleNames);
+  await clusterStatus(cluster, () => undefined);
+  expect(lines.filter((line) => line.includes(', primary'))).toHaveLength(2);
+  expect(lines.join('\n')).not.toMatch(/leader|voter|term \d/);
 });
 
 test('a cluster that does not run the planned version after the run has not converged', async () => {

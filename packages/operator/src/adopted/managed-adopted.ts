@@ -52,10 +52,13 @@ export async function readManagedAdopted(
   const connect = memoize(async () => ({ account, cluster, opened: await open() }));
   const { holder, say, typed, interrupts, now } = account;
   const frontend = frontendOf(account);
+  // Only the wording depends on the service here, and `pause` must work even if it cannot be loaded.
+  const service = await adoptableService(account.services, cluster.service).catch(() => undefined);
   const runner: Runner = {
     holder,
     say,
     hints: typed,
+    roleNames: service?.roleNames,
     interrupts,
     now,
     writeProbe: options.writes === false ? 'off' : 'on',

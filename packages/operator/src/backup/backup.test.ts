@@ -264,3 +264,19 @@ test("an upgrade's local copy is listed, and refused once its passwords have cha
   expect(await restore(session, { ...newest, id })).toBe(0);
   expect(loaded).toEqual(['data']);
 });
+
+test.each<[string, (account: BackupAccount) => unknown]>([
+  ['No member is the primary', (account) => (account.leader = null)],
+  [
+    'The primary changed',
+    (account) => (account.onStep = (step) => step === 'snapshot' && (account.leader = 'consul-1')),
+  ],
+])('a refused backup uses the service’s terms: %s', async (message, arrange) => {
+  const account = new BackupAccount();
+  arrange(account);
+  const { release } = account.session;
+  const service = { ...release.service, roleNames: { leader: 'primary', follower: 'standby' } };
+  await expect(run({ session: { ...account.session, release: { ...release, service } } })).rejects.toThrow(
+    message,
+  );
+});

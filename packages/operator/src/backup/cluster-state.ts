@@ -4,6 +4,7 @@ import { CommandFailed } from '@moult/service';
 import { nodesOf } from '../provisioned/engine/release-of.js';
 import { type ProvisionedCluster, readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { clusterLabel, type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
+import { renameRoles } from '../render/role-names.js';
 import { currentRun } from '../rollout/current-run.js';
 import { noMembersSeen } from '../rollout/members.js';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
@@ -110,7 +111,7 @@ export async function chooseBackupSource(
  * @throws {CommandFailed} (4) if there is none.
  */
 export async function leaderOf(
-  { typed }: ClusterSession,
+  { release, typed }: ClusterSession,
   ports: LookPorts,
   stack: ClusterDescription,
 ): Promise<RespondingMember> {
@@ -118,5 +119,10 @@ export async function leaderOf(
   if (leader !== undefined) return leader;
   const because =
     'No member is the leader, or it is unreachable, so a backup could lack acknowledged writes.';
-  throw CommandFailed.of('member-unhealthy', 4, because, typed.other('status'));
+  throw CommandFailed.of(
+    'member-unhealthy',
+    4,
+    renameRoles(because, release.service.roleNames),
+    typed.other('status'),
+  );
 }

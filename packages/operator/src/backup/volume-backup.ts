@@ -13,6 +13,7 @@ import { openForObservation, SshPools } from '../provisioned/engine/open-cluster
 import { buildConnectionTarget } from '../provisioned/rollout/open-run.js';
 import { clusterId } from '../provisioned/session/cluster-session.js';
 import type { LeasedSession } from '../provisioned/stack/with-cluster-lease.js';
+import { renameRoles } from '../render/role-names.js';
 import { leaderOf } from './cluster-state.js';
 import { runningMembers, scriptTarget, sourceVolumesOf, stepMs } from './members.js';
 
@@ -40,7 +41,7 @@ export async function backUpVolumes(
   // Safety rule: the backup fails if the leader has changed, because a former leader may have been rewinding its data when the snapshot was
   // taken.
   if (isWhole && (await leaderOf(session, opened.eyes, stack)).node !== node) {
-    const because = 'The leader changed during the backup.';
+    const because = renameRoles('The leader changed during the backup.', session.release.service.roleNames);
     throw CommandFailed.of('member-unhealthy', 4, because, session.typed.again);
   }
   const sizes: number[] = [];

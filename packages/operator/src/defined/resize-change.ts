@@ -73,7 +73,7 @@ export async function readResizeChange(given: Resizing): Promise<Change> {
       session.say(cautionLine(requireCapability(cluster.service, 'resize').clients));
       session.say(cautionLine('After a resize, rollback undoes neither it nor the upgrade before it.'));
       if (!hasRun) return planCluster(await readProvisioned(session), answer);
-      for (const line of runLines(last, session.typed)) session.say(line);
+      for (const line of runLines(last, session.typed, cluster.service.roleNames)) session.say(line);
       answer({ roll: last.progress.plan });
       return 2;
     },

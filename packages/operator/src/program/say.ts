@@ -50,6 +50,18 @@ export function sayDetails(
   else short.summarize(printAll, summary);
 }
 
+/** Passes Terraform's changes to a command's `print`. The short output omits those of an apply that repeats the preview just before it. */
+export function sayStackChanges(
+  print: (line: string) => void,
+  lines: readonly string[],
+  stage: 'apply' | 'preview',
+): void {
+  const text = lines.join('\n');
+  if (stage === 'apply' && short?.previewedChanges === text) sayDetails(print, lines, []);
+  else for (const line of lines) print(line);
+  if (short !== undefined) short.previewedChanges = stage === 'preview' ? text : undefined;
+}
+
 /** Prints a message as one line, whatever text it quotes. Messages go to standard error; standard output is for data. */
 export function say(line: string): void {
   const text = terminalLine(line);

@@ -11,6 +11,8 @@ export interface Screen {
 
 /** Prints summaries in place of details, and writes the full output to a log file. The file is created when the first detail is omitted. */
 export class ShortOutput {
+  /** Terraform's changes as the preview printed them, until they are applied. */
+  previewedChanges: string | undefined;
   readonly #log: string;
   readonly #screen: Screen;
   #unsaved = '';

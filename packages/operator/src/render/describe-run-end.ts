@@ -8,6 +8,7 @@ import {
 } from '@moult/rolling-upgrade';
 import { approvalName } from '../checks/approval.js';
 import { reasonPlaceholder, type CommandHints } from './command-hints.js';
+import { renameRolesInMessage, type RoleNames } from './role-names.js';
 import { type Reason, reasonLines } from '@moult/service';
 
 /** The final lines and the exit code of a run. */
@@ -19,12 +20,16 @@ export interface RunEnding {
 
 /** Prints how a run ended and returns its exit code. `recoveryHint` is the command that follows an abort. */
 export function reportRunEnd(
-  { say, hints }: { readonly say: (line: string) => void; readonly hints: CommandHints },
+  {
+    say,
+    hints,
+    roleNames,
+  }: { readonly say: (line: string) => void; readonly hints: CommandHints; readonly roleNames?: RoleNames },
   end: RunEnd,
   recoveryHint: string,
   entries: readonly Entry[] = [],
 ): RunEnding['exitCode'] {
-  const { lines, exitCode } = describeRunEnd(end, hints, recoveryHint, entries);
+  const { lines, exitCode } = describeRunEnd(end, hints, recoveryHint, { entries, roles: roleNames });
   for (const line of lines) say(line);
   return exitCode;
 }
@@ -42,7 +47,7 @@ export function describeRunEnd(
   end: RunEnd,
   hints: CommandHints,
   recoveryHint: string,
-  entries: readonly Entry[] = [],
+  { entries = [], roles }: { readonly entries?: readonly Entry[]; readonly roles?: RoleNames } = {},
 ): RunEnding {
   const isStuck = end.kind === 'halted' && isResumedInVain(end.halt, entries);
   const steps = suggestCommands(end, hints, recoveryHint).map(
@@ -51,7 +56,7 @@ export function describeRunEnd(
   const exitCode = isDone(end) ? 0 : end.kind === 'interrupted' ? 130 : 3;
   return {
     lines: [
-      ...describeInWords(end),
+      ...describeInWords(end, roles),
       ...(isStuck ? [decision] : []),
       ...reasonLines(...listReasons(end)),
       ...steps,
@@ -112,12 +117,12 @@ function suggestCommands(end: RunEnd, hints: CommandHints, recoveryHint: string)
 
 const toResume = 'to resume, run the same command again';
 
-function describeInWords(end: RunEnd): readonly string[] {
+function describeInWords(end: RunEnd, roles: RoleNames): readonly string[] {
   switch (end.kind) {
     case 'finished':
       return [end.outcome === 'done' ? 'done: nothing is left to do.' : describeAbort(end.left)];
     case 'halted':
-      return describeHalt(end.halt);
+      return describeHalt(end.halt, roles);
     case 'paused':
       return [`paused: ${end.because}`];
     case 'interrupted':
@@ -144,16 +149,17 @@ function describeAbort(left: readonly string[]): string {
   return left.length === 0 ? 'aborted: the run left no node out.' : `aborted; still out: ${left.join(', ')}.`;
 }
 
-function describeHalt(halt: Halt): readonly string[] {
+function describeHalt(halt: Halt, roles: RoleNames): readonly string[] {
+  const rename = (text: string): string => renameRolesInMessage(text, roles);
   return [
-    `halted at ${halt.subject} ${halt.step}: ${halt.because}`,
+    `halted at ${halt.subject} ${halt.step}: ${rename(halt.because)}`,
     ...halt.evidence.flatMap(({ on, says, evidence }) => [
-      `  seen: ${on}: ${says}`,
+      `  seen: ${on}: ${rename(says)}`,
       ...Object.entries(evidence).map(
         ([name, value]) => `        ${name} = ${Array.isArray(value) ? value.join(', ') : String(value)}`,
       ),
     ]),
-    ...halt.safe.map((sentence) => `  safe: ${sentence}`),
+    ...halt.safe.map((sentence) => `  safe: ${rename(sentence)}`),
     ...halt.next.map(({ command, when }) => `  ${command}: ${when}`),
   ];
 }

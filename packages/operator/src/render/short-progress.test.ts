@@ -1,7 +1,7 @@
-import type { Plan } from '@moult/rolling-upgrade';
+import type { Plan, RunEvent } from '@moult/rolling-upgrade';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
-import { renameRoles } from './role-names.js';
+import { renameRoles, renameRolesInMessage } from './role-names.js';
 import { linesFor, nothingShown } from './run-lines.js';
 import { ShortProgress } from './short-progress.js';
 
@@ -50,4 +50,29 @@ test('a node whose name contains a role keeps its name', () => {
   expect(
     renameRoles('db, leader-1 leads; it is not the leader', { leader: 'primary', follower: 'standby' }),
   ).toBe('db, leader-1 is the primary; it is not the primary');
+});
+
+const roles = { leader: 'primary', follower: 'standby' };
+
+test.each([
+  [
+    'hand-over was attempted 3 times: db-1 leads again',
+    'hand-over was attempted 3 times: db-1 is the primary again',
+  ],
+  ['a member lists 2 voters, 3 expected', 'a member lists 2 members, 3 expected'],
+  ['the service keeps failing: I am the leader, term 4', null],
+  ['voter, leader not healthy yet', null],
+  ['it lost the leader lock', null],
+])('only the engine’s own words are renamed in: %s', (text, expected) => {
+  expect(renameRolesInMessage(text, roles)).toBe(expected ?? text);
+});
+
+test('a repeated step is shown in the service’s terms, and the reason of a pause as it was given', async () => {
+  const plan = await new Scenario({ seed: 7, nodes: 3 }).mustPlan('upgrade', '2');
+  const short = new ShortProgress(plan, roles);
+  const because = 'kv-1 leads again';
+  const lines = ['step-reopened', 'paused'].flatMap((kind) =>
+    short.render({ kind: 'recorded', entry: { at: 0, fact: { kind, because } } } as RunEvent, [because]),
+  );
+  expect(lines).toEqual(['kv-1 is the primary again', because]);
 });

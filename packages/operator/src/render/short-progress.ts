@@ -8,7 +8,7 @@ import {
   type StepName,
 } from '@moult/rolling-upgrade';
 import { leadershipOf } from './leadership.js';
-import { renameRoles, type RoleNames } from './role-names.js';
+import { renameRoles, renameRolesInMessage, type RoleNames } from './role-names.js';
 import { clock } from './run-lines.js';
 
 /** A wait is shown after this time (ms), which is longer than a boot usually takes, and then at twice this interval. */
@@ -60,14 +60,18 @@ export class ShortProgress {
       case 'looked':
         return this.#describeMembers(event.service);
       case 'recorded':
-        return this.#describeFact(event.entry.fact) ?? unpadded;
+        return this.#describeFact(event.entry.fact) ?? this.#renameReason(event.entry.fact, unpadded);
       case 'waiting':
         return event.waits.flatMap(({ subject, step, for: open }) =>
-          this.#describeWait(subject, step, open.map(({ says }) => says).join('; ')),
+          this.#describeWait(
+            subject,
+            step,
+            open.map(({ says }) => says),
+          ),
         );
       case 'answered': {
         const { subject, effect, outcome } = event;
-        if (outcome.kind === 'again') return this.#describeWait(subject, effect.kind, outcome.because);
+        if (outcome.kind === 'again') return this.#describeWait(subject, effect.kind, [outcome.because]);
         return outcome.kind === 'done' && effect.kind === 'service-call' ? [] : unpadded;
       }
       case 'blind':
@@ -87,6 +91,13 @@ export class ShortProgress {
     if (step !== 'prove') return [this.#format(subject, text)];
     this.#out.delete(subject);
     return [this.#format(subject, text + this.#describeVersion(subject))];
+  }
+
+  /** Only halts and repeated steps have the engine's reasons. The reason of a pause or a check is a user's text. */
+  #renameReason(fact: Fact, lines: readonly string[]): readonly string[] {
+    if (fact.kind !== 'halted' && fact.kind !== 'step-reopened') return lines;
+    const { because } = fact.kind === 'halted' ? fact.halt : fact;
+    return lines.map((line) => line.replace(because, () => renameRolesInMessage(because, this.#roles)));
   }
 
   #describeVersion(name: string): string {
@@ -115,9 +126,10 @@ export class ShortProgress {
     return [...lines, this.#format(leader, renameRoles('is the leader', this.#roles))];
   }
 
-  #describeWait(subject: string, what: string, reason: string): readonly string[] {
+  #describeWait(subject: string, what: string, reasons: readonly string[]): readonly string[] {
+    const reason = reasons.map((one) => renameRolesInMessage(one, this.#roles)).join('; ');
     const span = this.#measureWait(`${subject} ${what}`, longWaitMs);
-    const text = reason === '' && what === 'prove' ? 'bake time' : renameRoles(reason, this.#roles);
+    const text = reason === '' && what === 'prove' ? 'bake time' : reason;
     return span === null ? [] : [this.#format(subject, `waiting for ${span}: ${text === '' ? what : text}`)];
   }
 

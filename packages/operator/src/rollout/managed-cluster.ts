@@ -101,6 +101,7 @@ export interface Runner {
   readonly holder: string;
   readonly say: (line: string) => void;
   readonly hints: CommandHints;
+  readonly roleNames?: RoleNames;
   readonly interrupts: Interrupts;
   readonly now: () => Date;
   /** Whether a test key is written while nodes are replaced. */

@@ -11,6 +11,7 @@ import {
 import { CommandFailed } from '@moult/service';
 import { adaptToService } from './adapt-to-service.js';
 import { configuredChecks } from '../checks/runner-checks.js';
+import { renameRoles } from '../render/role-names.js';
 import type {
   CheckedRollout,
   ManagedCluster,
@@ -49,7 +50,9 @@ export async function planRollout(target: Target, request: RolloutRequest): Prom
       ? { ...result, seen }
       : {
           kind: 'nothing-to-do',
-          because: result.skipped.map(({ node, because }) => `${node}: ${because}`),
+          because: result.skipped.map(
+            ({ node, because }) => `${node}: ${renameRoles(because, target.deployment.roleNames)}`,
+          ),
           cautions: result.cautions ?? [],
           refusals: result.refusals ?? [],
           seen,

@@ -23,7 +23,8 @@ export async function planCluster(
   const { runner, last } = cluster;
   decideAction('plan', cluster);
   const request = upgradeRequest(cluster);
-  if (runUnderWay(last) !== null) for (const line of runLines(last, runner.hints)) runner.say(line);
+  if (runUnderWay(last) !== null)
+    for (const line of runLines(last, runner.hints, runner.roleNames)) runner.say(line);
   const { hasChanges, result, target } = await cluster.preview();
   const planned = target === null ? null : await planRollout(target, request);
   await checkFinalization(cluster, planned);

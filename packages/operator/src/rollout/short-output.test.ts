@@ -4,8 +4,13 @@ import { join } from 'node:path';
 import { tagList } from '@moult/image-builder';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { say, shortenOutput } from '../program/say.js';
+import { applyStack } from '../provisioned/rollout/apply-stack.js';
+import { previewStack } from '../provisioned/rollout/preview-stack.js';
+import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import * as images from '../report/image-facts.js';
 import { awsClients } from '../testing/aws-clients.js';
+import { fakeTerraform } from '../testing/fake-terraform.js';
+import { recordedSession } from '../testing/recorded-session.js';
 import { SimulatedOperator } from '../testing/simulated-operator.js';
 
 let folder: string;
@@ -52,6 +57,46 @@ test('an upgrade prints its plan once and a few lines per node in the service’
   );
   expect(printed.join('\n')).not.toMatch(/leader|follower|voter|term \d/);
   expect(readFileSync(log, 'utf8').replaceAll(/^\S+ {2}/gm, '')).toBe(`${said.join('\n')}\n`);
+});
+
+test('status and an upgrade with nothing to do use the service’s terms', async () => {
+  const operator = createOperator();
+  const status = (await operator.run('npx infra-v1 status')).join('\n');
+  expect(status).toMatch(/3 of 3 are healthy members, primary \S+$/m);
+  expect(status.match(/ {2}(primary|standby)$/gm)).toHaveLength(3);
+  await operator.run('npx infra-v2 upgrade');
+  expect((await operator.run('npx infra-v2 upgrade')).join('\n')).toMatch(/nothing to do: .*healthy member/);
+});
+
+test('a halt uses the service’s terms, in the run and in status', async () => {
+  const operator = createOperator();
+  operator.onStep = (step) => {
+    if (step === 'save-snapshot') operator.scenario.world.service.sickImages.add('ami-1');
+  };
+  for (const command of ['upgrade', 'status']) {
+    const text = (await operator.run(`npx infra-v2 ${command}`)).join('\n');
+    expect(text).toMatch(/seen: .*(healthy members|primary)/);
+  }
+});
+
+test('Terraform’s changes are printed once, unless they differ from the preview or are applied again', async () => {
+  const log = join(folder, 'log');
+  using _ = shortenOutput(log, screen);
+  const planning = (action: 'create' | 'update'): ClusterSession => ({
+    ...fakeTerraform(recordedSession().session, { changes: [{ type: 'aws_launch_template', action }] })
+      .session,
+    say,
+  });
+  const counts = (): readonly string[] => printed.splice(0).filter((line) => /^terraform: 1 to/.test(line));
+  await previewStack(planning('update'), null);
+  await applyStack(planning('update'));
+  expect(counts()).toEqual(['terraform: 1 to change']);
+  expect(readFileSync(log, 'utf8').match(/terraform: 1 to change/g)).toHaveLength(2);
+  await applyStack(planning('update'));
+  expect(counts()).toEqual(['terraform: 1 to change']);
+  await previewStack(planning('update'), null);
+  await applyStack(planning('create'));
+  expect(counts()).toEqual(['terraform: 1 to change', 'terraform: 1 to add']);
 });
 
 test('a full plan names versions and operating systems', async () => {

@@ -3,6 +3,7 @@ import type { Progress } from '@moult/rolling-upgrade';
 import type { ExitCode } from '@moult/service';
 import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js';
 import { describeRunEnd } from '../render/describe-run-end.js';
+import type { RoleNames } from '../render/role-names.js';
 import { type RunSeen, runUnderWay } from './current-run.js';
 import { type FinalizationStatus, reportFinalization } from './finalization-state.js';
 import type { Described, ManagedCluster, RepairAdvice } from './managed-cluster.js';
@@ -28,7 +29,7 @@ export async function clusterStatus<Details extends Described>(
   const { runner, last, situation, context } = cluster;
   const { progress, pointer } = last;
   const early = situation.kind === 'aborted-incomplete' ? [] : situationLines(situation, context);
-  for (const line of [...runLines(last, runner.hints), ...early]) runner.say(line);
+  for (const line of [...runLines(last, runner.hints, runner.roleNames), ...early]) runner.say(line);
   const details = await cluster.describe();
   const undecided = findUndecidedNodes(progress, details.repair);
   for (const line of repairLines(situation, context, details.repair, undecided)) runner.say(line);
@@ -127,7 +128,7 @@ function goneRunnerLines(
 }
 
 /** The progress of the last run, and the next command if it is stopped. Pure. */
-export function runLines(seen: RunSeen, hints: CommandHints): readonly string[] {
+export function runLines(seen: RunSeen, hints: CommandHints, roles?: RoleNames): readonly string[] {
   const { progress, pointer } = seen;
   const { record } = pointer;
   // A run with an empty journal never began, so it counts as no run.
@@ -139,7 +140,10 @@ export function runLines(seen: RunSeen, hints: CommandHints): readonly string[] 
   }
   const { phase, runner } = progress;
   if (phase.kind === 'halted' || phase.kind === 'paused')
-    return [what, ...describeRunEnd(phase, hints, hints.other('status'), seen.entries).lines];
+    return [
+      what,
+      ...describeRunEnd(phase, hints, hints.other('status'), { entries: seen.entries, roles }).lines,
+    ];
   const nodes = progress.plan.moves.map(({ node }) => {
     const subject = progress.subjects[node];
     const under = Object.entries(subject?.steps ?? {}).find(([, step]) => step.kind !== 'passed');

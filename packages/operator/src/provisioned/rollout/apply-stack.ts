@@ -13,6 +13,7 @@ import {
 import { claimCluster, refuseDefinedCluster } from '../session/cluster-owner.js';
 import { clientLines } from '../session/resolve-clients.js';
 import { reclaimedLines, type ReclaimedData, clearOrphans, findReclaimable } from '../stack/clear-orphans.js';
+import { sayStackChanges } from '../../program/say.js';
 import { cautionLine } from '../../render/plan-lines.js';
 import { withClusterLease, workspaceOf } from '../stack/with-cluster-lease.js';
 import { changeLines } from '../stack/change-lines.js';
@@ -78,7 +79,7 @@ export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
     // replaced.
     if (existing !== null || holdsData) refuseForbidden(plan.changes, chosen.spec);
     await refuseBusyVolumes(session, plan.changes);
-    for (const line of changeLines(plan.changes, existing === null ? 'new' : 'stands')) session.say(line);
+    sayStackChanges(session.say, changeLines(plan.changes, existing === null ? 'new' : 'stands'), 'apply');
     await session.beforeApply?.(session, state);
     await stack.apply(plan);
     const description = await readApplied(session, plan.changes);

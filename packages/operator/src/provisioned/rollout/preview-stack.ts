@@ -1,5 +1,6 @@
 import type { ClusterDescription } from '@moult/cluster-stack';
 import type { Observation } from '@moult/rolling-upgrade';
+import { sayStackChanges } from '../../program/say.js';
 import { readSystem } from '../../report/image-facts.js';
 import type { Preview } from '../../rollout/managed-cluster.js';
 import { isWaitedFor } from '../../rollout/observe-until-healthy.js';
@@ -40,7 +41,7 @@ export async function previewStack(
     return withoutNodes(`Terraform can plan the rest after: ${typed.other('create')}`);
   if (running !== null) refuseForbidden(changes, spec);
   await refuseBusyVolumes(session, changes);
-  for (const line of changeLines(changes, planned.existing === null ? 'new' : 'stands')) say(line);
+  sayStackChanges(say, changeLines(changes, planned.existing === null ? 'new' : 'stands'), 'preview');
   const { id, name, version } = image.image;
   say(`image: ${name} ${version} (${id}), ${release.service.name} ${image.serviceVersion}`);
   if (running === null) return withoutNodes(await describeCreation(session, spec.nodes, id));

@@ -173,16 +173,13 @@ export function saySummary(
   say: (line: string) => void,
   roles?: RoleNames,
 ): void {
-  const lines = summaryLines(summary);
-  const names: Partial<Record<NodeLine['role'], string>> = {
-    ...(roles && { leader: roles.leader, voter: roles.follower }),
-  };
+  const lines = summaryLines(summary, roles);
   const rows = summary.nodes.map(({ node, zone, serviceAddress, version, role }) => [
     node,
     zone,
     serviceAddress,
     version ?? '-',
-    names[role] ?? role,
+    nameRole(role, roles),
   ]);
   const table = [
     `${summary.environment}/${summary.cluster}: ${renameRoles(summary.leadership, roles)}`,
@@ -195,13 +192,19 @@ export function saySummary(
   sayDetails(say, [`to connect: ${summary.connect}   then: ${inspect}`], []);
 }
 
+function nameRole(role: NodeLine['role'], roles: RoleNames): string {
+  if (roles === undefined) return role;
+  if (role === 'not a voter') return 'not a member';
+  return role === 'leader' ? roles.leader : role.replace('voter', () => roles.follower);
+}
+
 const roleProblems: Partial<Record<NodeLine['role'], string>> = {
   refuses: 'answers, but refuses requests',
   learner: 'is a learner, which has no vote; promote it or remove it',
 };
 
 /** Formats a cluster summary as a table of nodes, followed by problems and warnings. Pure. */
-export function summaryLines(summary: ClusterSummary): readonly string[] {
+export function summaryLines(summary: ClusterSummary, roles?: RoleNames): readonly string[] {
   const head = [
     'node',
     'zone',
@@ -222,10 +225,10 @@ export function summaryLines(summary: ClusterSummary): readonly string[] {
     one.serviceAddress,
     one.volume,
     one.version ?? '-',
-    one.role,
+    nameRole(one.role, roles),
   ]);
   return [
-    `${summary.environment}/${summary.cluster}, ${summary.release}: ${summary.leadership}`,
+    `${summary.environment}/${summary.cluster}, ${summary.release}: ${renameRoles(summary.leadership, roles)}`,
     ...columnLines([head, ...rows]),
     ...summary.nodes.flatMap(({ node, role, because }) =>
       because === undefined ? [] : [`${node} ${roleProblems[role] ?? 'does not answer'}: ${because}`],

@@ -165,7 +165,19 @@ export function storesOf(session: ClusterSession): ClusterStores {
 export function runnerOf(session: ClusterSession): Runner {
   const { holder, say, typed: hints, interrupts, now, writes, report = 'off', onEvent, frontend } = session;
   const writeProbe = writes === 'tried' ? 'on' : 'off';
-  const runner: Runner = { holder, say, hints, interrupts, now, writeProbe, report, onEvent, frontend };
+  const { roleNames } = session.release.service;
+  const runner: Runner = {
+    holder,
+    say,
+    hints,
+    roleNames,
+    interrupts,
+    now,
+    writeProbe,
+    report,
+    onEvent,
+    frontend,
+  };
   if (session.checks === undefined) return runner;
   const caller = async (): Promise<string> => (await callerIdentity(session.clients.sts)).arn;
   const { checks: given, cloud } = session;

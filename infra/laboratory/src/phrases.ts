@@ -48,6 +48,7 @@ export const phraseSources = {
   noSshLogin: ['accepts no SSH login', 'packages/aws/src/guest/ssh-pool.ts'],
   memberUnreachable: ['does not answer', 'packages/operator/src/provisioned/rollout/summary.ts'],
   healthyVoters: ['are healthy voters', 'packages/operator/src/render/leadership.ts'],
+  healthyMember: ['healthy member', 'packages/operator/src/render/role-names.ts'],
   stopRequested: ['press Ctrl-C again to stop now', 'packages/operator/src/program/interrupts.ts'],
   stoppingNow: ['stopping now:', 'packages/operator/src/program/interrupts.ts'],
   resuming: ['resuming', 'packages/operator/src/rollout/run-rollout.ts'],

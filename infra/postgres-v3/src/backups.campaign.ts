@@ -128,7 +128,7 @@ test('while a standby’s data volume is full, status reports it and no upgrade 
   await askPostgres(lab, leader, fill);
   await expect
     .poll(status, { timeout: 120_000, interval: 1_000 })
-    .toContain(`2 of 3 ${phrases.healthyVoters}`);
+    .toContain(`2 of 3 are ${phrases.healthyMember}`);
   const isFull = new RegExp(`volume.* ${full} .*\\bfull\\b`);
   expect(await status()).toMatch(isFull);
   const refused = await lab.type([v3, 'upgrade'], { env });
@@ -138,7 +138,7 @@ test('while a standby’s data volume is full, status reports it and no upgrade 
   await lab.cloud.machineFaults.heal('full');
   await expect
     .poll(status, { timeout: 180_000, interval: 1_000 })
-    .toContain(`3 of 3 ${phrases.healthyVoters}`);
+    .toContain(`3 of 3 are ${phrases.healthyMember}`);
 }, 900_000);
 
 test('a user’s own pgBackRest archives once Patroni is configured for it', async () => {
@@ -155,7 +155,7 @@ test('a user’s own pgBackRest archives once Patroni is configured for it', asy
   await expect.poll(status, { timeout: 60_000, interval: 1_000 }).not.toContain(phrases.restartPending);
   await expect
     .poll(status, { timeout: 60_000, interval: 1_000 })
-    .toContain(`3 of 3 ${phrases.healthyVoters}`);
+    .toContain(`3 of 3 are ${phrases.healthyMember}`);
   const now = await leaderOfPostgres(lab);
   await archived(now);
   await atLength(now, pgBackRest(15, '--type=full backup'));

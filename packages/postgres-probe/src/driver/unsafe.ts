@@ -39,7 +39,7 @@ function ownSettings({ patroni: { name, version }, order = [] }: MemberFacts): r
             node: name,
             setting: 'locales',
             value: `${one.database}: ${one.index}`,
-            because: `this image sorts text in another order than the index, and loses rows of it when it leads: ${one.says}`,
+            because: `this image sorts text in another order than the index, and loses rows of it as the primary: ${one.says}`,
             by: 'image' as const,
           },
         ]

@@ -46,8 +46,8 @@ describe('a cluster is not healthy any more when a member', () => {
       withDatabase('pg-2', { system: '8' }),
       'pg-2 has data of another cluster: system 8, the others 7',
     ],
-    ['receives nothing', withReceiver('pg-2', null), 'pg-2 receives no WAL from the leader'],
-    ['waits for WAL', withReceiver('pg-2', { status: 'waiting' }), 'pg-2 receives no WAL from the leader'],
+    ['receives nothing', withReceiver('pg-2', null), 'pg-2 receives no WAL from the primary'],
+    ['waits for WAL', withReceiver('pg-2', { status: 'waiting' }), 'pg-2 receives no WAL from the primary'],
     [
       'replicates from a member that is not the leader',
       withReceiver('pg-2', { sender: '10.0.0.3:5432' }),
@@ -56,12 +56,12 @@ describe('a cluster is not healthy any more when a member', () => {
     [
       'is on an old timeline',
       withDatabase('pg-2', { timeline: 1 }),
-      'pg-2 is on timeline 1, the leader on 2',
+      'pg-2 is on timeline 1, the primary on 2',
     ],
     [
       'has diverged on the same timeline',
       withDatabase('pg-2', { history: { kind: 'read', digest: 'b' } }),
-      'pg-2 has diverged from the leader on timeline 2: each has writes that the other lacks',
+      'pg-2 has diverged from the primary on timeline 2: each has writes that the other lacks',
     ],
     [
       'does not report its timeline history',
@@ -82,7 +82,7 @@ describe('a cluster is not healthy any more when a member', () => {
     [
       'has a different collation order',
       withFacts('pg-2', { order: [{ database: 'shop', kind: 'wrong', index: 'names', says: 'item order' }] }),
-      'pg-2 sorts text differently from the index names of the database shop, and must not become the leader: item order',
+      'pg-2 sorts text differently from the index names of the database shop, and must not become the primary: item order',
     ],
     [
       'may have a different collation order',
@@ -113,7 +113,7 @@ describe('a quiet WAL stream', () => {
   it('is stalled if the primary has written since, or there is no primary', () => {
     const behind = withReceiver('pg-2', { silentMs: 6_000, received: 99_999_000 });
     expect(reasons(behind)).toContain(
-      'pg-2 has had no contact with the leader for 6000 ms, 5000 ms allowed while it writes',
+      'pg-2 has had no contact with the primary for 6000 ms, 5000 ms allowed while it writes',
     );
     const alone = seenWith((facts, name) => {
       const { receiver } = facts.database;
@@ -136,7 +136,7 @@ describe('after a partition', () => {
 
   it('two primaries are unhealthy, and the newest timeline leads', () => {
     expect(judge(left(3))).toMatchObject({ kind: 'unhealthy', leader: 'pg-2', term: 3 });
-    expect(reasons(left(3))).toContain('pg-1 accepts writes although pg-2 is the leader');
+    expect(reasons(left(3))).toContain('pg-1 accepts writes although pg-2 is the primary');
   });
 
   it('a leader without the lock leads no more', () => {
@@ -146,7 +146,7 @@ describe('after a partition', () => {
   });
 });
 
-const noCandidate = 'no other member can be promoted if the leader fails';
+const noCandidate = 'no other member can be promoted if the primary fails';
 
 describe('no failover is possible', () => {
   it('when the primary reports no synchronous standby', () => {
@@ -156,7 +156,9 @@ describe('no failover is possible', () => {
       settings: { synchronous_mode: 'on' },
       database: { ...facts.database, standbys: [] },
     }));
-    expect(reasons(lax)).toContain('no standby is synchronous: commits are acknowledged by the leader alone');
+    expect(reasons(lax)).toContain(
+      'no standby is synchronous: commits are acknowledged by the primary alone',
+    );
   });
 
   it('when the last candidate has the tag nofailover, or does not have every commit', () => {
@@ -173,7 +175,7 @@ describe('no failover is possible', () => {
   it('while Patroni is paused', () => {
     const paused = everywhere(({ patroni }) => ({ patroni: { ...patroni, paused: true } }));
     expect(reasons(paused)).toEqual([
-      'Patroni is paused: no member takes over if the leader is lost (patronictl resume)',
+      'Patroni is paused: no member takes over if the primary is lost (patronictl resume)',
     ]);
   });
 });

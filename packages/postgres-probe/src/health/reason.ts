@@ -35,24 +35,24 @@ export type ClusterReason =
 
 const words: Words<MemberReason> = {
   ...memberWords,
-  'no-leader': () => 'follows no leader',
-  'old-term': ({ term, highest }) => `is on timeline ${String(term)}, the leader on ${String(highest)}`,
+  'no-leader': () => 'follows no primary',
+  'old-term': ({ term, highest }) => `is on timeline ${String(term)}, the primary on ${String(highest)}`,
   behind: ({ entries, allowed }) => `has ${sizeText(entries)} of WAL to replay, ${sizeText(allowed)} allowed`,
   'other-system': ({ id, most }) => `has data of another cluster: system ${id}, the others ${most}`,
   'not-streaming': ({ log }) =>
     log === 'gone'
-      ? 'receives no WAL: the leader has removed the WAL that it needs; run patronictl reinit'
-      : 'receives no WAL from the leader',
+      ? 'receives no WAL: the primary has removed the WAL that it needs; run patronictl reinit'
+      : 'receives no WAL from the primary',
   'sender-silent': ({ silentMs, allowedMs }) =>
-    `has had no contact with the leader for ${String(Math.round(silentMs))} ms, ${String(allowedMs)} ms allowed while it writes`,
+    `has had no contact with the primary for ${String(Math.round(silentMs))} ms, ${String(allowedMs)} ms allowed while it writes`,
   'other-history': ({ timeline }) =>
-    `has diverged from the leader on timeline ${String(timeline)}: each has writes that the other lacks`,
+    `has diverged from the primary on timeline ${String(timeline)}: each has writes that the other lacks`,
   'history-unread': ({ because }) => `does not report its timeline history: ${because}`,
-  'leads-too': ({ leader }) => `accepts writes although ${leader} is the leader`,
+  'leads-too': ({ leader }) => `accepts writes although ${leader} is the primary`,
   'not-running': ({ state }) => `is not running according to Patroni, but ${state}`,
   'damaged-pages': ({ pages }) => `has found ${String(pages)} damaged pages in its data (checksums)`,
   'wrong-order': ({ database, index, says }) =>
-    `sorts text differently from the index ${index} of the database ${database}, and must not become the leader: ${says}`,
+    `sorts text differently from the index ${index} of the database ${database}, and must not become the primary: ${says}`,
   'order-unread': ({ database, because }) =>
     `has different locales from those that built the indexes of the database ${database}, and their sort order is unverified: ${because}`,
 };
@@ -69,9 +69,9 @@ const ofCluster: Words<ClusterReason> = {
   'asked-twice': ({ member, labels }) => `${labels.join(' and ')} are the same member ${member}`,
   'nobody-leads': () => 'no member accepts writes',
   'no-synchronous-standby': ({ strict }) =>
-    `no standby is synchronous: ${strict ? 'commits wait for one' : 'commits are acknowledged by the leader alone'}`,
-  'no-candidate': () => 'no other member can be promoted if the leader fails',
-  paused: () => 'Patroni is paused: no member takes over if the leader is lost (patronictl resume)',
+    `no standby is synchronous: ${strict ? 'commits wait for one' : 'commits are acknowledged by the primary alone'}`,
+  'no-candidate': () => 'no other member can be promoted if the primary fails',
+  paused: () => 'Patroni is paused: no member takes over if the primary is lost (patronictl resume)',
 };
 
 /** Describes a cluster's reason as a phrase without a full stop. */

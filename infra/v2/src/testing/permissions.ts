@@ -17,6 +17,10 @@ export interface Compared {
 
 /** Actions that an operator needs only in situations that the recorded life cycle does not cover. */
 const onlyElsewhere: ReadonlySet<string> = new Set([
+  // Waits for a restore's temporary volume to load its snapshot.
+  'ec2:DescribeVolumeStatus',
+  // Checks for an unfinished modification before a data volume is changed.
+  'ec2:DescribeVolumesModifications',
   // Clears DeleteOnTermination if it was set on a data volume.
   'ec2:ModifyInstanceAttribute',
   // Updates the SSH rule when the operator's address changes.
@@ -25,8 +29,6 @@ const onlyElsewhere: ReadonlySet<string> = new Set([
   'ec2:ModifyVolume',
   // Stops an instance that holds a data volume, with the strategy `replace` or if it is unreachable.
   'ec2:StopInstances',
-  // Reads the client certificate for querying etcd members.
-  'ssm:GetParameters',
 ]);
 
 /** Records one IAM user's calls and their resources' tags, to compare them with the operator's policy. */

@@ -22,9 +22,7 @@ export function splitAbsences({ nodes }: QuorumSeen, { lanes }: Timeline): Absen
   const stopped: Stretch[] = [];
   const late: string[] = [];
   for (const { node, out } of nodes) {
-    const stops = lanes
-      .filter((lane) => (lane.node ?? node) === node)
-      .flatMap(({ spans }) => spans.filter(({ step }) => stoppingSteps.includes(step)));
+    const stops = lanes.filter((lane) => (lane.node ?? node) === node).flatMap(listStops);
     let lateMs = 0;
     for (const { from, to } of out) {
       const stop = stops.find((span) => span.from < to && from <= span.to);
@@ -36,4 +34,14 @@ export function splitAbsences({ nodes }: QuorumSeen, { lanes }: Timeline): Absen
   }
   const counts = stopped.map(({ from }) => stopped.filter((one) => one.from <= from && from < one.to).length);
   return { takenDown: Math.max(0, ...counts), late };
+}
+
+/** Each stop lasts until the member's next start, because a sampler that has stalled dates the absence after the step that caused it. */
+function listStops({ spans }: Timeline['lanes'][number]): readonly Stretch[] {
+  return spans
+    .filter(({ step }) => stoppingSteps.includes(step))
+    .map(({ from, to }) => ({
+      from,
+      to: spans.find((next) => next.step === 'start-service' && next.from >= to)?.from ?? to,
+    }));
 }

@@ -18,7 +18,9 @@ test('a new member gets its vote only when it is a secondary', async () => {
   await resize.add?.(context);
   await resize.add?.(context);
   await set.start(name, '8.0.23');
-  await vi.waitFor(() => set.run(name, { replSetMaintenance: true }), patience);
+  // MongoDB also accepts maintenance mode during the initial sync, when the member's state is still STARTUP2.
+  await expect.poll(() => set.run(name, { hello: 1 }), patience).toMatchObject({ secondary: true });
+  await set.run(name, { replSetMaintenance: true });
   await expect(resize.promote?.(context)).rejects.toThrow('RECOVERING');
   expect(await set.answer(primary)).toMatchObject({ healthy: true, voters: nodes });
 

@@ -1,5 +1,5 @@
 import { AwsProvider } from '@cdktf/provider-aws/lib/provider/index.js';
-import { S3Backend, TerraformOutput, TerraformStack } from 'cdktf';
+import { Lazy, S3Backend, TerraformOutput, TerraformStack } from 'cdktf';
 import type { Construct } from 'constructs';
 import { AddressHolders } from './address-holders.js';
 import { type AddressPlan, planAddresses } from './address-plan.js';
@@ -85,7 +85,8 @@ export class ClusterStack extends TerraformStack {
       })),
     };
     addTags(this, spec.tags);
-    new TerraformOutput(this, 'cluster', { value: description });
+    // For a plain object, cdktf calls `util.isArray`, about which Node.js 22 and newer print a deprecation warning.
+    new TerraformOutput(this, 'cluster', { value: Lazy.anyValue({ produce: () => description }) });
   }
 
   /**

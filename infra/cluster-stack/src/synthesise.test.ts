@@ -1,4 +1,5 @@
-import { describe, expect, test } from 'vitest';
+import util from 'node:util';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
 import { type ClusterSpec, clusterSpecSchema } from './cluster-spec.js';
 import { regionalRole } from './instance-role.js';
@@ -23,6 +24,13 @@ describe('the synthesised stack', () => {
       operatorCidr: '203.0.113.7/32',
       dataVolumeGiB: 8,
     });
+  });
+
+  test('needs no call for which Node.js 22 prints a deprecation warning', async () => {
+    const isArray = vi.spyOn(util, 'isArray');
+    onTestFinished(() => isArray.mockRestore());
+    await synthesise(spec);
+    expect(isArray).not.toHaveBeenCalled();
   });
 
   test('has no instances, because the engine manages those', async () => {

@@ -9,7 +9,7 @@ import { closedTraffic, openTraffic, type TrafficPolicy, type TrafficRule } from
 import { hooks } from './traffic-text.js';
 
 let cloud: TestCloud;
-const endpoint = createServer((socket) => socket.end('endpoint'));
+const endpoint = createServer((socket) => socket.resume().end('endpoint'));
 beforeAll(async () => {
   await new Promise<void>((listening) => endpoint.listen(0, '127.0.0.1', listening));
   cloud = await startTestCloud(206, undefined, (endpoint.address() as AddressInfo).port);
@@ -84,10 +84,11 @@ async function hostIsKeptFrom(address: string, port = 7000): Promise<boolean> {
   return silent;
 }
 
-/** Returns the response that an instance gets from the cloud's endpoint. */
+/** Returns the response that an instance gets from the cloud's endpoint. The proxy waits for a request, to tell HTTP from HTTPS. */
 async function endpointFrom(id: string): Promise<string> {
   const { port } = endpoint.address() as AddressInfo;
-  return (await cloud.run(id, `bash -c 'exec 3<>/dev/tcp/10.206.0.1/${port}; head -c 8 <&3'`)).output;
+  return (await cloud.run(id, `bash -c 'exec 3<>/dev/tcp/10.206.0.1/${port}; echo GET >&3; head -c 8 <&3'`))
+    .output;
 }
 
 const [a, b] = ['10.206.0.10', '10.206.0.11'];

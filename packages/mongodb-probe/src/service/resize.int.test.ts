@@ -28,4 +28,8 @@ test('a new member gets its vote only when it is a secondary', async () => {
   await vi.waitFor(async () => resize.promote?.(context), patience);
   await resize.promote?.(context);
   expect(await set.answer(primary)).toMatchObject({ voters: set.nodes });
+
+  // A repeated call does not check a voter again.
+  await set.run(name, { replSetMaintenance: true });
+  await expect(resize.promote?.(context)).resolves.toBeUndefined();
 }, 240_000);

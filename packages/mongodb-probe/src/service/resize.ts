@@ -3,7 +3,7 @@ import { defaultSettings } from '@moult/rolling-upgrade';
 import type { RebuildContext, Resize } from '@moult/service';
 import { memberOf } from '../client/connect.js';
 import { primaryOf } from '../client/primary.js';
-import { readReplicaSet } from '../client/replica-set.js';
+import { positionMs, readReplicaSet, votersOf } from '../client/replica-set.js';
 import { rebuild, setMember } from './rebuild.js';
 
 /** Adds each member without a vote, so that majority writes never wait for its initial sync. */
@@ -24,8 +24,11 @@ export const resize: Resize = {
 async function requireCaughtUp({ connection, node }: RebuildContext): Promise<void> {
   const limits = { deadlineMs: 3_000 };
   const primary = await readReplicaSet(await primaryOf(connection, 'moult', [node.name]), limits);
+  // A repeated call must succeed. On an idle cluster, the promotion's own oplog entry makes the member seem far behind for a moment.
+  if (votersOf(primary).includes(node.name)) return;
   const { state, appliedIndex } = await readReplicaSet(memberOf(connection, node.name), limits);
   const isBehind = primary.appliedIndex - appliedIndex > defaultSettings.maxLag;
+  const seconds = Math.round(((primary.appliedIndex - appliedIndex) * positionMs) / 1_000);
   if (isBehind || !['PRIMARY', 'SECONDARY'].includes(state))
-    throw new Error(`${node.name} has not caught up: its state is ${state}`);
+    throw new Error(`${node.name} has not caught up: its state is ${state}, ${String(seconds)} s behind`);
 }

@@ -42,7 +42,8 @@ imds() { printf 'header = "X-aws-ec2-metadata-token: %s"\\n' "$imds_token" | cur
  * The metadata functions, and one that stores an instance tag in `tag`. Safety rule: only a 404 shows that a tag is absent. After a timeout
  * or an error, the tag that allows formatting and bootstrapping may still be set.
  */
-export const readTag: string = `${metadata}read_tag() {
+export const readTag: string = `${metadata}
+read_tag() {
   [ -n "$imds_token" ] || imds_login
   [ -n "$imds_token" ] || answer again 'the metadata service does not answer'
   tag=$(imds "tags/instance/$1" ' %{http_code}')
@@ -52,4 +53,4 @@ export const readTag: string = `${metadata}read_tag() {
     *) answer again "the metadata service does not answer for the tag $1" ;;
   esac
 }
-`;
+`.trimStart();

@@ -6,7 +6,7 @@ import { onStopSignals } from '@moult/aws';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { z } from 'zod';
 import type { Job } from './jobs.js';
-import { partsOf, planQueues, type Request } from './plan.js';
+import { lanesFor, partsOf, planQueues, type Request } from './plan.js';
 import { runQueue } from './queue.js';
 import { runJob } from './run-job.js';
 import { type Outcome, progressLine, summary } from './summary.js';
@@ -22,12 +22,6 @@ const usage = `Usage: npm test | npm run test:unit | test:machines | test:soak [
   --whole       npm test also runs all machine tests
   --list        print the jobs and run nothing
 `;
-
-/**
- * The number of parallel jobs. Jobs often wait for instances, so one more than there are cores keeps the cores busy. More than four would
- * exceed the usual limit of 128 inotify instances, which is enough for about twenty local cloud instances.
- */
-const lanes = Math.min(availableParallelism() + 1, 4);
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
@@ -66,7 +60,7 @@ async function main(): Promise<void> {
   const queues = planQueues(request, files);
   refuseUnmatchedPaths(request, files);
   if (values.list) print(queues.flatMap((jobs) => jobs.map(({ name }) => name)).join('\n'));
-  else await run(queues);
+  else await run(queues, lanesFor(command, availableParallelism()));
 }
 
 async function limitTo(base: string | undefined): Promise<Pick<Request, 'affected'>> {
@@ -85,7 +79,7 @@ function refuseUnmatchedPaths({ command, parts, paths }: Request, files: readonl
   }
 }
 
-async function run(queues: readonly (readonly Job[])[]): Promise<void> {
+async function run(queues: readonly (readonly Job[])[], lanes: number): Promise<void> {
   const env = await readEnvironment(root);
   print(`Running ${queues.flat().length} jobs, ${lanes} at a time. Their logs are in test-output.`);
   const stop = new AbortController();

@@ -51,6 +51,15 @@ export function partsOf(command: Request['command']): Parts {
   return command === 'soak' ? soakParts : machineParts;
 }
 
+/**
+ * The number of parallel jobs. A cluster under test needs a whole core, or its members miss their deadlines. The jobs of `npm test` often
+ * wait, so one more keeps the cores busy. More than four would exceed the usual limit of 128 inotify instances, which is enough for about
+ * twenty local cloud instances.
+ */
+export function lanesFor(command: Request['command'], cores: number): number {
+  return Math.min(command === 'machines' || command === 'soak' ? cores : cores + 1, 4);
+}
+
 /** The queues that a request runs, one after the other. They depend only on the request and the file names. */
 export function planQueues(request: Request, files: readonly string[]): readonly (readonly Job[])[] {
   const { command, parts } = request;

@@ -4,7 +4,7 @@ import { glob } from 'tinyglobby';
 import { expect, test } from 'vitest';
 import type { Job } from './jobs.js';
 import { sharedResources } from './locks.js';
-import { planQueues, type Request, startFirst } from './plan.js';
+import { lanesFor, planQueues, type Request, startFirst } from './plan.js';
 import { runQueue } from './queue.js';
 import { isUnder, machineParts, soakParts, tierOf, withoutMachines } from './tiers.js';
 import { listTestFiles } from './workspace.js';
@@ -75,6 +75,15 @@ test('no job competes with the rehearsal for the CPU', async () => {
     running.delete(stage);
   });
   expect([...withRehearsal]).toEqual(['rehearsal']);
+});
+
+test.each([
+  ['machines', 2, 2],
+  ['soak', 1, 1],
+  ['check', 2, 3],
+  ['soak', 16, 4],
+] as const)('%s on %i cores runs %i jobs at a time', (command, cores, lanes) => {
+  expect(lanesFor(command, cores)).toBe(lanes);
 });
 
 test('a change limits the tests to the affected projects, plus the unit tests that read all projects', () => {

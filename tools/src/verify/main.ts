@@ -60,7 +60,7 @@ async function main(): Promise<void> {
   const queues = planQueues(request, files);
   refuseUnmatchedPaths(request, files);
   if (values.list) print(queues.flatMap((jobs) => jobs.map(({ name }) => name)).join('\n'));
-  else await run(queues, lanesFor(command, availableParallelism()));
+  else await run(queues);
 }
 
 async function limitTo(base: string | undefined): Promise<Pick<Request, 'affected'>> {
@@ -79,9 +79,8 @@ function refuseUnmatchedPaths({ command, parts, paths }: Request, files: readonl
   }
 }
 
-async function run(queues: readonly (readonly Job[])[], lanes: number): Promise<void> {
+async function run(queues: readonly (readonly Job[])[]): Promise<void> {
   const env = await readEnvironment(root);
-  print(`Running ${queues.flat().length} jobs, ${lanes} at a time. Their logs are in test-output.`);
   const stop = new AbortController();
   onStopSignals(() => stop.abort());
   const outcomes: Outcome[] = [];
@@ -91,7 +90,12 @@ async function run(queues: readonly (readonly Job[])[], lanes: number): Promise<
     outcomes.push(outcome);
     print(progressLine(outcome));
   };
-  for (const jobs of queues) await runQueue(jobs, lanes, runAndPrint);
+  for (const jobs of queues) {
+    if (jobs.length === 0 || stop.signal.aborted) continue;
+    const lanes = lanesFor(jobs, availableParallelism());
+    print(`Running ${jobs.length} jobs, ${lanes} at a time. Their logs are in test-output.`);
+    await runQueue(jobs, lanes, runAndPrint);
+  }
   print(summary(outcomes));
   if (stop.signal.aborted)
     print(`Interrupted: ${queues.flat().length - outcomes.length} jobs did not finish.`);

@@ -52,12 +52,13 @@ export function partsOf(command: Request['command']): Parts {
 }
 
 /**
- * The number of parallel jobs. A cluster under test needs a whole core, or its members miss their deadlines. The jobs of `npm test` often
- * wait, so one more keeps the cores busy. More than four would exceed the usual limit of 128 inotify instances, which is enough for about
- * twenty local cloud instances.
+ * How many jobs of a queue run at once. A cluster under test needs a whole core, or its members miss their deadlines. Jobs without
+ * machines often wait, so one more keeps the cores busy. More than four would exceed the usual limit of 128 inotify instances, which is
+ * enough for about twenty local cloud instances.
  */
-export function lanesFor(command: Request['command'], cores: number): number {
-  return Math.min(command === 'machines' || command === 'soak' ? cores : cores + 1, 4);
+export function lanesFor(jobs: readonly Job[], cores: number): number {
+  const startsMachines = jobs.some(({ after }) => after?.includes(cleanUp.name));
+  return Math.min(startsMachines ? cores : cores + 1, 4);
 }
 
 /** The queues that a request runs, one after the other. They depend only on the request and the file names. */

@@ -78,12 +78,14 @@ test('no job competes with the rehearsal for the CPU', async () => {
 });
 
 test.each([
-  ['machines', 2, 2],
-  ['soak', 1, 1],
-  ['check', 2, 3],
-  ['soak', 16, 4],
-] as const)('%s on %i cores runs %i jobs at a time', (command, cores, lanes) => {
-  expect(lanesFor(command, cores)).toBe(lanes);
+  ['machines', [], 2, [2]],
+  ['soak', ['vm'], 1, [1]],
+  ['check', [], 2, [3]],
+  ['check', ['core'], 2, [3, 2]],
+  ['soak', ['vm'], 16, [4]],
+] as const)('%s with the parts %j on %i cores runs %j jobs at a time', (command, parts, cores, lanes) => {
+  const queues = planQueues({ command, parts, paths: [] }, files).filter((jobs) => jobs.length > 0);
+  expect(queues.map((jobs) => lanesFor(jobs, cores))).toEqual(lanes);
 });
 
 test('a change limits the tests to the affected projects, plus the unit tests that read all projects', () => {

@@ -100,10 +100,12 @@ data "aws_ami" "stock" {
   }
 }
 
+# The provider waits for a new parameter to become readable only if it has this data type.
 resource "aws_ssm_parameter" "stock" {
-  name  = "/images/stock"
-  type  = "String"
-  value = data.aws_ami.stock.id
+  name      = "/images/stock"
+  type      = "String"
+  data_type = "aws:ec2:image"
+  value     = data.aws_ami.stock.id
 }
 
 data "aws_instances" "servers" {

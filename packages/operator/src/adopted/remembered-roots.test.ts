@@ -98,9 +98,14 @@ test('a node that was rolled back keeps its image across release and adopt', asy
   crashingImages.add('ami-2');
   expect([await world.upgrade(), await world.rollBack()]).toEqual([3, 0]);
   await world.release();
-  await adoptAgain(world);
+  const roots = await adoptAgain(world);
+  const { attached = [] } = (await world.scenario.observe()).cloud.roots ?? {};
+  const remembered = attached.map((one) => roots.find(({ volume }) => volume === one.volume)?.image);
+  // The other nodes still have their original root volumes, whose image EC2 knows.
+  expect(remembered).toEqual(['ami-1', undefined, undefined]);
   crashingImages.clear();
   expect([await world.upgrade(), await world.rollBack()]).toEqual([0, 0]);
+  expect(world.images()).toEqual(Array(3).fill('ami-1'));
 });
 
 test('an upgrade can be rolled back after release and adopt, with the old host keys', async () => {

@@ -34,11 +34,6 @@ export function shortenOutput(log: string, screen: Screen = process.stderr): Dis
   return { [Symbol.dispose]: () => (short = undefined) };
 }
 
-/** Whether summaries are printed in place of details. */
-export function isOutputShort(): boolean {
-  return short !== undefined;
-}
-
 /** Passes `details` to a command's `print`. Only the command line's short output shows `summary` in their place. */
 export function sayDetails(
   print: (line: string) => void,

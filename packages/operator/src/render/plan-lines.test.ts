@@ -28,7 +28,7 @@ test('the plan of a creation has no gates', async () => {
   const scenario = new Scenario({ seed: 1, nodes: 3, running: 'nothing' });
   const plan = await scenario.mustPlan('create', '1');
   const lines = planLines(plan, await scenario.observe());
-  expect(lines.at(-1)).toBe('kv-1, kv-2, kv-3: image none → ami-1 (kv-v1 1), kv unknown → 1');
+  expect(lines.at(-1)).toBe('kv-1, kv-2, kv-3: image none → ami-1 (kv-v1 1), kv 1');
 });
 
 test('a plan without replacements lists the reasons and warnings', () => {

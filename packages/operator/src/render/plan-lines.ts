@@ -22,13 +22,15 @@ export interface PlanNames {
  * times. Pure.
  */
 export function planLines(plan: Plan, seen: Observation, names: PlanNames = {}): readonly string[] {
+  const gates = plan.resize === undefined ? gateLines(plan) : [];
+  return [...runPlanLines(plan, seen, names), ...gates.map((line) => renameRoles(line, names.roles))];
+}
+
+/** Formats the plan at the start of a run: the order of the nodes and its reasons, and the changes. Pure. */
+export function runPlanLines(plan: Plan, seen: Observation, names: PlanNames): readonly string[] {
   if (plan.resize !== undefined) return [...printedPlan(plan), ...describeAddresses(plan)];
   const moves = plan.moves.map((move) => ({ ...move, because: renameRoles(move.because, names.roles) }));
-  return [
-    ...printedPlan({ ...plan, moves }),
-    ...changeLines(plan, seen, names),
-    ...gateLines(plan).map((line) => renameRoles(line, names.roles)),
-  ];
+  return [...printedPlan({ ...plan, moves }), ...changeLines(plan, seen, names)];
 }
 
 /** Formats a plan without its ids, gates and routine reasons. Cautions, checks and calls are kept. Pure. */
@@ -57,13 +59,13 @@ export function findImageBefore({ from, was }: Plan['moves'][number], seen: Obse
 
 /** A node's service version and operating system, each with its new value if it changes. */
 function describeChange(
-  { service, serviceVersion, image }: Plan,
+  { intent, service, serviceVersion, image }: Plan,
   move: Plan['moves'][number],
   seen: Observation,
   { systems }: PlanNames,
 ): string {
   const formatChange = (before = 'unknown', after = 'unknown'): string =>
-    before === after ? after : `${before} → ${after}`;
+    intent === 'create' || before === after ? after : `${before} → ${after}`;
   const answer = seen.service.members.find(({ node }) => node === move.node)?.answer;
   const version = `${service.name} ${formatChange(answer?.kind === 'answered' ? answer.version : undefined, serviceVersion)}`;
   const [before, after] = [findImageBefore(move, seen) ?? '', image.id].map((id) => systems?.get(id));

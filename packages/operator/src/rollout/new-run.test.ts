@@ -32,7 +32,8 @@ test('only the first of two runs that were planned from the same state begins', 
 
 test('a rollout does not begin if another run began after it was planned', async () => {
   const { session, store, writes } = recordedSession();
-  const plan = await new Scenario({ seed: 1, nodes: 3 }).mustPlan('upgrade', '2');
+  const scenario = new Scenario({ seed: 1, nodes: 3 });
+  const planned = { plan: await scenario.mustPlan('upgrade', '2'), seen: await scenario.observe() };
   const onEvent = (): never => {
     throw new Error('the run has begun');
   };
@@ -40,7 +41,7 @@ test('a rollout does not begin if another run began after it was planned', async
   const other = { run: 'run-a', intent: 'upgrade', release: 'infra-v2', by: 'grace', since: '2026-01-01' };
   store.objects.set('moult/prod/consul/current.json', JSON.stringify(other));
   const target = { deployment: createStackDeployment(session, { description }) };
-  const rollout = { target, planned: { plan }, last: cluster.last } as Parameters<typeof startRun>[1];
+  const rollout = { target, planned, last: cluster.last } as Parameters<typeof startRun>[1];
   await expect(startRun(cluster, rollout)).rejects.toMatchObject({ exitCode: 3 });
   expect(writes).toEqual([]);
 });

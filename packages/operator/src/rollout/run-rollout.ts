@@ -9,9 +9,9 @@ import {
 } from '@moult/rolling-upgrade';
 import type { ExitCode } from '@moult/service';
 import { frontendOf } from '../program/frontend.js';
-import { isOutputShort, sayDetails } from '../program/say.js';
+import { sayDetails } from '../program/say.js';
 import { isDone, reportRunEnd, undoLines } from '../render/describe-run-end.js';
-import { printedPlan, shortPlanLines } from '../render/plan-lines.js';
+import { runPlanLines, shortPlanLines } from '../render/plan-lines.js';
 import type { CommandEnd } from '../report/run-report.js';
 import { writeReport } from '../report/write-report.js';
 import { isRollbackDue, rollBackAutomatically } from './automatic-rollback.js';
@@ -42,10 +42,8 @@ export async function startRun(
   const { runner, records } = cluster;
   const { plan, seen } = planned;
   await confirmWriteLoss(plan, confirm);
-  const summary = isOutputShort()
-    ? shortPlanLines(plan, seen, await readPlanNames(target.deployment, plan, seen))
-    : [];
-  sayDetails(runner.say, printedPlan(plan), summary);
+  const names = await readPlanNames(target.deployment, plan, seen);
+  sayDetails(runner.say, runPlanLines(plan, seen, names), shortPlanLines(plan, seen, names));
   const record = { intent: plan.intent, release: plan.release, ...(await target.origin?.(plan, last)) };
   const next = newRun(runner, records, { ...record, after: last });
   return runToEnd(cluster, target.deployment, { ...next, plan, record, before: seen });

@@ -99,11 +99,14 @@ test('Terraform’s changes are printed once, unless they differ from the previe
   expect(counts()).toEqual(['terraform: 1 to change', 'terraform: 1 to add']);
 });
 
-test('a full plan names versions and operating systems', async () => {
-  const operator = createOperator();
-  const lines = await operator.run('npx infra-v2 plan');
-  expect(lines.join('\n')).toContain('kv 1 → 2, Debian 12 → Debian 13');
-});
+test.each(['plan', 'upgrade'])(
+  'the full output of %s names versions and operating systems',
+  async (command) => {
+    const operator = createOperator();
+    const lines = await operator.run(`npx infra-v2 ${command}`);
+    expect(lines.join('\n')).toContain('kv 1 → 2, Debian 12 → Debian 13');
+  },
+);
 
 test('if the log cannot be written, the run goes on and prints every line', async () => {
   writeFileSync(join(folder, 'file'), '');

@@ -31,7 +31,10 @@ export class RunSummary {
     if (fact.kind === 'plan-accepted') {
       this.#isUpgrade = fact.plan.forms === 'no';
       this.#milestones = fact.plan.resize ? resizeMilestones : milestones;
-      return this.#isUpgrade ? printedPlan(fact.plan) : [];
+      const { service, serviceVersion } = fact.plan;
+      return this.#isUpgrade
+        ? [...printedPlan(fact.plan), `planned version: ${service.name} ${serviceVersion}`]
+        : [];
     }
     if (fact.kind === 'halted') {
       const { subject, step, because } = fact.halt;

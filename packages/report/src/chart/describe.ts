@@ -1,22 +1,30 @@
+import { splitAbsences } from '../absences.js';
 import type { RunReport } from '../model/report.js';
 import type { Lane } from '../model/timeline.js';
-import { duration, memberWords, plural, sinceStart } from '../words.js';
+import { duration, plural, sinceStart } from '../words.js';
 
 /** The chart's text alternative, for screen readers. */
 export function describeTimeline(report: RunReport): string {
-  const { timeline, quorum, traffic, window } = report;
+  const { timeline, traffic, window } = report;
   return [
     `${duration(window.to - window.from)} from left to right.`,
     ...timeline.lanes.flatMap((lane) => describeLane(report, lane)),
-    ...(quorum === null
-      ? []
-      : [
-          `${quorum.leaderless === true ? 'Never' : `${plural(quorum.leaderChanges, 'change')} of leader, ${plural(quorum.termIncrements, 'new term')}, never`} fewer than ${quorum.fewestVoters.voters} of ${quorum.members} ${memberWords(report).present}.`,
-        ]),
+    ...describeQuorum(report),
     ...(traffic === null ? [] : [describeLongestGap(report, traffic.gaps[0])]),
     ...(timeline.marks.length === 0 ? [] : [`${plural(timeline.marks.length, 'mark')}, listed below.`]),
     'The tables below show the same data.',
   ].join(' ');
+}
+
+function describeQuorum({ quorum, timeline }: RunReport): readonly string[] {
+  if (quorum === null) return [];
+  const { takenDown, late } = splitAbsences(quorum, timeline);
+  const down = `Moult took down at most ${takenDown} of ${quorum.members}`;
+  const elections = `${plural(quorum.leaderChanges, 'change')} of leader, ${plural(quorum.termIncrements, 'new term')}.`;
+  return [
+    quorum.leaderless === true ? `${down} nodes at once.` : `${elections} ${down} voters at once.`,
+    ...(late.length === 0 ? [] : [`Otherwise late or unavailable: ${late.join(', ')}.`]),
+  ];
 }
 
 function describeLane(report: RunReport, { node, spans }: Lane): readonly string[] {

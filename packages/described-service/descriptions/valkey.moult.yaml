@@ -28,6 +28,7 @@ ask:
   quorum: { program: sentinel, run: [CKQUORUM, mymaster] }
 version: info.valkey_version
 leader: main.ip
+roleNames: { leader: primary, follower: replica }
 voters: ['{address}', 'peers[*].ip']
 position: info.master_repl_offset
 positionStep: 4096 # bytes

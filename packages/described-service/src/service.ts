@@ -29,6 +29,7 @@ export function describedService(
   return {
     contractVersion: 1,
     name,
+    ...(description.roleNames !== undefined && { roleNames: description.roleNames }),
     rules: () => rulesOf(loaded),
     driver: (input) => describedDriver(loaded, contextFor(input.connection), input),
     observer: (connection) => {

@@ -52,3 +52,10 @@ test.each(Object.entries(released))(
     expect(await unsafe('another', loaded.path)).toHaveLength(1);
   },
 );
+
+test('Valkey has a primary and replicas', async () => {
+  expect(describedService(await load('valkey')).roleNames).toEqual({
+    leader: 'primary',
+    follower: 'replica',
+  });
+});

@@ -88,6 +88,7 @@ export interface Description extends Readonly<
   readonly ask: Queries;
   readonly version: string;
   readonly leader?: string;
+  readonly roleNames?: { readonly leader: string; readonly follower: string };
   readonly voters?: readonly string[];
   readonly position?: string;
   readonly positionStep?: number;

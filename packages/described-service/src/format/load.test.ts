@@ -46,6 +46,12 @@ describe('files in different encodings and layouts', () => {
     expect(parsed(content).digest).toBe(described().digest);
   });
 
+  test('role names do not change the digest', () => {
+    expect(described({ roleNames: { leader: 'active', follower: 'standby' } }).digest).toBe(
+      described().digest,
+    );
+  });
+
   test('another value gives another digest', () => {
     expect(described({ electionTimeout: '3s' }).digest).not.toBe(described().digest);
   });

@@ -65,7 +65,10 @@ export function parseDescription(file: DescriptionFile, bytes: Uint8Array): Load
   return {
     ...file,
     description: data,
-    digest: createHash('sha256').update(JSON.stringify(data)).digest('hex'),
+    // Role names are only printed, so a change to them must not stop an unfinished run.
+    digest: createHash('sha256')
+      .update(JSON.stringify({ ...data, roleNames: undefined }))
+      .digest('hex'),
   };
 }
 

@@ -158,6 +158,10 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
   ask: queries.describe('Read-only calls, sent to every member. Paths begin with their names.'),
   version: path.describe('The version, such as 1.21.4.'),
   leader: path.exactOptional().describe("The leader's address, host name or URL."),
+  roleNames: z
+    .strictObject({ leader: name, follower: name })
+    .exactOptional()
+    .describe("The service's words for leader and follower in Moult's output."),
   voters: z.array(path).min(1).exactOptional().describe('The addresses of all voting members.'),
   position: path.exactOptional().describe('How much of the replicated log the member has applied.'),
   positionStep: z

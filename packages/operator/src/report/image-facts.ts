@@ -18,16 +18,30 @@ export async function imageFacts(ec2: EC2Client, imageId: string): Promise<Image
 }
 
 /**
- * Names an image's operating system, such as `Debian 13`. EC2 does not record it, so it comes from the name of the base image, or of an
- * image that Moult did not build; an unfamiliar name is returned whole. Null if the image cannot be read, which must not fail a plan.
+ * Names an image's operating system, such as `Debian 13`. EC2 does not record it, so it comes from the name of the original base
+ * image; an unfamiliar name is returned whole. Null if the image cannot be read, which must not fail a plan.
  */
 export async function readSystem(ec2: EC2Client, imageId: string): Promise<string | null> {
   try {
-    const name = (await imageFacts(ec2, imageId))?.base ?? (await readImageName(ec2, imageId));
+    const name = await readImageName(ec2, await findOriginalBase(ec2, imageId));
     return /^ami-\w+$/.test(name) ? null : name.replace(/^debian-(\d+)\b.*/, 'Debian $1');
   } catch {
     return null;
   }
+}
+
+/** The most base images that are followed. Each costs a call, and edited tags could form a cycle. */
+const maxBases = 10;
+
+/** Follows an image's bases to the first that Moult did not build, which may be the image itself. */
+async function findOriginalBase(ec2: EC2Client, id: string): Promise<string> {
+  let imageId = id;
+  for (let depth = 0; depth < maxBases; depth += 1) {
+    const [image] = await listImages(ec2, { imageId });
+    if (image?.base === undefined) break;
+    imageId = image.base;
+  }
+  return imageId;
 }
 
 /** The name of an image, or its id if it has been deregistered. */

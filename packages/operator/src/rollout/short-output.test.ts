@@ -146,6 +146,21 @@ test.each([
   expect(await images.readSystem(ec2, 'ami-1')).toBe(system);
 });
 
+test('an image built on another image of Moult has the operating system of the original base', async () => {
+  const builtOn = (base: string) => tagList({ 'moult:status': 'tested', 'moult:base': base });
+  const all = [
+    { ImageId: 'ami-patched', Name: 'kv-patched', Tags: builtOn('ami-server') },
+    { ImageId: 'ami-server', Name: 'kv-server', Tags: builtOn('ami-debian') },
+    { ImageId: 'ami-debian', Name: 'debian-12-amd64-20260101-1' },
+  ];
+  const { ec2 } = awsClients({
+    DescribeImagesCommand: (input: object) => ({
+      Images: all.filter(({ ImageId }) => JSON.stringify(input).includes(ImageId)),
+    }),
+  });
+  expect(await images.readSystem(ec2, 'ami-patched')).toBe('Debian 12');
+});
+
 test('an image that cannot be read has no known operating system', async () => {
   const { ec2 } = awsClients({ DescribeImagesCommand: () => Promise.reject(new Error('denied')) });
   expect(await images.readSystem(ec2, 'ami-1')).toBeNull();

@@ -73,6 +73,10 @@ test('work in progress is not started again, and reports its progress', () => {
   expect(noted('begun')).toBe('');
 });
 
+test('work that has logged nothing is reported without a colon', () => {
+  expect(answered(['activating'], '')).toEqual({ kind: 'again', because: 'at work' });
+});
+
 test('failed work is refused with its log, and can be started again', () => {
   expect(answered(['inactive', 'failed'])).toEqual({
     kind: 'refused',

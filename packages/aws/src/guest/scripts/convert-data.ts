@@ -52,5 +52,6 @@ while [ $tries -lt 40 ]; do
   esac
   sleep 0.1
 done
-answer again "at work: $(says 1)"
+progress=$(says 1 | sed 's/ $//')
+answer again "at work\${progress:+: $progress}"
 `.trimStart();

@@ -55,21 +55,24 @@ async function crash(node: string): Promise<void> {
 }
 
 /**
- * Waits until the test's wrapper script around a PostgreSQL program creates a file to signal that it is running. Fails with the upgrade's
- * output if that ends first.
+ * Waits until the test's wrapper script around a PostgreSQL program signals on one of these nodes that it is running, and returns that
+ * node. Fails with the upgrade's output if that ends first.
  */
-async function atWork(node: string, upgrade: Promise<{ readonly said: string }>): Promise<void> {
+async function waitForWrapper(
+  candidates: readonly string[],
+  upgrade: Promise<{ readonly said: string }>,
+): Promise<string> {
   let output: string | undefined;
+  let found: string | undefined;
   void upgrade.then(({ said }) => (output = said));
-  await expect
-    .poll(
-      () => output ?? lab.root(node, 'test -e /run/postgres/at-work && echo yes').catch(() => undefined),
-      {
-        timeout: 300_000,
-      },
-    )
-    .toBeDefined();
+  const takeSignal = async (): Promise<string | undefined> => {
+    for (const node of candidates)
+      found ??= await lab.root(node, `rm /run/postgres/at-work && echo ${node}`).catch(() => undefined);
+    return found;
+  };
+  await expect.poll(() => output ?? takeSignal(), { timeout: 300_000 }).toBeDefined();
   expect(output).toBeUndefined();
+  return found ?? '';
 }
 
 test('an upgrade whose pg_upgrade fails reports why, and resumes once that is fixed', async () => {
@@ -97,7 +100,7 @@ test('an upgrade resumes after a crash of the converting instance, and after one
   const application = new Application(lab, writeToPostgres);
   application.begin('crashed/');
   const leader = await leaderOfPostgres(lab);
-  const standbys = (await nodes()).filter((node) => node !== leader);
+  const members = await nodes();
   const mend = await plant(lab, {
     node: leader,
     program: 'pg_upgrade',
@@ -105,7 +108,7 @@ test('an upgrade resumes after a crash of the converting instance, and after one
 case "$*" in *--link*) touch /run/postgres/at-work; sleep 600 ;; esac`,
   });
   const copying = await Promise.all(
-    standbys.map((node) =>
+    members.map((node) =>
       plant(lab, {
         node,
         program: 'pg_basebackup',
@@ -114,12 +117,11 @@ case "$*" in *--link*) touch /run/postgres/at-work; sleep 600 ;; esac`,
     ),
   );
   const upgrade = lab.type([v3, 'upgrade'], { env });
-  await atWork(leader, upgrade);
+  await waitForWrapper([leader], upgrade);
   await crash(leader);
   await mend();
-  const [first = ''] = standbys;
-  await atWork(first, upgrade);
-  await crash(first);
+  // Any member may be the primary after the crash, and so any may be the first to copy.
+  await crash(await waitForWrapper(members, upgrade));
   for (const one of copying) await one();
   const end = await upgrade;
   expect(end.code, end.said).toBe(0);
@@ -145,7 +147,7 @@ test('if the converting instance is terminated, the run moves its volume to a ne
 case "$*" in *--link*) touch /run/postgres/at-work; sleep 600 ;; esac`,
   });
   const upgrade = lab.type([v3, 'upgrade'], { env });
-  await atWork(leader, upgrade);
+  await waitForWrapper([leader], upgrade);
   await terminate(leader);
   const end = await upgrade;
   expect(end.code, end.said).toBe(0);
@@ -166,7 +168,7 @@ test('if it is terminated before the others have a copy, no member continues wit
     script: `touch /run/postgres/at-work; exec "$real" "$@" --max-rate=500k`,
   });
   const upgrade = lab.type([v3, 'upgrade'], { env });
-  await atWork(first, upgrade);
+  await waitForWrapper([first], upgrade);
   const { length } = application.acknowledged;
   await expect.poll(() => application.acknowledged.length, { timeout: 60_000 }).toBeGreaterThan(length + 5);
   await terminate(leader);

@@ -1,5 +1,13 @@
 import { imageCheckSteps, nodesToCheck } from '../decide/gates/image-fits-data.js';
-import { excused, expectedMembers, keyOf, type NodeSite, nodeSite, type Situation } from '../decide/site.js';
+import {
+  excused,
+  expectedMembers,
+  keyOf,
+  movesOf,
+  type NodeSite,
+  nodeSite,
+  type Situation,
+} from '../decide/site.js';
 import { findWork } from '../decide/work.js';
 import { subjectOf } from '../journal/progress.js';
 import { errorMessage } from '../model/error-message.js';
@@ -51,7 +59,7 @@ export class Monitor {
   #collectChecks(situation: Situation, checkImage: CheckImage): ReadonlyMap<string, ImageChecks> {
     const { plan, progress, observation } = situation;
     const results = new Map<string, ImageChecks>();
-    for (const move of plan.moves)
+    for (const move of movesOf(situation))
       for (const step of imageCheckSteps) {
         const state = subjectOf(progress, move.node).steps[step];
         if (state === undefined || state.kind === 'passed') continue;

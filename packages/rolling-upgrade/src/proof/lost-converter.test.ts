@@ -49,7 +49,10 @@ describe.each(['swap', 'replace', 'replace-root-volume'] as const)('%s', (strate
         // Under `replace-root-volume`, a plan includes every node whose data has another version.
         expect(plan.moves).toHaveLength(strategy === 'replace-root-volume' ? 3 : 0);
       }
-      const end = await scenario.runOnce(plan, scenario.hands(), endConverting(scenario, when));
+      const checking = scenario.hands();
+      // As with PostgreSQL, `prove` waits for an image check, also on a node that the plan does not replace.
+      Object.assign(checking.ports.driver, { checkImage: () => Promise.resolve({ requirements: [] }) });
+      const end = await scenario.runOnce(plan, checking, endConverting(scenario, when));
       expect(end).toMatchObject({ kind: 'finished', outcome: 'done', left: [] });
       expect(await versions(scenario)).toEqual(['3', '3', '3']);
       expect(aftermath(scenario.world, plan)).toEqual([]);

@@ -13,7 +13,7 @@ import {
   seenOfPostgres,
   writeToPostgres,
 } from '@moult/laboratory';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { plant } from './testing/planted.js';
 
 const { v3 } = scripts.postgres;
@@ -32,6 +32,11 @@ beforeAll(async () => {
 afterAll(() => lab[Symbol.asyncDispose]());
 
 const nodes = async (): Promise<readonly string[]> => (await lab.describe()).nodes.map(({ name }) => name);
+
+// A signal that an earlier test left would inject the fault before the upgrade has begun.
+beforeEach(async () => {
+  for (const node of await nodes()) await lab.root(node, 'rm -f /run/postgres/at-work');
+}, 120_000);
 
 /** Expects that every member runs this version and has every acknowledged write. */
 async function expectAll(version: string, { acknowledged }: Application): Promise<void> {

@@ -2,7 +2,7 @@ import { subjectOf } from '../journal/progress.js';
 import { answerOf } from '../model/health.js';
 import type { MemberWork } from '../model/observation.js';
 import type { Move } from '../plan/plan.js';
-import { guestOf, type NodeSite, nodeSite, type Situation } from './site.js';
+import { guestOf, movesOf, type NodeSite, nodeSite, type Situation } from './site.js';
 
 /** A rebuild advances in steps of this many MiB, so that a growing log file does not count as progress. */
 const stepMiB = 64;
@@ -13,7 +13,7 @@ const stepMiB = 64;
  */
 export function findWork(situation: Situation): readonly MemberWork[] {
   const { plan, progress, observation } = situation;
-  const out = plan.moves.filter(({ node }) => subjectOf(progress, node).stage === 'out');
+  const out = movesOf(situation).filter(({ node }) => subjectOf(progress, node).stage === 'out');
   const isLive = (node: string): boolean =>
     answerOf(observation, node, plan.settings.freshMs) !== null ||
     out.some((move) => move.node === node && copiesData(move));

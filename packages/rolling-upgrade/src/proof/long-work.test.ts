@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { isOverdue } from '../decide/deadline.js';
+import { findWork } from '../decide/work.js';
 import { parseEntry } from '../journal/journal.js';
 import type { MemberAnswer, MemberSeen, MemberWork } from '../model/observation.js';
 import { defaultSettings } from '../model/settings.js';
@@ -87,6 +88,13 @@ test('no work extends the time that a member is down', async () => {
     usedMiB: (seconds) => 100 * seconds,
   });
   expect(await upgrade()).toMatchObject(halted);
+});
+
+test('no work extends the downtime of a node that is replaced outside the plan', async () => {
+  const here = await atStep('attach-volume');
+  const work = here.plan.nodes.map(({ name }) => checking(1, name));
+  const observation = { ...here.observation, service: { ...here.observation.service, work } };
+  expect(findWork({ ...here, observation, plan: { ...here.plan, moves: [] } })).toEqual([]);
 });
 
 test.each([

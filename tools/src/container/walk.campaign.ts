@@ -1,7 +1,9 @@
-import { copyFile, cp, mkdtemp, rm, stat } from 'node:fs/promises';
-import { homedir, tmpdir } from 'node:os';
+import { copyFile, mkdtemp, rm, stat } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { consulService } from '@moult/cli';
+import { loadDefinition } from '@moult/image-builder';
+import { obtainAll } from '@moult/image-builder/build-steps';
 import { bakerySubnet, expectReasons, Laboratory } from '@moult/laboratory';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -24,9 +26,14 @@ beforeAll(async () => {
   lab = await Laboratory.open(consulService, 1, [], { imageStore: join(folder, 'images') });
   ({ gid } = await stat('/var/run/docker.sock'));
   await copyFile(lab.identity, join(folder, 'key'));
-  // Reuse this host's verified downloads.
-  const downloads = join(homedir(), '.cache/moult');
-  await cp(downloads, join(folder, '.cache/moult'), { recursive: true }).catch(() => undefined);
+  // Fill the download cache from this host's Debian mirror, which the containers do not know.
+  for (const recipe of ['consul/v1', 'consul/v2', 'etcd/v1', 'etcd/v2'])
+    await obtainAll(await loadDefinition(resolve(import.meta.dirname, '../../../images', recipe)), {
+      cacheDir: join(folder, '.cache/moult/sources'),
+      environment: process.env,
+      sourceKind: 'debian',
+      watch: () => undefined,
+    });
   await execa('chown', ['--recursive', `${String(uid)}:${String(gid)}`, folder]);
 }, 900_000);
 

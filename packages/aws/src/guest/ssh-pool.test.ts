@@ -104,8 +104,10 @@ test('a caller that times out gets the error of the previous login', async () =>
   await using server = await startServer(hello);
   const auth = { kind: 'key', privateKey: newLoginKey('stranger').privateKey } as const;
   const target = { ...server.target, auth };
-  await using all = doorsTo({ ...server, target }, [consoleOf(server)]);
+  await using all = doorsTo({ ...server, target }, [consoleOf(server), '<output></output>']);
   await expect(all.doors.open('i-1', 5_000)).rejects.toThrow('refuses the login');
+  // Without pinned keys, the next login waits for the console, so it cannot fail before its caller times out.
+  all.store.objects.clear();
   await expect(all.doors.open('i-1', 0)).rejects.toThrow(
     /^i-1 accepts no SSH login yet; last error: i-1 .*refuses the login/,
   );

@@ -83,6 +83,8 @@ export interface WorkloadConnection extends ClusterConnection {
 export interface Replicas {
   /** How many nodes hold each key. */
   readonly factor: number;
+  /** The longest time between a replica's acknowledgement of a write and its sync to disk (ms). Omit it if the sync comes first. */
+  readonly syncPeriodMs?: number;
   /**
    * Reads the rehearsal's keys and values from this node's local data. It must not trigger a read repair, and rejects if the local data
    * cannot be determined.

@@ -80,7 +80,8 @@ export const workload: Workload = {
   // The longest downtime that a rehearsal accepts. A request to a replica that is just stopping may wait for Cassandra's 2 s write timeout.
   maxOutageMs: 3_000,
   bakes: { bakeMs: minBakeMs, canaryBakeMs: minBakeMs },
-  replicas: { factor: 3, copyOf },
+  // The period is the image's `commitlog_sync_period`.
+  replicas: { factor: 3, syncPeriodMs: 10_000, copyOf },
   prepare: async (connection) => {
     const login = { username: keyspace, password: newPassword() };
     await runAll(memberOf(connection, connection.nodes[0] ?? '', 'admin'), [

@@ -35,7 +35,7 @@ export function safetyChecks(evidence: Evidence, { plan }: Pick<SummedUp, 'plan'
   return [
     ...(factor === undefined
       ? [...dataChecks(operations, held), loadedCheck(loaded)]
-      : replicaChecks({ operations, held, factor, loaded: loaded.values })),
+      : replicaChecks({ operations, held, factor, loaded: loaded.values, unsynced: evidence.unsynced })),
     clientsActiveCheck(watched.record, whole),
     samplingCheck({
       nodes: listSampledNodes(plan),

@@ -3,6 +3,13 @@ import type { Check } from '@moult/report';
 import { clockText } from '@moult/rolling-upgrade';
 import type { ReadBack } from '../traffic/read-back.js';
 
+/** The time before a member was killed, in which it acknowledged writes that it may not have synced to disk. */
+export interface UnsyncedSpan {
+  readonly node: string;
+  readonly from: number;
+  readonly to: number;
+}
+
 /** The evidence for judging the rehearsal of a service without a leader. */
 export interface ReplicaEvidence {
   readonly operations: readonly Operation[];
@@ -10,6 +17,7 @@ export interface ReplicaEvidence {
   readonly loaded: ReadonlyMap<string, string>;
   readonly held: ReadBack;
   readonly factor: number;
+  readonly unsynced?: UnsyncedSpan | undefined;
 }
 
 /** The values that the cluster has acknowledged, by key. Every key is written once. Pure. */
@@ -37,6 +45,18 @@ export function findUnderReplicatedKeys(
   );
 }
 
+/** The keys that only a killed member lacks, and that it may have acknowledged without a sync. No hint exists for such a write. */
+function findUnsyncedKeys({ operations, held, factor, unsynced }: ReplicaEvidence): ReadonlySet<string> {
+  if (unsynced === undefined || held.kind === 'unreadable') return new Set();
+  const recent = operations.filter(({ start, end = start }) => start <= unsynced.to && end >= unsynced.from);
+  const values = acknowledgedValues({ operations: recent, loaded: new Map() });
+  const others = new Map([...held.members].filter(([node]) => node !== unsynced.node));
+  const missingElsewhere = new Set(findUnderReplicatedKeys(values, others, factor - 1));
+  return new Set(
+    findUnderReplicatedKeys(values, held.members, factor).filter((key) => !missingElsewhere.has(key)),
+  );
+}
+
 /**
  * Builds the durability and availability checks for a leaderless service. The report's headline looks up the first two checks by name.
  * Pure.
@@ -44,15 +64,21 @@ export function findUnderReplicatedKeys(
 export function replicaChecks(evidence: ReplicaEvidence): readonly Check[] {
   const { held, factor, operations } = evidence;
   const values = acknowledgedValues(evidence);
-  const onAtLeast = (name: string, copies: number): Check => {
+  const onAtLeast = (name: string, copies: number, exempt: ReadonlySet<string> = new Set()): Check => {
     if (held.kind === 'unreadable')
       return { name, held: 'undecided', evidence: `${held.member} could not be read: ${held.because}` };
-    const [first, ...others] = findUnderReplicatedKeys(values, held.members, copies);
+    const [first, ...others] = findUnderReplicatedKeys(values, held.members, copies).filter(
+      (key) => !exempt.has(key),
+    );
+    const exception =
+      exempt.size === 0
+        ? ''
+        : `, except ${exempt.size} that the killed member had not synced and that need a repair`;
     if (first === undefined)
       return {
         name,
         held: 'yes',
-        evidence: `${values.size} keys, each on at least ${copies} of ${held.members.size} nodes`,
+        evidence: `${values.size} keys, each on at least ${copies} of ${held.members.size} nodes${exception}`,
       };
     return {
       name,
@@ -62,7 +88,11 @@ export function replicaChecks(evidence: ReplicaEvidence): readonly Check[] {
   };
   return [
     onAtLeast('no acknowledged write was lost', 1),
-    onAtLeast('every key is on each of its replicas, without read repair', factor),
+    onAtLeast(
+      'every key is on each of its replicas, without read repair',
+      factor,
+      findUnsyncedKeys(evidence),
+    ),
     availabilityCheck(operations),
   ];
 }

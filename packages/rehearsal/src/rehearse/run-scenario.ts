@@ -122,7 +122,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
     terraform,
     leadership: scenario.leadership ?? 'disturbed',
     readBack: held.traffic,
-    ...(replicas && { replicationFactor: replicas.factor }),
+    ...(replicas && { replicationFactor: replicas.factor, unsynced: played.unsynced }),
     loaded: { values, readBack: held.loaded },
     detaches: detachesIn(place),
     expected: scenario.expected,

@@ -53,6 +53,7 @@ async function play(stage: ScenarioContext): Promise<ScenarioResult> {
   return {
     run,
     faults: faultsSince(cloud, began),
+    ...(away.status === 'fulfilled' && { unsynced: away.value.unsynced }),
     checks: [
       provedCheck(end.value),
       away.status === 'fulfilled'
@@ -97,10 +98,10 @@ export interface MemberAbsence {
 }
 
 async function loseOne(
-  { watch, voters, description, session, say }: ScenarioContext,
+  { watch, voters, description, session, say, service }: ScenarioContext,
   cloud: LocalCloud,
   over: AbortSignal,
-): Promise<MemberAbsence> {
+): Promise<MemberAbsence & Pick<ScenarioResult, 'unsynced'>> {
   const names = description.nodes.map(({ name }) => name);
   await poll(
     () => {
@@ -123,11 +124,14 @@ async function loseOne(
   const from = Date.now();
   say(`killing the instance ${instanceId} of ${victim}`);
   await cloud.machineFaults.inject({ kind: 'kill', name: 'lost-member', instanceId });
+  const syncPeriodMs = service.replicas?.syncPeriodMs;
+  const unsynced =
+    syncPeriodMs === undefined ? undefined : { node: victim, from: from - syncPeriodMs, to: Date.now() };
   await sleep(awayMs);
   const to = Date.now();
   await session.clients.ec2.send(new StartInstancesCommand({ InstanceIds: [instanceId] }));
   say(`restarted the instance of ${victim}`);
-  return { node: victim, from, to };
+  return { node: victim, from, to, unsynced };
 }
 
 /** Checks that the run took no node down while the killed member was down. Pure. */

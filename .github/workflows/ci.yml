@@ -47,7 +47,8 @@ jobs:
   machines:
     if: github.event_name == 'push'
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    # The parts e2e and releases take hours on two cores: see docs/benchmarks.md.
+    timeout-minutes: 360
     strategy:
       fail-fast: false
       matrix:

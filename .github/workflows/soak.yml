@@ -10,7 +10,7 @@ concurrency: soak
 jobs:
   soak:
     runs-on: ubuntu-24.04
-    # The longest part, packaging, can take four hours on two cores.
+    # The maximum on GitHub's runners. Split a part that approaches it: docs/benchmarks.md has the times.
     timeout-minutes: 360
     strategy:
       fail-fast: false
@@ -28,6 +28,8 @@ jobs:
             defined-faults,
             versions,
             vm,
+            recovery,
+            maintenance,
             packaging,
             scenarios,
             services,

@@ -73,6 +73,18 @@ export const soakParts: Parts = {
   ],
   versions: ['e2e/src/versions/'],
   vm: ['e2e/src/vm/'],
+  recovery: [
+    'e2e/src/own-cluster/cassandra-recovery.',
+    'e2e/src/own-cluster/data-from.',
+    'e2e/src/own-cluster/point-in-time.',
+    'e2e/src/own-cluster/repair.',
+    'e2e/src/own-cluster/restore.',
+  ],
+  maintenance: [
+    'e2e/src/own-cluster/resize.',
+    'e2e/src/own-cluster/resize-faults.',
+    'e2e/src/own-cluster/rotation.',
+  ],
   packaging: ['tools/', 'e2e/src/own-cluster/', 'e2e/src/bootstrap/'],
   scenarios: ['e2e/src/campaign/scenarios.'],
   services: ['e2e/'],

@@ -56,7 +56,11 @@ function target(node: string, connection: WorkloadConnection): KvTarget {
 }
 
 /** Scans the ranges that the node replicates. Without the dynamic snitch, a replica answers a read at ONE from its own copy. */
-async function copyOf(node: string, connection: WorkloadConnection): Promise<ReadonlyMap<string, string>> {
+async function scanRanges(
+  node: string,
+  connection: WorkloadConnection,
+  level: keyof typeof levels,
+): Promise<ReadonlyMap<string, string>> {
   const [member, nameOf] = [memberOf(connection, node, 'admin'), await namerOf(connection)];
   if ((await readSettings(member)).get('dynamic_snitch') !== 'false')
     throw new Error('with dynamic_snitch, another replica may answer in its place');
@@ -69,7 +73,8 @@ async function copyOf(node: string, connection: WorkloadConnection): Promise<Rea
     // The first range wraps around the end of the ring.
     for (const where of at === 0 ? bounds : [bounds.join(' AND ')]) {
       const cql = `SELECT key, value FROM ${table} WHERE ${where}`;
-      for (const { key, value } of await member.run({ name: 'scan', cql, row })) copy.set(key, value);
+      for (const { key, value } of await member.run({ name: 'scan', cql, row, level: levels[level] }))
+        copy.set(key, value);
     }
   }
   return copy;
@@ -80,8 +85,13 @@ export const workload: Workload = {
   // The longest downtime that a rehearsal accepts. A request to a replica that is just stopping may wait for Cassandra's 2 s write timeout.
   maxOutageMs: 3_000,
   bakes: { bakeMs: minBakeMs, canaryBakeMs: minBakeMs },
-  // The period is the image's `commitlog_sync_period`.
-  replicas: { factor: 3, syncPeriodMs: 10_000, copyOf },
+  replicas: {
+    factor: 3,
+    // The image's `commitlog_sync_period`.
+    syncPeriodMs: 10_000,
+    copyOf: (node, connection) => scanRanges(node, connection, 'one'),
+    listOwnedKeys: async (node, connection) => new Set((await scanRanges(node, connection, 'quorum')).keys()),
+  },
   prepare: async (connection) => {
     const login = { username: keyspace, password: newPassword() };
     await runAll(memberOf(connection, connection.nodes[0] ?? '', 'admin'), [

@@ -38,7 +38,19 @@ test.each([
   ['two members must not lack the write', ['l', 'l', 'kl'], { from: 0, to: 5 }, ['yes', 'no']],
   ['the write must not be lost', ['l', 'l', 'l'], { from: 0, to: 5 }, ['no', 'no']],
 ])('after a member was killed, %s', (_, copies, span, expected) => {
-  expect(results(copies, undefined, { node: 'node-0', ...span }).slice(0, 2)).toEqual(expected);
+  expect(
+    results(copies, undefined, { node: 'node-0', ownedKeys: new Set('kl'), ...span }).slice(0, 2),
+  ).toEqual(expected);
+});
+
+test.each([
+  ['passes if the killed member is a replica of the key', new Set('kl'), 'yes'],
+  ['fails if the killed member is not a replica of the key', new Set('l'), 'no'],
+  ['fails if the replicas of the key are unknown', undefined, 'no'],
+])('on a larger ring, a missing copy %s', (_, ownedKeys, expected) => {
+  expect(
+    results(['l', 'kl', 'kl', '', ''], undefined, { node: 'node-0', from: 0, to: 5, ownedKeys })[1],
+  ).toBe(expected);
 });
 
 test('one request that was refused as unavailable fails the rehearsal', () => {

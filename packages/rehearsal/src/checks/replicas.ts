@@ -8,6 +8,8 @@ export interface UnsyncedSpan {
   readonly node: string;
   readonly from: number;
   readonly to: number;
+  /** The keys of which the member is a replica. While they are unknown, it may lack none. */
+  readonly ownedKeys?: ReadonlySet<string> | undefined;
 }
 
 /** The evidence for judging the rehearsal of a service without a leader. */
@@ -18,6 +20,13 @@ export interface ReplicaEvidence {
   readonly held: ReadBack;
   readonly factor: number;
   readonly unsynced?: UnsyncedSpan | undefined;
+}
+
+const unsyncedRemark = 'that the killed member had not synced and that need a repair';
+
+/** The check that passed although a killed member lacks some keys, if any. Pure. */
+export function findUnsyncedCheck(checks: readonly Check[]): Check | undefined {
+  return checks.find(({ evidence }) => evidence.endsWith(unsyncedRemark));
 }
 
 /** The values that the cluster has acknowledged, by key. Every key is written once. Pure. */
@@ -53,7 +62,9 @@ function findUnsyncedKeys({ operations, held, factor, unsynced }: ReplicaEvidenc
   const others = new Map([...held.members].filter(([node]) => node !== unsynced.node));
   const missingElsewhere = new Set(findUnderReplicatedKeys(values, others, factor - 1));
   return new Set(
-    findUnderReplicatedKeys(values, held.members, factor).filter((key) => !missingElsewhere.has(key)),
+    findUnderReplicatedKeys(values, held.members, factor).filter(
+      (key) => unsynced.ownedKeys?.has(key) === true && !missingElsewhere.has(key),
+    ),
   );
 }
 
@@ -70,10 +81,7 @@ export function replicaChecks(evidence: ReplicaEvidence): readonly Check[] {
     const [first, ...others] = findUnderReplicatedKeys(values, held.members, copies).filter(
       (key) => !exempt.has(key),
     );
-    const exception =
-      exempt.size === 0
-        ? ''
-        : `, except ${exempt.size} that the killed member had not synced and that need a repair`;
+    const exception = exempt.size === 0 ? '' : `, except ${exempt.size} ${unsyncedRemark}`;
     if (first === undefined)
       return {
         name,

@@ -111,7 +111,8 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
   await using members = resized && (await watchMembers(session, cluster, resized));
   const last = { ...questions, description: resized ?? description, reach: (members ?? cluster).reach };
   const held = await readBack(last, { ...watched.record, loaded: values }, prefix);
-  const after = await wrapOptionalQueries(session, stage.say)('the nodes', () => observeNodes(last));
+  const query = wrapOptionalQueries(session, stage.say);
+  const after = await query('the nodes', () => observeNodes(last));
   return {
     run,
     followed: played.followed ?? null,
@@ -122,7 +123,10 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
     terraform,
     leadership: scenario.leadership ?? 'disturbed',
     readBack: held.traffic,
-    ...(replicas && { replicationFactor: replicas.factor, unsynced: played.unsynced }),
+    ...(replicas && {
+      replicationFactor: replicas.factor,
+      unsynced: await addOwnedKeys(played.unsynced, last, query),
+    }),
     loaded: { values, readBack: held.loaded },
     detaches: detachesIn(place),
     expected: scenario.expected,
@@ -149,6 +153,20 @@ async function readBack(
     );
   const copies = await readReplicas(replicas, reach, acknowledgedValues(written));
   return { traffic: copies, loaded: copies };
+}
+
+/** Adds the keys of which the killed member is a replica, if they can be read. */
+async function addOwnedKeys(
+  span: Evidence['unsynced'],
+  { service, reach }: NodeQuery,
+  query: ReturnType<typeof wrapOptionalQueries>,
+): Promise<Evidence['unsynced']> {
+  const list = service.replicas?.listOwnedKeys;
+  if (span === undefined || list === undefined) return span;
+  return {
+    ...span,
+    ownedKeys: (await query(`the keys of ${span.node}`, () => list(span.node, reach))) ?? undefined,
+  };
 }
 
 function isResize({ own }: RehearsedService): boolean {

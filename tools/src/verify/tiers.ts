@@ -74,7 +74,6 @@ export const soakParts: Parts = {
   versions: ['e2e/src/versions/'],
   vm: ['e2e/src/vm/'],
   recovery: [
-    'e2e/src/own-cluster/cassandra-recovery.',
     'e2e/src/own-cluster/data-from.',
     'e2e/src/own-cluster/point-in-time.',
     'e2e/src/own-cluster/repair.',

@@ -128,13 +128,18 @@ describe.each(definingCommits)('a cluster that was defined with %s', (commit) =>
   );
 
   test(
-    'it grows only once a rotation has kept the key of its CA',
+    'it grows once the key of its CA is kept',
     async () => {
       await team.edit('"volume":', '"nodes":5,"volume":');
-      const changes = lab.changes();
-      expect(await team.moult('apply dev --yes', 4)).toMatch(/renew-certificates[^]*reason: resize-refused/);
-      expect(lab.changes()).toEqual(changes);
-      await team.moult('renew-certificates dev');
+      // This commit discarded the key, so its clusters need a rotation first.
+      if (commit === 'eb48edb5') {
+        const changes = lab.changes();
+        expect(await team.moult('apply dev --yes', 4)).toMatch(
+          /renew-certificates[^]*reason: resize-refused/,
+        );
+        expect(lab.changes()).toEqual(changes);
+        await team.moult('renew-certificates dev');
+      }
       await team.moult('apply dev --yes');
       expect(await lab.instances()).toHaveLength(5);
       expect(await missing(later)).toEqual([]);
@@ -164,6 +169,9 @@ describe.each(definingCommits)('a cluster that was defined with %s', (commit) =>
     },
     stepMs,
   );
+
+  // Later commits format encrypted volumes, so their creations do not halt.
+  if (commit !== 'eb48edb5') return;
 
   test(
     'its creation halts at the first mount there, and is finished after a confirmation',

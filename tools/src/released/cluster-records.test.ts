@@ -152,8 +152,9 @@ describe.each(adoptingCommits)('the cluster that %s adopted', (commit) => {
         BlockDeviceMappings.find(({ DeviceName }) => DeviceName === RootDeviceName)?.Ebs?.VolumeId ?? '',
     );
     const keys = await Promise.all(roots.map((volume) => pins.keysOf(volume)));
-    // eb48edb5 was killed before its first login on the second instance's new root volume, and keys are pinned only after a login.
-    const pinned = commit === 'eb48edb5' ? [true, undefined, true] : [true, true, true];
+    // These commits were killed before their first login on one instance's new root volume, and keys are pinned only after a login.
+    const unpinned = { eb48edb5: 1, '5c8f9523': 0 }[commit];
+    const pinned = [0, 1, 2].map((index) => (index === unpinned ? undefined : true));
     expect(keys.map((one) => one?.some(({ type }) => type === 'ssh-ed25519'))).toEqual(pinned);
   });
 

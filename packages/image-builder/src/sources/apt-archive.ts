@@ -1,10 +1,10 @@
-import { gunzipSync } from 'node:zlib';
 import { variable } from '@moult/aws';
 import { BuildRefused } from '../build-refused.js';
 import { sha256 } from '../definition/contents.js';
 import { readPublisherKey, readSignedText } from '../definition/openpgp.js';
 import type { LockedFile, SourceLock } from '../definition/source-lock.js';
 import type { ArchivePackage } from '../definition/source.js';
+import { decompress } from './decompress.js';
 import { fetchUrl } from './fetch-url.js';
 
 /** A package file of an apt archive. */
@@ -97,11 +97,12 @@ async function fetchIndex(
     [...release.matchAll(/^ +([0-9a-f]{64}) +\d+ +(\S+)$/gm)].map(([, sum, path]) => [path, sum]),
   );
   const plain = `main/binary-${wanted.architecture}/Packages`;
-  const path = [`${plain}.gz`, plain].find((one) => listed.has(one));
+  // The plain index comes last, because archives list it even if they serve only a compressed one.
+  const path = [`${plain}.gz`, `${plain}.bz2`, plain].find((one) => listed.has(one));
   if (path === undefined) throw refusal(`InRelease does not list ${plain}`);
   const content = await fetchUrl({ url: `${folder}/${path}` }, signal);
   if (sha256(content) !== listed.get(path)) throw refusal(`${path} does not match its checksum in InRelease`);
-  return (path === plain ? content : gunzipSync(content)).toString('latin1');
+  return (await decompress(path, content)).toString('latin1');
 }
 
 function readField(stanza: string, name: string): string {

@@ -40,7 +40,7 @@ async function download(
     patience.allow(limits.answerMs, 'no answer');
     const response = await fetchOutside(url, { signal: signals });
     const { ok, status } = response;
-    if (!ok) throw new Unreachable(`${url} answers ${status}`, { status });
+    if (!ok) throw new Unreachable(`${url} answers ${status}`, { isMissing: reportsMissingFile(response) });
     const chunks: Uint8Array[] = [];
     let length = 0;
     patience.allow(limits.silenceMs, `no data after ${length} bytes`);
@@ -59,6 +59,16 @@ async function download(
       cause: error,
     });
   }
+}
+
+/**
+ * A download site on S3 behind CloudFront, such as MongoDB's, answers 403 for a missing file. The headers distinguish that from the 403 of
+ * a proxy or a firewall. Source: https://github.com/mongodb-js/version-manager/issues/168
+ */
+function reportsMissingFile({ status, headers }: Response): boolean {
+  const isFromBucket =
+    headers.get('server') === 'AmazonS3' && headers.get('x-cache') === 'Error from cloudfront';
+  return status === 404 || (status === 403 && isFromBucket);
 }
 
 /** A resettable timeout that aborts a download. */

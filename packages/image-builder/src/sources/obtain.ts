@@ -201,8 +201,8 @@ async function fromRelease(
 /** Converts an {@link Unreachable} error into a fallback reason, and rethrows any other error. */
 function missedRelease(error: unknown, place: string, what: string): Omit<Missed, 'origin'> {
   if (!(error instanceof Unreachable)) throw error;
-  // A 404 probably means a mistyped version, which must not fall back to another version.
-  if (error.status === 404)
+  // A missing file probably means a mistyped version, which must not fall back to another version.
+  if (error.isMissing)
     throw new BuildRefused('source', `${place}.release: ${error.message}: its publisher has no ${what}.`);
   return { kind: 'url', at: 'release', because: error.message };
 }

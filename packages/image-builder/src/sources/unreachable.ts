@@ -1,10 +1,13 @@
 /** A source could not be downloaded. The message is a phrase that does not include the source's name. */
 export class Unreachable extends Error {
   override readonly name = 'Unreachable';
-  /** The HTTP error status; undefined if there was no response. */
-  readonly status: number | undefined;
-  constructor(message: string, { status, ...options }: ErrorOptions & { readonly status?: number } = {}) {
+  /** Whether the server answered that it has no such file. */
+  readonly isMissing: boolean;
+  constructor(
+    message: string,
+    { isMissing = false, ...options }: ErrorOptions & { readonly isMissing?: boolean } = {},
+  ) {
     super(message, options);
-    this.status = status;
+    this.isMissing = isMissing;
   }
 }

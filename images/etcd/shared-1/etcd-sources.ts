@@ -23,6 +23,7 @@ function debian({ version, suite, packageVersion, ...sums }: DebianRelease): Etc
     packageVersion,
     architecture: 'amd64',
     package: `etcd-${name}`,
+    sourcePackage: 'etcd',
     sha256: sums[name],
   });
   return { server: from('server'), client: from('client') };

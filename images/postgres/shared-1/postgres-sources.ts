@@ -12,10 +12,29 @@ export interface PostgresSources {
 
 type Pin = readonly [suite: string, name: string, packageVersion: string, sha256: string];
 
+/** The source packages whose names differ from those of their binary packages. */
+const sourcePackages: Readonly<Record<string, string>> = {
+  'postgresql-client-15': 'postgresql-15',
+  'postgresql-client-17': 'postgresql-17',
+  'postgresql-17-pgvector': 'pgvector',
+  'postgresql-17-postgis-3': 'postgis',
+  'postgresql-17-postgis-3-scripts': 'postgis',
+  'python3-ydiff': 'ydiff',
+};
+
 /** A pinned Debian package as a source. Its version omits Debian's suffix. */
 export function debian([suite, name, packageVersion, sha256]: Pin): SourceVariant {
   const [version = packageVersion] = packageVersion.split(/[+-]/);
-  return { kind: 'debian', version, suite, package: name, packageVersion, architecture: 'amd64', sha256 };
+  return {
+    kind: 'debian',
+    version,
+    suite,
+    package: name,
+    sourcePackage: sourcePackages[name],
+    packageVersion,
+    architecture: 'amd64',
+    sha256,
+  };
 }
 
 /** All images use the same etcd version. Once every member runs a newer etcd, an older one cannot join, which would prevent a rollback. */

@@ -3,11 +3,17 @@ import { sha256 } from './contents.js';
 
 /**
  * Hashes a definition and its files, independently of the resolved base image. Tests pin the digests of released definitions, so an edit
- * shows that a new version is needed. `serves` and `folders` are excluded, because they do not affect the image.
+ * shows that a new version is needed. `serves`, `folders` and `sourcePackage` are excluded, because they do not affect the image.
  */
 export function definitionDigest({ definition, contents }: LoadedDefinition): string {
   const files = [...contents].map(([path, bytes]) => [path, sha256(bytes)]).sort();
-  return sha256(canonical({ definition: { ...definition, serves: undefined, folders: undefined }, files }));
+  const sources = definition.sources.map((source) => ({
+    ...source,
+    variants: source.variants.map((variant) => ({ ...variant, sourcePackage: undefined })),
+  }));
+  return sha256(
+    canonical({ definition: { ...definition, sources, serves: undefined, folders: undefined }, files }),
+  );
 }
 
 /** Hashes everything that determines the built image: the definition, the base image, the downloaded sources and the builder's own scripts. */

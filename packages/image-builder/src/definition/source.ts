@@ -17,6 +17,8 @@ export type SourceVariant =
       readonly version: string;
       readonly suite: string;
       readonly package: string;
+      /** The source package, which names the folder on a mirror. Only a host without apt needs it. Default: `package`. */
+      readonly sourcePackage?: string | undefined;
       readonly packageVersion: string;
       readonly architecture: string;
       readonly sha256: string;
@@ -164,6 +166,7 @@ export const sourceSchema: z.ZodType<Source> = z
           version: word,
           suite: word,
           package: word,
+          sourcePackage: word.optional(),
           packageVersion: word,
           architecture: word,
           sha256,

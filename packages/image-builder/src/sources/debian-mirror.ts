@@ -29,7 +29,11 @@ async function mainArchive(environment: Readonly<Record<string, string | undefin
   if (named !== undefined) return named;
   const targets = await run('apt-get', ['indextargets', '--format', format, 'Created-By: Packages'], {
     env: childEnvironment('apt', process.env),
-  }).catch(() => null);
+  }).catch((cause: unknown) => {
+    if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT')
+      throw new Unreachable('apt-get is not installed', { cause });
+    return null;
+  });
   const mirror = mirrorIn(targets?.stdout ?? '');
   if (mirror !== undefined) return mirror;
   throw new Unreachable('apt has no Debian source on this host');

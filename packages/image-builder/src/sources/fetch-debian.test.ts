@@ -11,13 +11,16 @@ import { partName } from './part.js';
 
 let cacheDir: string;
 let bin: string;
+let mirror: ServedFolder;
 let snapshot: ServedFolder;
 beforeEach(async () => {
+  mirror = await serveFolder({});
   snapshot = await serveFolder({});
   cacheDir = await mkdtemp(join(tmpdir(), 'debian-'));
   bin = await mkdtemp(join(tmpdir(), 'bin-'));
 });
 afterEach(async () => {
+  await mirror[Symbol.asyncDispose]();
   await snapshot[Symbol.asyncDispose]();
   vi.unstubAllEnvs();
   for (const folder of [cacheDir, bin]) await rm(folder, { recursive: true, force: true });
@@ -41,11 +44,15 @@ async function aptWithoutNetwork(): Promise<void> {
   vi.stubEnv('PATH', `${bin}:${process.env['PATH'] ?? ''}`);
 }
 
-const offline = (): ReturnType<typeof obtain> =>
-  obtain({ name: 'demo', version: 'v1', sources: [{ name: 'tool', variants: [variant] }] }, 0, {
-    cacheDir,
-    environment: { MOULT_DEBIAN_MIRROR: 'http://127.0.0.1:9', MOULT_DEBIAN_SNAPSHOT: snapshot.url },
-  });
+const offline = (changes: object = {}, mirrorUrl = `${mirror.url}/debian/`): ReturnType<typeof obtain> =>
+  obtain(
+    { name: 'demo', version: 'v1', sources: [{ name: 'tool', variants: [{ ...variant, ...changes }] }] },
+    0,
+    {
+      cacheDir,
+      environment: { MOULT_DEBIAN_MIRROR: mirrorUrl, MOULT_DEBIAN_SNAPSHOT: snapshot.url },
+    },
+  );
 
 test('without a network a package comes from the cache of verified downloads', async () => {
   await aptWithoutNetwork();
@@ -56,7 +63,7 @@ test('without a network a package comes from the cache of verified downloads', a
 test("without a network or cache the package is unreachable, with apt's error and no leftover files", async () => {
   await aptWithoutNetwork();
   await expect(offline()).rejects.toThrow(
-    /^image\.ts of demo v1: sources\[0\]: "tool" is unreachable: variants\[0\]: apt cannot get tool 1\.8\.7-1 \(E: Unable to locate package tool\), and \S+ answers 404\.$/,
+    /^image\.ts of demo v1: sources\[0\]: "tool" is unreachable: variants\[0\]: apt cannot get tool 1\.8\.7-1 \(E: Unable to locate package tool\)(, and \S+ answers 404){2}\.$/,
   );
   expect(await readdir(cacheDir)).toEqual([]);
 });
@@ -85,6 +92,35 @@ test('a host without apt-get uses the snapshot archive, and verifies its answers
   await expect(offline()).rejects.toThrow('the definition pins');
   publishSnapshot('all', 'the package');
   expect((await offline()).content.toString()).toBe('the package');
+});
+
+test.each([
+  ['debian/pool/main/t/tool/tool_1.8.7-1_amd64.deb', {}],
+  ['debian/pool/main/t/tool/tool_1.8.7-1_all.deb', {}],
+  ['debian/pool/main/libk/libkit/tool_1.8.7-1_amd64.deb', { sourcePackage: 'libkit' }],
+  ['debian/pool/main/t/tool/tool_1.8.7-1%2Bb4_amd64.deb', { packageVersion: '2:1.8.7-1+b4' }],
+  ['debian-security/pool/updates/main/t/tool/tool_1.8.7-1_amd64.deb', { suite: 'bookworm-security' }],
+])('a host without apt-get prefers %s to the snapshot archive, and verifies it', async (path, changes) => {
+  vi.stubEnv('PATH', bin);
+  mirror.files.set(path, 'another package');
+  await expect(offline(changes)).rejects.toThrow('the definition pins');
+  mirror.files.set(path, 'the package');
+  expect((await offline(changes)).content.toString()).toBe('the package');
+  expect(snapshot.asked).toEqual([]);
+});
+
+test('without apt-get and a mirror, the refusal names both', async () => {
+  vi.stubEnv('PATH', bin);
+  await expect(offline({}, '')).rejects.toThrow(
+    'apt-get is not installed, and MOULT_DEBIAN_MIRROR is not set',
+  );
+});
+
+test("the refusal does not quote the mirror's password", async () => {
+  vi.stubEnv('PATH', bin);
+  const message = await offline({}, mirror.url.replace('//', '//user:hidden@')).catch(String);
+  expect(message).toContain('only apt can use the credentials');
+  expect(message).not.toContain('hidden');
 });
 
 // A killed build leaves apt's folder behind, and only its name shows that it can be removed.

@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { childEnvironment } from '../child-environment.js';
 import type { SourceVariant } from '../definition/source.js';
 import { debianMirror } from './debian-mirror.js';
+import { fetchFromPool } from './debian-pool.js';
 import { fetchSnapshot } from './debian-snapshot.js';
 import type { FetchContext } from './obtain.js';
 import { partName } from './part.js';
@@ -15,15 +16,15 @@ const run = promisify(execFile);
 const aptMs = 180_000;
 
 /**
- * Downloads a pinned Debian package. A host with apt uses its mirror first, with apt's proxies and credentials. Any other host, and a
- * version that Debian has replaced, use the snapshot archive.
+ * Downloads a pinned Debian package. A host with apt uses its mirror first, with apt's proxies and credentials. Any other host reads
+ * `MOULT_DEBIAN_MIRROR` directly. The slow snapshot archive comes last, and also has the versions that Debian has replaced.
  */
 export async function fetchDebian(
   variant: Extract<SourceVariant, { kind: 'debian' }>,
   context: FetchContext,
 ): Promise<Buffer> {
   const reasons: string[] = [];
-  for (const fetchPackage of [fetchWithApt, fetchSnapshot]) {
+  for (const fetchPackage of [fetchWithApt, fetchFromPool, fetchSnapshot]) {
     try {
       return await fetchPackage(variant, context);
     } catch (error) {

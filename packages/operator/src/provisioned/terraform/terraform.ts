@@ -18,6 +18,7 @@ import {
   readMessage,
   type TerraformMessage,
 } from './messages.js';
+import { initialiseWithCache } from './provider-cache.js';
 import type { TerraformSettings } from './settings.js';
 
 /** A failure of Terraform. The message is one sentence, and `advice` is the next step. */
@@ -84,7 +85,8 @@ export class Terraform {
     await bindAccount(folder, account ?? null);
     const note = new InitNote(folder, [binary, env['TF_CLI_CONFIG_FILE'] ?? '', ...backend]);
     const initialise = async (): Promise<void> => {
-      await this.#fit(() => this.#run('init', ['-input=false', '-reconfigure', ...this.#backend()]));
+      const args = ['-input=false', '-reconfigure', ...this.#backend()];
+      await this.#runInit((cached) => this.#run('init', [...args, ...cached]));
       await note.write();
     };
     if (await note.isCurrent()) this.#initialiseAgain = initialise;
@@ -109,13 +111,13 @@ export class Terraform {
     await bindAccount(this.#settings.folder, this.#settings.account ?? null);
     // Runs without `-json`, which `terraform init -migrate-state` does not support.
     const args = ['-no-color', '-input=false', '-migrate-state', '-force-copy', ...this.#backend()];
-    await this.#fit(() => this.#plainly('init', ['init', ...args]));
+    await this.#runInit((cached) => this.#plainly('init', ['init', ...args, ...cached]));
   }
 
-  /** Runs the first Terraform command. If it fails because Terraform is missing or too old, the error says so. */
-  async #fit(work: () => Promise<unknown>): Promise<void> {
+  /** Runs `terraform init` with the provider cache. If it fails because Terraform is missing or too old, the error says so. */
+  async #runInit(work: (cached: readonly string[]) => Promise<unknown>): Promise<void> {
     try {
-      await work();
+      await initialiseWithCache({ ...this.#settings, env: this.#environment() }, work);
     } catch (error) {
       if (!(error instanceof TerraformFailed)) throw error;
       const unfit = await whyUnusable(this.#settings.binary, this.#environment());

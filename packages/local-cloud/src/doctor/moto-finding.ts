@@ -1,4 +1,4 @@
-import { oldestMoto } from '../moto/find.js';
+import { oldestMoto, testedMoto } from '../moto/find.js';
 import { isTooOld } from '../moto/version.js';
 import { missing, partly, works, type Finding } from './finding.js';
 
@@ -9,7 +9,7 @@ export type MotoFacts =
   | { readonly kind: 'serves'; readonly source: string; readonly version: string | undefined }
   | { readonly kind: 'fails'; readonly source: string; readonly why: string };
 
-const install = `pip install --upgrade "moto[server]>=${oldestMoto}"`;
+const install = `pip install "moto[server]==${testedMoto}" in a virtual environment; moult local-cloud up does that itself`;
 
 /**
  * Reports whether moto is usable. An outdated or broken moto prevents a cloud from starting; a missing one does not, because startup pulls
@@ -18,11 +18,7 @@ const install = `pip install --upgrade "moto[server]>=${oldestMoto}"`;
 export function moto(found: MotoFacts): Finding {
   switch (found.kind) {
     case 'absent':
-      return partly(
-        'moto',
-        'Not installed; the first start pulls its image.',
-        'apt-get install python3-moto',
-      );
+      return partly('moto', 'Not installed; the first start pulls its image.', install);
     case 'fails':
       return missing('moto', `${found.source} failed to start: ${found.why}`, install);
     case 'serves':

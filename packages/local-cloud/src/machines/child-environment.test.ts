@@ -37,7 +37,7 @@ test("Docker commands use the engine that runs the machines, regardless of the s
     vi.stubEnv('DOCKER_CONTEXT', 'far-away');
     vi.stubEnv('DOCKER_HOST', 'unix:///run/other.sock');
     vi.stubEnv('NODE_OPTIONS', '--inspect');
-    expect(await findMoto(folder)).toMatchObject({ kind: 'container' });
+    expect(await findMoto(folder, { HOME: folder })).toMatchObject({ kind: 'container' });
     const lines = (await hostCommand('cat', [seen])).split('\n');
     expect(lines).toContain('DOCKER_CONTEXT=default');
     expect(lines).toContain('DOCKER_HOST=unix:///run/other.sock');

@@ -30,7 +30,7 @@ if (args[0] === 'run') {
     await writeFile(join(directory, name), `#!/bin/sh\n${line}\n`);
     await chmod(join(directory, name), 0o755);
   }
-  return { ...process.env, PATH: directory };
+  return { ...process.env, PATH: directory, XDG_CACHE_HOME: directory };
 }
 
 const asked = async () => (await readFile(join(directory, 'asked'), 'utf8')).trim().split('\n');

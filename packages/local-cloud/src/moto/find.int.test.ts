@@ -1,8 +1,8 @@
-import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { findMoto, motoImage, NoControlPlane } from './find.js';
+import { findMoto, findOwnEnvironment, motoImage, NoControlPlane } from './find.js';
 
 // Stubs replace the host's commands, because the test is about the search order.
 let directory: string;
@@ -35,12 +35,20 @@ async function find(machine: Machine): Promise<{ found: unknown; asked: string[]
   }
   if (machine.motoServer === 'yes') await command('moto_server', 'exit 0');
   await command('python3', `exit ${machine.python === 'moto' ? 0 : 1}`);
-  const found: unknown = await findMoto(directory).catch((cause: unknown) => cause);
+  const found: unknown = await findMoto(directory, { HOME: directory }).catch((cause: unknown) => cause);
   const asked = await readFile(join(directory, 'asked'), 'utf8').catch(() => '');
   return { found, asked: asked.trim().split('\n') };
 }
 
-test('an image that is present comes first, and nothing else is tried', async () => {
+test('Moult’s virtual environment comes first', async () => {
+  const python = join(findOwnEnvironment({ HOME: directory }), 'bin/python3');
+  await mkdir(dirname(python), { recursive: true });
+  await writeFile(python, '', { mode: 0o755 });
+  const { found } = await find({ docker: 'present', motoServer: 'yes', python: 'moto' });
+  expect(found).toEqual({ kind: 'module', python });
+});
+
+test('an image that is present comes next, and nothing else is tried', async () => {
   const { found, asked } = await find({ docker: 'present', motoServer: 'yes', python: 'moto' });
   expect(found).toEqual({ kind: 'container', image: motoImage });
   expect(asked).toEqual(['docker image']);
@@ -78,7 +86,6 @@ test('without any moto, one error lists what was tried and what to install', asy
     'no module moto',
     'docker pull',
     'pip install',
-    'python3-moto',
   ]) {
     expect(message).toContain(part);
   }

@@ -1,17 +1,21 @@
 import { execFile } from 'node:child_process';
 import { access, constants } from 'node:fs/promises';
-import { delimiter, join } from 'node:path';
+import { homedir } from 'node:os';
+import { delimiter, isAbsolute, join } from 'node:path';
 import { promisify } from 'node:util';
 import { childEnvironment } from '../machines/child-environment.js';
 import { label } from '../machines/names.js';
 
 const run = promisify(execFile);
 
-/** moto's container image. It is pinned by tag, because no registry was reachable to read its digest. */
-export const motoImage = 'motoserver/moto:5.2.1';
+/** The moto version that the local cloud is tested with. */
+export const testedMoto = '5.2.1';
 
-/** The minimum moto version. Older ones lack subnet reservations or ignore S3 conditional writes (moto's changelog). Tests use 5.2.1. */
-export const oldestMoto = '5.1.0';
+/** moto's container image. It is pinned by tag, because no registry was reachable to read its digest. */
+export const motoImage: `motoserver/moto:${typeof testedMoto}` = `motoserver/moto:${testedMoto}`;
+
+/** The minimum moto version. Older ones lack subnet reservations, and those before 5.1.5 ignore `If-Match` in S3. */
+export const oldestMoto = '5.1.20';
 
 /** A way to run moto on this host. */
 export type MotoSource =
@@ -24,23 +28,36 @@ export class NoControlPlane extends Error {
   override readonly name = 'NoControlPlane';
 }
 
+/** The folder of the virtual environment into which Moult's bootstrap installs moto. */
+export function findOwnEnvironment({
+  XDG_CACHE_HOME: cache = '',
+  HOME: home = homedir(),
+}: NodeJS.ProcessEnv): string {
+  return join(isAbsolute(cache) ? cache : join(home, '.cache'), 'moult', `moto-${testedMoto}`);
+}
+
 /**
- * Finds moto, in this order: a local image, `moto_server` on the PATH, a Python module, a pulled image. Pulling comes last, so that a
- * download never delays a start unnecessarily.
+ * Finds moto, in this order: Moult's virtual environment, a local image, `moto_server` on the PATH, a Python module, a pulled image.
+ * Pulling comes last, so that a download never delays a start unnecessarily.
  */
-export async function findMoto(path: string): Promise<MotoSource> {
-  const present = await presentMoto(path);
+export async function findMoto(path: string, env: NodeJS.ProcessEnv): Promise<MotoSource> {
+  const present = await presentMoto(path, env);
   if (present !== undefined) return present;
   if (await runs('docker', ['pull', '--quiet', motoImage], { path, timeout: 180_000 }))
     return { kind: 'container', image: motoImage };
   throw new NoControlPlane(
     `No moto found: image ${motoImage} is not present and cannot be pulled, moto_server is not on the PATH, and ` +
-      'python3 has no module moto. Install one: docker pull, pip install "moto[server]", or Debian\'s python3-moto.',
+      `python3 has no module moto. Install one: docker pull, or pip install "moto[server]==${testedMoto}" in a virtual environment.`,
   );
 }
 
 /** Finds moto without downloading anything; undefined if it is not installed. */
-export async function presentMoto(path: string): Promise<MotoSource | undefined> {
+export async function presentMoto(
+  path: string,
+  env: NodeJS.ProcessEnv = process.env,
+): Promise<MotoSource | undefined> {
+  const own = await onPath('python3', join(findOwnEnvironment(env), 'bin'));
+  if (own !== undefined) return { kind: 'module', python: own };
   const succeeds = (command: string, args: readonly string[], timeout: number) =>
     runs(command, args, { path, timeout });
   if (await succeeds('docker', ['image', 'inspect', motoImage], 5000))

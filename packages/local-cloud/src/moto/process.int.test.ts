@@ -1,10 +1,12 @@
 import { execFile } from 'node:child_process';
+import { existsSync, realpathSync } from 'node:fs';
 import { chmod, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { MotoClient } from './client.js';
+import { findOwnEnvironment } from './find.js';
 import { serveMoto, startMoto } from './process.js';
 import { members } from '../protocol/read-xml.js';
 
@@ -13,7 +15,14 @@ const run = promisify(execFile);
 /** Finds a Python that has moto, which the bootstrap script installs. It may not be the first on the PATH. */
 async function pythonWithMoto(): Promise<string> {
   const refused: string[] = [];
-  for (const folder of new Set((process.env['PATH'] ?? '').split(delimiter))) {
+  const path = (process.env['PATH'] ?? '').split(delimiter);
+  // pipx links `moto_server` from its virtual environment.
+  const servers = path.map((folder) => join(folder, 'moto_server')).filter((file) => existsSync(file));
+  const environments = [
+    join(findOwnEnvironment(process.env), 'bin'),
+    ...servers.map((file) => dirname(realpathSync(file))),
+  ];
+  for (const folder of new Set([...environments, ...path])) {
     const asked = run(join(folder, 'python3'), ['-c', 'import moto.server, sys; print(sys.executable)']);
     const found = await asked.then(
       ({ stdout }) => stdout.trim(),
@@ -29,7 +38,7 @@ test('with neither an image nor moto_server, Python’s module serves, and ends 
   await writeFile(join(path, 'python3'), `#!/bin/sh\nexec ${await pythonWithMoto()} "$@"\n`);
   await chmod(join(path, 'python3'), 0o755);
   await symlink('/bin/cat', join(path, 'cat'));
-  const server = await startMoto('module', { ...process.env, PATH: path });
+  const server = await startMoto('module', { ...process.env, PATH: path, XDG_CACHE_HOME: path });
   try {
     expect(server.source).toEqual({ kind: 'module', python: join(path, 'python3') });
     expect(server.version).toMatch(/^\d+\.\d+\.\d+/);

@@ -42,7 +42,7 @@ export async function startMoto(
   env: NodeJS.ProcessEnv,
   accountId?: string,
 ): Promise<MotoServer> {
-  const server = await serveMoto(await findMoto(env['PATH'] ?? ''), cloudId, env, accountId);
+  const server = await serveMoto(await findMoto(env['PATH'] ?? '', env), cloudId, env, accountId);
   try {
     refuseOld(server);
     return server;

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { access, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -34,31 +34,10 @@ export async function openTerraform(cloud: LocalCloud, configuration: string): P
   });
 }
 
-/** Returns the provider installation settings: a local mirror if this host has one, otherwise the registry. */
+/** Returns the provider installation settings that bootstrap wrote. Without them, Terraform uses its registry. */
 async function installation(): Promise<string> {
-  for (const root of await mirrors()) {
-    const provider = join(root, 'registry.terraform.io/hashicorp/aws/5.100.0');
-    const present = await access(provider).then(
-      () => true,
-      () => false,
-    );
-    if (present) {
-      return `disable_checkpoint = true\nprovider_installation {\n  filesystem_mirror {\n    path = ${JSON.stringify(root)}\n    include = ["registry.terraform.io/*/*"]\n  }\n}\n`;
-    }
-  }
-  return 'disable_checkpoint = true\n';
-}
-
-/** Lists the candidate provider mirrors: `TF_PLUGIN_MIRROR`, and the usual places in the home directory, /opt and /usr/share. */
-async function mirrors(): Promise<string[]> {
-  const named = process.env['TF_PLUGIN_MIRROR'];
-  const home = join(process.env['HOME'] ?? '/root', '.terraform.d/plugins');
-  const under = await Promise.all(
-    ['/opt', '/usr/share', '/usr/local/share', '/var/lib'].map(async (parent) =>
-      (await readdir(parent).catch(() => [])).map((name) => join(parent, name)),
-    ),
-  );
-  return [...(named === undefined ? [] : [named]), home, ...under.flat()];
+  const file = process.env['MOULT_TF_CLI_CONFIG_FILE'] ?? '';
+  return file === '' ? 'disable_checkpoint = true\n' : await readFile(file, 'utf8');
 }
 
 interface Place {

@@ -9,11 +9,17 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 
 requireNode();
 installPackages();
-// Unit tests need only the npm packages, so they also run without root and Docker.
+// Unit tests need only the npm packages, and the other npm scripts install their own prerequisites.
 if (process.argv.includes('--packages-only')) process.exit(0);
 const rest = spawnSync(
   process.execPath,
-  ['--import', 'tsx', join(root, 'packages/rehearsal/src/bootstrap/main.ts'), ...process.argv.slice(2)],
+  [
+    '--conditions=@moult/source',
+    '--import',
+    'tsx',
+    join(root, 'packages/rehearsal/src/bootstrap/main.ts'),
+    ...process.argv.slice(2),
+  ],
   { cwd: root, stdio: 'inherit' },
 );
 process.exit(rest.status ?? 1);

@@ -27,6 +27,7 @@ jobs:
             postgres,
             defined-faults,
             versions,
+            hosts,
             vm,
             recovery,
             maintenance,
@@ -40,9 +41,6 @@ jobs:
       - if: matrix.part == 'versions'
         uses: actions/setup-go@v5
         with: { go-version: '1.26', cache-dependency-path: e2e/go-modules/*/go.sum }
-      # moto's container cannot be reached from this part's network namespace.
-      - if: matrix.part == 'vm'
-        run: pipx install 'moto[server]==5.2.1'
       - uses: ./.github/actions/prepare
         with:
           part: ${{ matrix.part }}

@@ -20,29 +20,11 @@ runs:
       shell: bash
     - uses: hashicorp/setup-terraform@v3
       with: { terraform_version: 1.11.4, terraform_wrapper: false }
-    - id: provider
-      uses: actions/cache@v4
-      with:
-        path: /opt/terraform-mirror
-        key: aws-provider-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('packages/rehearsal/src/bootstrap/provider.ts') }}
-    # Bootstrap finds mirrors below /opt. Without one, every Terraform working directory downloads the provider again.
-    - if: steps.provider.outputs.cache-hit != 'true'
-      shell: bash
-      run: |
-        cd "$(mktemp -d)"
-        echo 'terraform {
-          required_providers {
-            aws = { source = "hashicorp/aws", version = "5.100.0" }
-          }
-        }' >main.tf
-        terraform init -input=false
-        mkdir -p /opt/terraform-mirror
-        cp -RL .terraform/providers/. /opt/terraform-mirror
-    # Downloads for images, verified by checksum on use. Built images live in Docker and are not cached.
+    # The AWS provider, moto and the downloads for images. Built images live in Docker and are not cached.
     - uses: actions/cache@v4
       with:
         path: |
           .moult/sources
           .moult/cache
-        key: image-sources-${{ github.job }}-${{ inputs.part }}-${{ hashFiles('images/**/image.ts', 'images/**/sources.lock.json') }}
+        key: image-sources-${{ github.job }}-${{ inputs.part }}-${{ hashFiles('images/**/image.ts', 'images/**/sources.lock.json', 'packages/rehearsal/src/bootstrap/moto-requirements.txt') }}
         restore-keys: image-sources-

@@ -7,7 +7,7 @@ import type { Program } from './programs.js';
 const root = new URL('../../../', import.meta.url);
 
 /** The program that checks the local cloud's prerequisites and installs missing ones. */
-const bootstrap = 'packages/rehearsal/src/bootstrap/main';
+const bootstrap = 'packages/rehearsal/src/bootstrap/local-cloud-main';
 
 /**
  * Runs a subcommand's program in this process, so that it controls signals, the terminal and the exit code. Its `next:` hints use the same
@@ -26,11 +26,14 @@ export async function start(program: Program, args: readonly string[]): Promise<
     ...(program.begins ?? []),
     ...(['completion', 'rehearse'].includes(program.name) ? args : args.map(resolveShippedImage)),
   );
-  // With these options, `rehearse` starts no local cloud, so its prerequisites need not be installed.
-  const needsNoCloud = args.some((one) => /^(--help|-h|--clean-up|--data-from(=.*)?)$/.test(one));
-  if (program.name === 'rehearse' && !needsNoCloud && !(await namesAdoptedCluster(args, folder))) {
+  if (
+    program.name === 'local-cloud' &&
+    args[0] === 'up' &&
+    !args.includes('--help') &&
+    !args.includes('-h')
+  ) {
     await load(bootstrap);
-    if (process.exitCode !== undefined && process.exitCode !== 0) return;
+    if (process.exitCode !== undefined) return;
   }
   await load(program.main);
 }
@@ -47,20 +50,6 @@ function useProjectHome(program: Program, folder: string): void {
 function loadFoundTools(home: string): void {
   const found = join(home, 'found.env');
   if (existsSync(found)) process.loadEnvFile(found);
-}
-
-/** Whether the arguments of `rehearse` name an adopted cluster, whose image check needs no local cloud. */
-export async function namesAdoptedCluster(args: readonly string[], folder: string): Promise<boolean> {
-  const [environment] = args;
-  if (environment === undefined || environment.startsWith('-')) return false;
-  const { loadClusters } = await import('@moult/operator');
-  // Ignore errors in the configuration file here, because `rehearse` itself reports them.
-  const clusters = await loadClusters(folder).catch(() => []);
-  return clusters.some(
-    ({ name, adopted, environments }) =>
-      (environments[environment]?.adopted ?? adopted) !== undefined &&
-      (clusters.length === 1 || args.includes(name) || args.includes(`--cluster=${name}`)),
-  );
 }
 
 /** The launcher for `next:` hints: `npx moult` if Moult is installed, or the package name if npx fetched it temporarily. Pure. */

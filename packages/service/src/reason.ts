@@ -143,6 +143,7 @@ export const reasonCodes = [
   'other-account',
   'other-release',
   'previous-images-differ',
+  'prerequisite-missing',
   'previous-release-failed',
   'previous-release-unavailable',
   'previous-root-missing',

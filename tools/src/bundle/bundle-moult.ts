@@ -14,7 +14,7 @@ const started = {
   'packages/rehearsal/src/clients/main': 'packages/rehearsal/src/clients/main.ts',
   'packages/rehearsal/src/own/runner-main': 'packages/rehearsal/src/own/runner-main.ts',
   'packages/aws/dist/calls/login-process': 'packages/aws/src/calls/login-process.ts',
-  'packages/rehearsal/src/bootstrap/main': 'packages/rehearsal/src/bootstrap/main.ts',
+  'packages/rehearsal/src/bootstrap/local-cloud-main': 'packages/rehearsal/src/bootstrap/local-cloud-main.ts',
 };
 
 /** The sources of the package's type declarations, by their name in the bundle. They import only each other. */
@@ -50,6 +50,7 @@ export async function bundleMoult(folder: string): Promise<void> {
     files: [
       'images/*/{shared-*,edition-*,cluster}/**/*',
       'images/*/v*/sources.lock.json',
+      'packages/rehearsal/src/bootstrap/moto-requirements.txt',
       shippedDescriptions,
       '!**/*.ts',
     ],

@@ -32,6 +32,7 @@ export const sharedResources: Readonly<Record<string, readonly string[]>> = {
     'e2e/src/versions/',
     // An emulated guest misses its own time limits without a free core.
     'e2e/src/vm/',
+    'e2e/src/hosts/',
     // These tests measure durations.
     'infra/v2/src/commands.',
     'e2e/src/campaign/',

@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { onStopSignals } from '@moult/aws';
+import { prepareHostOrExplain } from '@moult/rehearsal/bootstrap';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { z } from 'zod';
 import type { Job } from './jobs.js';
@@ -60,7 +61,20 @@ async function main(): Promise<void> {
   const queues = planQueues(request, files);
   refuseUnmatchedPaths(request, files);
   if (values.list) print(queues.flatMap((jobs) => jobs.map(({ name }) => name)).join('\n'));
-  else await run(queues);
+  else if (await prepareForTests(command)) await run(queues);
+}
+
+/** Installs the tests' prerequisites. Returns false, with the exit code set, if the host was refused or the tests have run under sudo. */
+async function prepareForTests(command: Request['command']): Promise<boolean> {
+  if (command === 'unit') return true;
+  process.exitCode = await prepareHostOrExplain({
+    purpose: 'tests',
+    command: command === 'check' ? 'npm test --' : `npm run test:${command} --`,
+    args: process.argv.slice(3),
+    program: [import.meta.filename, command],
+    verbose: true,
+  });
+  return process.exitCode === undefined;
 }
 
 async function limitTo(base: string | undefined): Promise<Pick<Request, 'affected'>> {

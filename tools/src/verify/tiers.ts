@@ -14,6 +14,7 @@ export const withoutMachines: readonly string[] = [
   'tools/src/generators/',
   'tools/src/bundle/',
   'e2e/src/own-cluster/workflow-steps.',
+  'e2e/src/publishers/',
   'tools/src/released/signatures.',
   'packages/site/',
   'packages/report/',
@@ -48,6 +49,9 @@ export const withoutMachines: readonly string[] = [
   'packages/operator/src/provisioned/terraform/deadlines.',
   'packages/operator/src/provisioned/terraform/logged-process.',
   'packages/member-probe/',
+  'packages/rehearsal/src/bootstrap/downloads.',
+  'packages/rehearsal/src/bootstrap/prepare-host.',
+  'packages/rehearsal/src/bootstrap/return-files.',
 ];
 
 /** Parts of `npm run test:machines`. `.ci/run` runs `core`; GitHub runs each part in a job of its own. */
@@ -72,6 +76,7 @@ export const soakParts: Parts = {
     'e2e/src/own-cluster/survivors.',
   ],
   versions: ['e2e/src/versions/'],
+  hosts: ['e2e/src/hosts/'],
   vm: ['e2e/src/vm/'],
   recovery: [
     'e2e/src/own-cluster/data-from.',

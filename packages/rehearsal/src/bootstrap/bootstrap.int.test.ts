@@ -1,7 +1,7 @@
 import { chmod, copyFile, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { findCacheFolder } from '@moult/operator/provider-cache';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 
@@ -20,8 +20,8 @@ afterEach(async () => {
 
 describe('on a host with all prerequisites', () => {
   test('a second run lists what it found and installs nothing', async () => {
-    await bootstrap({});
-    const again = await bootstrap({});
+    await bootstrap({}, '--tests');
+    const again = await bootstrap({}, '--tests');
     expect(again.exitCode, again.stderr).toBe(0);
     const names = [
       'Node.js',
@@ -34,6 +34,17 @@ describe('on a host with all prerequisites', () => {
     ];
     for (const name of names) expect(again.stderr).toContain(name);
     expect(again.stderr).not.toContain('installing');
+  });
+
+  test('a rehearsal needs no browser, and an ordinary user gets Terraform without Docker', async () => {
+    const withoutBrowser = await bootstrap({ MOULT_CHROMIUM: '/nowhere' });
+    expect(withoutBrowser.exitCode, withoutBrowser.stderr).toBe(0);
+    const asUser = await bootstrap({
+      NODE_OPTIONS: '--import=data:text/javascript,process.getuid=()=>1000',
+      DOCKER_HOST: `unix://${folder}/docker.sock`,
+    });
+    expect(asUser.stderr).toMatch(/Terraform[^]*Docker and moto were skipped/);
+    expect(asUser.exitCode).toBe(0);
   });
 
   // A second run of the bootstrap script usually takes 1.5 s, about 4.5 times as long as its runtime needs just to start. If it also
@@ -61,7 +72,7 @@ describe('on a host with all prerequisites', () => {
       await mkdir(dirname(join(folder, path)), { recursive: true });
       await writeFile(join(folder, path), text);
     }
-    const answer = await bootstrap({ HOME: folder });
+    const answer = await bootstrap({ HOME: folder, XDG_CACHE_HOME: dirname(findCacheFolder(process.env)) });
     expect(answer.exitCode, answer.stderr).toBe(0);
     expect(await userFiles()).toEqual(planted);
   });
@@ -132,15 +143,6 @@ describe('a missing prerequisite gives one sentence and a next step, and nothing
     );
   });
 
-  test('an ordinary user, who may neither create loop devices nor use Docker', async () => {
-    const answer = await bootstrapAsNobody();
-    expect(answer.exitCode).toBe(1);
-    expect(answer.stderr).toMatch(
-      /^bootstrap: privileges: the local cloud needs root, .*\.\n {2}next: sudo /,
-    );
-    expect(answer.stderr).toMatch(/\nbootstrap: Docker Engine: .*\.\n {2}next: sudo /);
-  });
-
   test('Terraform too old, with no newer one available', async () => {
     const bin = await pathWithout('terraform', 'tofu');
     await executable(join(bin, 'terraform'), '#!/bin/sh\necho Terraform v1.5.7\n');
@@ -153,27 +155,17 @@ describe('a missing prerequisite gives one sentence and a next step, and nothing
 
   test('no browser, with none available', async () => {
     const bin = await pathWithout('chromium', 'google-chrome', 'google-chrome-stable');
-    const answer = await bootstrap({ PATH: bin, MOULT_CHROMIUM: '', MOULT_OFFLINE: '1' });
+    const answer = await bootstrap({ PATH: bin, MOULT_CHROMIUM: '', MOULT_OFFLINE: '1' }, '--tests');
     expect(answer.exitCode).toBe(1);
     expect(answer.stderr).toMatch(/^bootstrap: Chromium: no browser is on the PATH, .*\.\n {2}next: /);
   });
 
   test('moto nowhere', async () => {
-    const bin = await pathWithout('moto_server', 'python3', 'apt-cache', 'docker');
-    const answer = await bootstrap({ PATH: bin, MOULT_OFFLINE: '1' });
+    const bin = await pathWithout('moto_server', 'python3', 'docker');
+    await executable(join(bin, 'python3'), '#!/bin/sh\nexit 1\n');
+    const answer = await bootstrap({ PATH: bin, XDG_CACHE_HOME: folder, MOULT_OFFLINE: '1' });
     expect(answer.exitCode).toBe(1);
-    expect(answer.stderr).toMatch(
-      /^bootstrap: moto: the local cloud's AWS emulator .*\.\n {2}next: docker pull motoserver/,
-    );
-  });
-
-  test('an image that cannot be pulled, when everything else is there', async () => {
-    const bin = await pathWithout('moto_server', 'python3', 'apt-cache', 'docker');
-    await executable(join(bin, 'docker'), '#!/bin/sh\necho "no route to the registry" >&2\nexit 1\n');
-    const answer = await bootstrap({ PATH: bin });
-    expect(answer.exitCode).toBe(1);
-    expect(answer.stderr).toContain('no route to the registry');
-    expect(answer.stderr).toContain('next: ');
+    expect(answer.stderr).toMatch(/^bootstrap: moto: the local cloud's AWS emulator .*\.\n {2}next: /);
   });
 });
 
@@ -182,23 +174,8 @@ interface Ended {
   readonly stderr: string;
 }
 
-async function bootstrap(env: Record<string, string>): Promise<Ended> {
-  return execa(process.execPath, [firstStage], { env, reject: false, timeout: 60_000 });
-}
-
-/**
- * Runs bootstrap's second stage as an unprivileged user. Privileges are dropped after the modules are loaded, because the checkout may be
- * readable only by its owner.
- */
-async function bootstrapAsNobody(): Promise<Ended> {
-  const module = pathToFileURL(join(root, 'packages/rehearsal/src/bootstrap/bootstrap.ts')).href;
-  const script = [
-    `import { bootstrap } from '${module}';`,
-    'if (process.getuid() === 0) { process.setgroups([]); process.setgid(65534); process.setuid(65534); }',
-    'process.exitCode = await bootstrap({ quiet: false });',
-  ].join('\n');
-  const args = ['--import', 'tsx', '--input-type=module', '--eval', script];
-  return execa(process.execPath, args, { cwd: root, reject: false, timeout: 60_000 });
+async function bootstrap(env: Record<string, string>, ...args: string[]): Promise<Ended> {
+  return execa(process.execPath, [firstStage, ...args], { env, reject: false, timeout: 60_000 });
 }
 
 /** Creates a folder with links to every command on the PATH except the named ones. */

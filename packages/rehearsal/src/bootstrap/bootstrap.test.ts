@@ -1,16 +1,15 @@
-import { createHash } from 'node:crypto';
-import { zipSync } from 'fflate';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { parseEnv } from 'node:util';
 import { describe, expect, test } from 'vitest';
+import { bootstrap } from './bootstrap.js';
 import { probeChromium } from './chromium.js';
 import { probeDocker } from './docker.js';
 import { parseDistributions } from './machine.js';
 import { canInstallDebianPackages } from './probe.js';
-import { environmentFile, missingText } from './render.js';
+import { missingText } from './render.js';
 import { createFakePath } from './test-support/fake-path.js';
 import { machine } from './test-support/machine.js';
-import { probePrivileges } from './rights.js';
-import { platformOf, extractVerifiedBinary } from './terraform.js';
 import { atLeast } from './version.js';
 
 describe('versions', () => {
@@ -23,14 +22,6 @@ describe('versions', () => {
     ['not a version', '1.0.0', false],
   ])('%s is at least %s: %s', (version, minimum, expected) => {
     expect(atLeast(version, minimum)).toBe(expected);
-  });
-});
-
-test('a user other than root is told to repeat the command as root', async () => {
-  const env = { npm_lifecycle_event: 'test' };
-  expect(await probePrivileges(machine({ isRoot: false, env }))).toMatchObject({
-    kind: 'missing',
-    next: 'sudo env PATH="$PATH" npm run test',
   });
 });
 
@@ -50,22 +41,10 @@ describe('permission to install', () => {
 });
 
 describe('without an engine', () => {
-  test('root on Debian gets one installed, and other users get the command', async () => {
+  test('root on Debian gets one installed, and other systems get advice', async () => {
     expect(await probeDocker(machine({}))).toMatchObject({ kind: 'installable' });
-    expect(await probeDocker(machine({ isRoot: false }))).toMatchObject({
-      kind: 'missing',
-      reason: 'no Docker Engine is running.',
-      next: 'sudo env PATH="$PATH" npm run bootstrap',
-    });
-    // When Moult is installed from a package or a git URL there are no npm scripts, so the hint must name the `moult` command instead.
-    expect(await probeDocker(machine({ isRoot: false, env: { MOULT_COMMAND: 'npx moult' } }))).toMatchObject({
-      next: 'sudo env PATH="$PATH" npx moult rehearse',
-    });
     expect(await probeDocker(machine({ distributions: ['fedora'] }))).toMatchObject({
       next: expect.stringContaining('docs.docker.com') as string,
-    });
-    expect(await probeDocker(machine({ isRoot: false, platform: 'darwin' }))).toMatchObject({
-      next: expect.stringContaining('Linux VM') as string,
     });
   });
 
@@ -84,26 +63,6 @@ describe('without an engine', () => {
   });
 });
 
-describe('the Terraform download', () => {
-  const archive = zipSync({ terraform: new Uint8Array([1, 2, 3]), 'LICENSE.txt': new Uint8Array([4]) });
-  const digest = createHash('sha256').update(archive).digest('hex');
-
-  test('gives the binary of an archive with the pinned digest', () => {
-    expect([...extractVerifiedBinary(archive, digest)]).toEqual([1, 2, 3]);
-  });
-
-  test('refuses an archive with one changed byte', () => {
-    const tampered = Uint8Array.from(archive);
-    tampered[10] = (tampered[10] ?? 0) ^ 1;
-    expect(() => extractVerifiedBinary(tampered, digest)).toThrow(/expected .*: it was not installed/);
-  });
-
-  test('names platforms as HashiCorp does', () => {
-    expect(platformOf({ platform: 'linux', arch: 'x64' })).toBe('linux_amd64');
-    expect(platformOf({ platform: 'darwin', arch: 'arm64' })).toBe('darwin_arm64');
-  });
-});
-
 test('what is missing is one sentence and one next step each', () => {
   const text = missingText([
     { kind: 'missing', name: 'moto', reason: 'it is not there.', next: 'install it' },
@@ -111,14 +70,23 @@ test('what is missing is one sentence and one next step each', () => {
   expect(text).toBe('bootstrap: moto: it is not there.\n  next: install it\n');
 });
 
-test('the environment file holds the variables of what was found', () => {
-  const found = {
-    kind: 'found',
-    name: 'Terraform',
-    detail: '',
-    environment: { MOULT_TERRAFORM: '/bin/terraform' },
-  } as const;
-  expect(environmentFile([found])).toMatch(/\nMOULT_TERRAFORM=\/bin\/terraform\n$/);
+test('saved variables are refreshed, those of other purposes stay, and the user’s own are used but not saved', async () => {
+  const version = 'echo Terraform v1.11.4';
+  await using bin = await createFakePath({ terraform: version, mine: version, rc: '' });
+  const foundFile = join(bin.path, 'found.env');
+  await writeFile(foundFile, 'MOULT_CHROMIUM=/bin/chromium\nMOULT_TERRAFORM=/gone\n');
+  const bootstrapWith = async (binary: string) => {
+    const env = { PATH: bin.path, MOULT_TERRAFORM: binary, MOULT_TF_CLI_CONFIG_FILE: join(bin.path, 'rc') };
+    const { kind } = await bootstrap(machine({ env }), 'aws', { foundFile, say: () => undefined });
+    return [kind, env.MOULT_TERRAFORM];
+  };
+  expect(await bootstrapWith('/gone')).toEqual(['settled', join(bin.path, 'terraform')]);
+  expect(await bootstrapWith('mine')).toEqual(['settled', 'mine']);
+  expect(await bootstrapWith('/mistyped')).toEqual(['refused', '/mistyped']);
+  expect(parseEnv(await readFile(foundFile, 'utf8'))).toEqual({
+    MOULT_CHROMIUM: '/bin/chromium',
+    MOULT_TERRAFORM: join(bin.path, 'terraform'),
+  });
 });
 
 describe('the browser of the tests', () => {
@@ -156,7 +124,6 @@ describe('the browser of the tests', () => {
 
   test.each([
     ['offline', machine({ offline: true }), 'apt-get install chromium'],
-    ['as an ordinary user', machine({ offline: false, isRoot: false }), 'sudo apt-get install chromium'],
     ['on Ubuntu', machine({ offline: false, distributions: ['ubuntu', 'debian'] }), 'MOULT_CHROMIUM'],
   ])('%s its absence is reported with the next step', async (_, where, next) => {
     expect(await probeChromium(where)).toMatchObject({

@@ -1,74 +1,79 @@
-import { existsSync } from 'node:fs';
-import { mkdir, rename, writeFile } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { parseEnv } from 'node:util';
 import { probeChromium } from './chromium.js';
-import { readMachine } from './machine.js';
 import { probeDocker } from './docker.js';
 import { probeMoto } from './moto.js';
 import { probeAwsCli, probeBoto3 } from './outside-clients.js';
-import type { Found } from './probe.js';
+import type { Machine, Probe } from './probe.js';
 import { probeProvider } from './provider.js';
-import { environmentFile, summary } from './render.js';
-import { probePrivileges } from './rights.js';
+import { environmentFile } from './render.js';
 import { probeInotifyLimit } from './room.js';
-import { type Prober, settleAll } from './settle.js';
-import { probeSystemTools } from './system-packages.js';
+import { type Prober, type Settlement, settleAll } from './settle.js';
+import { probeSystemTools, probeTestTools } from './system-packages.js';
 import { probeTerraform } from './terraform.js';
 
-const root = resolve(import.meta.dirname, '../../../..');
+/** The work that a host is prepared for. Every purpose but `aws` starts a local cloud. */
+export type Purpose = 'aws' | 'local-cloud' | 'rehearsal' | 'tests';
 
-/** Distinguishes a repository checkout from an installed package, which has no lock file. */
-const isCheckout = existsSync(join(root, 'package-lock.json'));
-
-/**
- * `MOULT_HOME` overrides the folder for bootstrap's files and detected settings. It applies only to an installed package, whose rehearsals
- * read them from there.
- */
-const givenHome = process.env['MOULT_HOME']?.trim() ?? '';
-const home = isCheckout ? join(root, '.moult') : resolve(givenHome === '' ? '.moult' : givenHome);
-const foundFile = isCheckout ? join(root, '.env.local') : join(home, 'found.env');
-
-/** The prerequisites of a rehearsal, in installation order. */
-const rehearsalProbes: readonly Prober[] = [
-  probePrivileges,
-  probeDocker,
-  probeTerraform,
-  probeProvider,
-  probeMoto,
+const terraform = [probeTerraform, probeProvider];
+const machines = [
   probeSystemTools,
+  probeDocker,
   probeInotifyLimit('/proc/sys/fs/inotify/max_user_instances'),
 ];
 
-/** The additional prerequisites of the tests. */
-const testProbes: readonly Prober[] = [probeChromium, probeAwsCli, probeBoto3];
+/** The prerequisites of each purpose, in installation order. */
+const probers: Readonly<Record<Purpose, readonly Prober[]>> = {
+  aws: terraform,
+  'local-cloud': [probeToolsIfInstallable, probeDocker, probeMoto],
+  rehearsal: [...machines, probeMoto, ...terraform],
+  tests: [
+    ...machines,
+    (machine) => probeMoto(machine, { needsPython: true }),
+    ...terraform,
+    probeTestTools,
+    probeChromium,
+    probeAwsCli,
+    probeBoto3,
+  ],
+};
 
 /**
- * Finds or installs the prerequisites. Returns the exit code: 0, or 1 after printing what is missing. `quiet` omits the table of what was
- * found.
+ * Finds or installs the prerequisites of a purpose. Their variables are set in `machine.env` for this command, and saved in `foundFile`
+ * for later ones. A variable that the user has set takes precedence.
  */
-export async function bootstrap({ quiet }: { readonly quiet: boolean }): Promise<number> {
-  const machine = await readMachine(home);
-  const settled = await settleAll(
-    machine,
-    isCheckout ? [...rehearsalProbes, ...testProbes] : rehearsalProbes,
-    (text) => process.stderr.write(text),
+export async function bootstrap(
+  machine: Machine,
+  purpose: Purpose,
+  { foundFile, say }: { readonly foundFile: string; readonly say: (text: string) => void },
+): Promise<Settlement> {
+  const saved = parseEnv(await readFile(foundFile, 'utf8').catch(() => '')) as Record<string, string>;
+  // The `moult` command and Nx load the saved variables. These may be stale, and must not pass for the user's choice.
+  const chosen = Object.fromEntries(
+    Object.entries(machine.env).filter(([name, value]) => value !== saved[name]),
   );
-  if (settled === undefined) return 1;
-  const found = settled.filter((one) => one.kind === 'found');
-  await mkdir(machine.stateDir, { recursive: true });
-  await writeAtomically(foundFile, environmentFile(found));
-  for (const [path, text] of found.flatMap(({ files }) => Object.entries(files ?? {}))) {
+  const result = await settleAll({ ...machine, env: chosen }, probers[purpose], say);
+  if (result.kind === 'refused') return result;
+  const found = result.settled.filter((one) => one.kind === 'found');
+  for (const [path, text] of found.flatMap(({ files = {} }) => Object.entries(files)))
     await writeAtomically(path, text);
-  }
-  if (!quiet) process.stderr.write(summary([describeNodeJs(), ...settled]));
-  return 0;
+  const detected = Object.fromEntries(found.flatMap(({ environment = {} }) => Object.entries(environment)));
+  await writeAtomically(foundFile, environmentFile({ ...saved, ...detected }));
+  Object.assign(machine.env, detected);
+  return result;
 }
 
-function describeNodeJs(): Found {
-  return { kind: 'found', name: 'Node.js', detail: `${process.versions.node} (${process.execPath})` };
+/** A local cloud alone can do without some tools: it may take its base image from a registry. `doctor` says which are needed. */
+async function probeToolsIfInstallable(machine: Machine): Promise<Probe> {
+  const probe = await probeSystemTools(machine);
+  return probe.kind === 'missing' ? { kind: 'optional', name: probe.name, without: probe.reason } : probe;
 }
 
 async function writeAtomically(file: string, text: string): Promise<void> {
-  await writeFile(`${file}.part`, text);
-  await rename(`${file}.part`, file);
+  if ((await readFile(file, 'utf8').catch(() => undefined)) === text) return;
+  const partial = `${file}.part-${String(process.pid)}`;
+  await mkdir(dirname(file), { recursive: true });
+  await writeFile(partial, text);
+  await rename(partial, file);
 }

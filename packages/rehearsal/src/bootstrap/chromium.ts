@@ -55,7 +55,7 @@ function configuredPath(machine: Machine): string | undefined {
 
 function advice(machine: Machine): string {
   if (machine.distributions.includes('debian') && !machine.distributions.includes('ubuntu')) {
-    return `${machine.isRoot ? '' : 'sudo '}apt-get install chromium`;
+    return 'apt-get install chromium';
   }
   return 'install Chromium or Chrome, or set MOULT_CHROMIUM to the path of one';
 }

@@ -32,14 +32,12 @@ package="$CONDA_PKGS_DIRS/channel/linux-64/$1-$2-$3"
 printf archive > "$package.conda"
 printf program > "$package/bin/$1"`;
 
-const unreachable = { curl: 'exit 6', micromamba };
-
 describe.each([
-  ['Terraform', probeTerraform],
-  ['the AWS provider', probeProvider],
-])('when %s is missing', (_, probe) => {
+  ['Terraform', probeTerraform, 'conda-forge'],
+  ['the AWS provider', probeProvider, '.cache/moult/conda-forge'],
+])('when %s is missing', (_, probe, folder) => {
   test('and HashiCorp is unreachable, conda-forge is offered, and the check changes nothing', async () => {
-    await using bin = await createFakePath({ ...unreachable, micromamba: ': > "$HOME/ran"' });
+    await using bin = await createFakePath({ micromamba: ': > "$HOME/ran"' });
     expect(await probe(online(bin))).toMatchObject({
       kind: 'installable',
       what: expect.stringContaining('conda-forge') as string,
@@ -48,32 +46,32 @@ describe.each([
   });
 
   test('HashiCorp is preferred', async () => {
-    await using bin = await createFakePath({ curl: 'exit 0', micromamba });
-    const result = await probe(online(bin));
+    await using bin = await createFakePath({ micromamba });
+    const result = await probe(online(bin, { fetch: () => Promise.resolve(new Response()) }));
     expect(result.kind).not.toBe('missing');
     expect(JSON.stringify(result)).not.toContain('conda-forge');
   });
 
   test.each([
-    ['with MOULT_OFFLINE=1', unreachable, { offline: true }],
-    ['without micromamba', { curl: 'exit 6' }, {}],
-    ['on a platform without a pinned build', unreachable, { arch: 'arm64' }],
+    ['with MOULT_OFFLINE=1', { micromamba }, { offline: true }],
+    ['without micromamba', {}, {}],
+    ['on a platform without a pinned build', { micromamba }, { arch: 'arm64' }],
   ])('nothing is installed %s', async (_, commands, changes) => {
     await using bin = await createFakePath(commands);
     expect(await probe(online(bin, changes))).toMatchObject({ kind: 'missing' });
   });
 
   test('an archive with another checksum is refused, and nothing of it stays', async () => {
-    await using bin = await createFakePath(unreachable);
+    await using bin = await createFakePath({ micromamba });
     const result = await probe(online(bin));
     if (result.kind !== 'installable') throw new Error(`it is ${result.kind}`);
     await expect(result.install()).rejects.toThrow('SHA-256');
-    expect(await readdir(join(stateDir, 'conda-forge'))).toEqual([]);
+    expect(await readdir(join(stateDir, folder))).toEqual([]);
   });
 });
 
 test('OpenTofu is not offered a mirror of Terraform’s registry', async () => {
-  await using bin = await createFakePath({ ...unreachable, tofu: 'echo "OpenTofu v1.10.6"' });
+  await using bin = await createFakePath({ micromamba, tofu: 'echo "OpenTofu v1.10.6"' });
   expect(await probeProvider(online(bin))).toMatchObject({ kind: 'missing' });
 });
 

@@ -1,10 +1,11 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync } from 'node:fs';
-import { mkdir, readdir, rename, rm, symlink } from 'node:fs/promises';
+import { mkdir, readdir, symlink } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { execa } from 'execa';
+import { installFolder } from './install-folder.js';
 import { findOnPath } from './on-path.js';
 import type { Machine } from './probe.js';
 
@@ -39,25 +40,15 @@ export async function installFromCondaForge(
   micromamba: string,
   pinned: CondaPackage,
 ): Promise<void> {
-  const target = condaFolder(machine, pinned);
-  await mkdir(dirname(target), { recursive: true });
-  await removeAbandonedDownloads(dirname(target));
-  const work = `${target}.part-${String(process.pid)}`;
-  try {
+  await installFolder(condaFolder(machine, pinned), async (work) => {
     const archive = await downloadPackage(machine, micromamba, pinned, work);
     const actual = await hashFile(archive);
     if (actual !== pinned.sha256)
       throw new Error(
         `${basename(archive)} has SHA-256 ${actual}, expected ${pinned.sha256}: it was not installed`,
       );
-    // The rename is the last step, so a killed installation leaves nothing under the final name.
-    await rename(join(dirname(archive), idOf(pinned)), target).catch((error: unknown) => {
-      // A concurrent bootstrap may have finished first.
-      if (!existsSync(target)) throw error;
-    });
-  } finally {
-    await rm(work, { recursive: true, force: true });
-  }
+    return join(dirname(archive), idOf(pinned));
+  });
 }
 
 /**
@@ -106,13 +97,4 @@ async function hashFile(file: string): Promise<string> {
   const hash = createHash('sha256');
   await pipeline(createReadStream(file), hash);
   return hash.digest('hex');
-}
-
-/** Removes the work folders of killed installations; those of running ones stay. */
-async function removeAbandonedDownloads(folder: string): Promise<void> {
-  for (const name of await readdir(folder)) {
-    const pid = /\.part-(\d+)$/.exec(name)?.[1];
-    if (pid !== undefined && (pid === String(process.pid) || !existsSync(`/proc/${pid}`)))
-      await rm(join(folder, name), { recursive: true, force: true });
-  }
 }

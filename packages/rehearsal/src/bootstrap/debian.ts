@@ -5,10 +5,11 @@ import type { Machine } from './probe.js';
 /** Installs Debian packages. On failure, the error includes apt's output. */
 export async function installDebianPackages(machine: Machine, packages: readonly string[]): Promise<void> {
   // Offline, use the existing package lists: a local mirror may still have the packages.
-  if (!machine.offline) await execa('apt-get', ['update', '-qq'], aptOptions(machine));
+  if (!machine.offline) await readPackageLists(machine);
+  // A new host's unattended upgrades may hold dpkg's lock for minutes.
   await execa(
     'apt-get',
-    ['install', '-y', '-qq', '--no-install-recommends', ...packages],
+    ['install', '-y', '-qq', '--no-install-recommends', '-o', 'DPkg::Lock::Timeout=300', ...packages],
     aptOptions(machine),
   );
 }
@@ -29,12 +30,15 @@ export async function hasPackageLists(machine: Machine): Promise<boolean> {
   return (await readdir(machine.packageLists).catch(() => [])).some((file) => file.includes('_Packages'));
 }
 
-/** Runs `apt-get update`. Call it only when installing, never in a probe: it changes the host and may take minutes. */
+/**
+ * Runs `apt-get update`, and tolerates a failure, which one broken third-party source causes. Call it only when installing, never in a
+ * probe: it changes the host and may take minutes.
+ */
 export async function readPackageLists(machine: Machine): Promise<void> {
   await execa('apt-get', ['update', '-qq'], { ...aptOptions(machine), reject: false });
 }
 
 function aptOptions(machine: Machine) {
-  const env = { ...machine.env, DEBIAN_FRONTEND: 'noninteractive' };
+  const env = { ...machine.env, DEBIAN_FRONTEND: 'noninteractive', LC_ALL: 'C' };
   return { env, extendEnv: false, timeout: 600_000 } as const satisfies Options;
 }

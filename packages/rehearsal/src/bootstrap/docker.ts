@@ -1,15 +1,13 @@
 import { spawn } from 'node:child_process';
 import { existsSync, openSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
-import { request } from 'node:http';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
-import { z } from 'zod';
 import { findDebianCandidate, hasPackageLists, installDebianPackages, readPackageLists } from './debian.js';
+import { queryEngine } from './host-support.mjs';
 import { findOnPath } from './on-path.js';
 import { canInstallDebianPackages, type Found, type Machine, type Probe } from './probe.js';
-import { formatRootCommand } from './rights.js';
 
 const name = 'Docker Engine';
 
@@ -25,29 +23,17 @@ export async function probeDocker(machine: Machine): Promise<Probe> {
   }
   const socket = chosen === '' ? machine.dockerSocket : chosen.slice('unix://'.length);
   const answer = await queryEngine(socket);
-  if (answer.kind === 'engine') return judgeEngine(answer, socket);
+  if (answer.kind === 'engine') return found(answer.version, socket);
   if (chosen !== '')
     return missing(`DOCKER_HOST is ${chosen}, but no Docker Engine responds there.`, 'unset DOCKER_HOST');
-  if (answer.kind === 'forbidden') {
+  if (!canInstallDebianPackages(machine))
     return missing(
-      'a Docker Engine runs, but this user has no permission to use it.',
-      'sudo usermod -aG docker "$USER" && newgrp docker',
+      'no Docker Engine is running.',
+      'install and start Docker Engine (docs.docker.com/engine/install)',
     );
-  }
-  if (!canInstallDebianPackages(machine)) return missing('no Docker Engine is running.', advice(machine));
   const dockerd = await findOnPath(machine, 'dockerd');
   const what = dockerd === undefined ? "Debian's docker.io, started" : `${dockerd}, started`;
   return { kind: 'installable', name, what, install: () => start(machine, dockerd) };
-}
-
-function judgeEngine({ version, rootless }: Engine, socket: string): Probe {
-  if (!rootless) return found(version, socket);
-  const reason =
-    'the Docker Engine is rootless, and the local cloud needs loop devices and routes of the host.';
-  return missing(
-    reason,
-    'unset DOCKER_HOST, and install Docker Engine for root (docs.docker.com/engine/install)',
-  );
 }
 
 async function start(machine: Machine, dockerd: string | undefined): Promise<Found> {
@@ -64,7 +50,9 @@ async function installEngine(machine: Machine): Promise<void> {
   if (!machine.offline && !(await hasPackageLists(machine))) await readPackageLists(machine);
   // From Debian 13 on the `docker` command is a package of its own.
   const command = (await findDebianCandidate(machine, 'docker-cli')) === undefined ? [] : ['docker-cli'];
-  await installDebianPackages(machine, ['docker.io', ...command, 'iptables', 'iproute2']);
+  // Docker only recommends AppArmor's parser, but starts no container without it on a kernel that has AppArmor.
+  const parser = existsSync('/sys/kernel/security/apparmor') ? ['apparmor'] : [];
+  await installDebianPackages(machine, ['docker.io', ...command, ...parser]);
 }
 
 /** Starts dockerd as a detached process that outlives bootstrap, and returns its version. */
@@ -105,51 +93,4 @@ function found(version: string, socket: string): Found {
 
 function missing(reason: string, next: string): Probe {
   return { kind: 'missing', name, reason, next };
-}
-
-function advice(machine: Machine): string {
-  if (machine.platform === 'darwin')
-    return 'run Moult inside a Linux VM with Docker (Lima, or the dev container)';
-  return machine.isRoot
-    ? 'install Docker Engine (docs.docker.com/engine/install)'
-    : formatRootCommand(machine);
-}
-
-interface Engine {
-  readonly kind: 'engine';
-  readonly version: string;
-  readonly rootless: boolean;
-}
-
-type EngineAnswer = Engine | { readonly kind: 'forbidden' | 'silent' };
-
-const info = z.object({ ServerVersion: z.string(), SecurityOptions: z.array(z.string()).nullish() });
-
-/** Queries the engine's socket, because a `docker` command on the PATH does not prove that an engine runs. */
-async function queryEngine(socketPath: string): Promise<EngineAnswer> {
-  return new Promise((resolve) => {
-    const call = request({ socketPath, path: '/info', timeout: 5000 }, (response) => {
-      let body = '';
-      response.setEncoding('utf8').on('data', (chunk: string) => (body += chunk));
-      response.on('end', () => resolve(readInfo(body)));
-    });
-    call.on('timeout', () => call.destroy(new Error('timeout')));
-    call.on('error', (error: NodeJS.ErrnoException) =>
-      resolve({ kind: error.code === 'EACCES' ? 'forbidden' : 'silent' }),
-    );
-    call.end();
-  });
-}
-
-function readInfo(body: string): EngineAnswer {
-  try {
-    const { ServerVersion: version, SecurityOptions: options } = info.parse(JSON.parse(body));
-    return {
-      kind: 'engine',
-      version,
-      rootless: (options ?? []).some((option) => option.includes('rootless')),
-    };
-  } catch {
-    return { kind: 'silent' };
-  }
 }

@@ -1,30 +1,15 @@
-import { execa } from 'execa';
 import type { Machine } from './probe.js';
 
-/** These functions use curl instead of fetch, because it honours the proxy variables as npm and apt do. */
-
-/** Whether a URL responds successfully within five seconds. */
-export async function isReachable({ env }: Machine, url: string): Promise<boolean> {
-  const answer = await execa('curl', ['--silent', '--fail', '--location', '--head', '--max-time', '5', url], {
-    env,
-    extendEnv: false,
-    reject: false,
-    stdio: 'ignore',
-  });
-  return !answer.failed;
+/** Whether a URL starts to respond successfully within ten seconds, which allows for a slow proxy. */
+export async function isReachable(machine: Machine, url: string): Promise<boolean> {
+  const response = await machine.fetch(url, 10_000).catch(() => undefined);
+  await response?.body?.cancel();
+  return response?.ok === true;
 }
 
-/** Downloads a file into memory. Throws with curl's error message. */
-export async function download({ env }: Machine, url: string): Promise<Uint8Array> {
-  const answer = await execa(
-    'curl',
-    ['--silent', '--show-error', '--fail', '--location', '--max-time', '300', url],
-    {
-      env,
-      extendEnv: false,
-      encoding: 'buffer',
-      maxBuffer: 200 * 1024 * 1024,
-    },
-  );
-  return answer.stdout;
+/** Downloads a file of some tens of megabytes into memory, within five minutes. */
+export async function download(machine: Machine, url: string): Promise<Uint8Array> {
+  const response = await machine.fetch(url, 300_000);
+  if (!response.ok) throw new Error(`${url} responded with HTTP status ${String(response.status)}`);
+  return new Uint8Array(await response.arrayBuffer());
 }

@@ -2,3 +2,4 @@ export { condaFolder, type CondaPackage, findMicromamba, installFromCondaForge }
 export { readPackageLists } from './debian.js';
 export { readMachine } from './machine.js';
 export { findOnPath } from './on-path.js';
+export { prepareHostOrExplain } from './prepare-host.js';

@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { defaultDockerSocket } from './host-support.mjs';
 import type { Machine } from './probe.js';
 
 /** Reads the properties of this host that decide what can be installed. */
@@ -10,9 +11,9 @@ export async function readMachine(stateDir: string): Promise<Machine> {
     arch: process.arch,
     stateDir,
     systemRoot: '/',
-    dockerSocket: '/var/run/docker.sock',
+    dockerSocket: defaultDockerSocket,
     packageLists: '/var/lib/apt/lists',
-    keyrings: '/usr/share/keyrings',
+    fetch: async (url, timeoutMs) => (await import('./fetch.js')).fetchWithin(url, timeoutMs),
     offline: process.env['MOULT_OFFLINE'] === '1',
     now: Date.now(),
     env: process.env,

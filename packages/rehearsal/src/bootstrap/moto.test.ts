@@ -1,92 +1,81 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
-import { motoImage, oldestMoto, probeMoto } from './moto.js';
+import { motoImage, testedMoto } from '@moult/local-cloud/moto';
+import { expect, test } from 'vitest';
+import { probeMoto } from './moto.js';
+import type { Machine } from './probe.js';
 import { type FakePath, createFakePath } from './test-support/fake-path.js';
+import { install } from './test-support/install.js';
 import { machine } from './test-support/machine.js';
 
-// The local cloud's source is compared as text, because bootstrap runs before anything is built and cannot import it.
-test('bootstrap looks for the same moto as the local cloud', async () => {
-  const source = new URL('../../../../packages/local-cloud/src/moto/find.ts', import.meta.url);
-  const text = await readFile(source, 'utf8');
-  const constant = (name: string) => new RegExp(`export const ${name} = '([^']+)'`).exec(text)?.[1];
-  expect({ motoImage: constant('motoImage'), oldestMoto: constant('oldestMoto') }).toEqual({
-    motoImage,
-    oldestMoto,
-  });
+// The soak's part `hosts` installs the real moto. Here, a fake Python answers the version query and serves in its place.
+const serve = `exec ${process.execPath} -e "require('http').createServer((_, to) => to.end()).listen($6, '127.0.0.1')"`;
+const cat = 'exec /bin/cat';
+
+/** A Python whose moto has this version. A virtual environment gets the tested version, and runs `pip` for its installation. */
+function fakePython(version: string, { server = serve, pip = ':' } = {}): string {
+  return `case "$0 $2" in
+    */moto-*metadata*) echo ${testedMoto} ;;
+    *metadata*) echo ${version} ;;
+    */moto-*3\\ moto.server) ${serve} ;;
+    *3\\ moto.server) ${server} ;;
+    *3\\ venv) /bin/mkdir -p "$3/bin"; /bin/cp "$0" "$3/bin" ;;
+    *3\\ pip) ${pip} ;;
+  esac`;
+}
+
+const at = ({ path }: FakePath, changes: Partial<Machine> = {}): Machine =>
+  machine({ offline: false, stateDir: path, env: { HOME: path, PATH: path }, ...changes });
+
+test('the requirements pin the tested moto and every other package', async () => {
+  const text = await readFile(join(import.meta.dirname, 'moto-requirements.txt'), 'utf8');
+  const lines = text.split('\n').filter((line) => /^[^#]/.test(line));
+  expect(lines).toContain(`moto==${testedMoto}`);
+  expect(lines.filter((line) => !/^[\w-]+==[\w.]+( ;|$)/.test(line))).toEqual([]);
 });
 
-test('moto_server is test-started once a day, not on every run', async () => {
-  await using sound = await createFakePath({ moto_server: '' });
-  const stateDir = sound.path;
-  const { now } = machine();
-  const at = (later: number) => machine({ stateDir, now: now + later, env: { PATH: sound.path } });
-  const first = await probeMoto(at(0));
+test('a suitable moto is used, and is started once a day rather than on every run', async () => {
+  await using bin = await createFakePath({ cat, python3: fakePython(testedMoto) });
+  const first = await probeMoto(at(bin));
   if (first.kind !== 'found') throw new Error(`it is ${first.kind}`);
   for (const [file, text] of Object.entries(first.files ?? {})) await writeFile(file, text);
-  await writeFile(join(sound.path, 'moto_server'), '#!/bin/sh\nexit 1\n');
+  await writeFile(join(bin.path, 'python3'), `#!/bin/sh\n${fakePython(testedMoto, { server: 'exit 1' })}`);
+  const after = async (ms: number) => (await probeMoto(at(bin, { now: machine().now + ms }))).kind;
   const day = 24 * 3600 * 1000;
-  expect(await probeMoto(at(day - 1))).toEqual({ kind: 'found', name: 'moto', detail: first.detail });
-  expect(await probeMoto(at(day))).toMatchObject({ kind: 'missing' });
-  await using other = await createFakePath({ moto_server: 'exit 1' });
-  const elsewhere = machine({ stateDir, now, env: { PATH: other.path } });
-  expect(await probeMoto(elsewhere)).toMatchObject({ kind: 'missing' });
+  expect([await after(day - 1), await after(day), await after(-1)]).toEqual([
+    'found',
+    'installable',
+    'installable',
+  ]);
+  await writeFile(join(bin.path, 'moto_server'), '#!/bin/sh\nexit 1', { mode: 0o755 });
+  expect(await after(0)).toBe('installable');
 });
 
-describe('on a Debian without moto', () => {
-  test('without package lists, the package is not looked up before installation', async () => {
-    await using bin = await debian('5.1.6');
-    const probe = await probeMoto(without(bin, { offline: false }));
-    expect(await asked(bin)).toEqual([]);
-    if (probe.kind !== 'installable') throw new Error(`it is ${probe.kind}`);
-    await expect(probe.install()).resolves.toMatchObject({ detail: '5.1.6 (python3 -m moto.server)' });
-    expect(await asked(bin)).toEqual([
-      'apt-get update -qq',
-      'apt-get update -qq',
-      'apt-get install -y -qq --no-install-recommends python3-moto',
-    ]);
-  });
+test.each([
+  ['is Debian 13’s version', fakePython('5.1.1')],
+  ['is newer than the tested one', fakePython('6.0.0')],
+  ['cannot start', fakePython(testedMoto, { server: 'exit 1' })],
+])('if the host’s moto %s, a virtual environment takes its place', async (_, python3) => {
+  await using bin = await createFakePath({ cat, python3 });
+  expect(await probeMoto(at(bin, { offline: true }))).toMatchObject({ kind: 'missing' });
+  const probe = await probeMoto(at(bin));
+  expect(existsSync(join(bin.path, '.cache'))).toBe(false);
+  const { detail } = await install(probe);
+  expect(detail).toContain(join(bin.path, `.cache/moult/moto-${testedMoto}/bin/python3`));
+  expect(await probeMoto(at(bin, { offline: true }))).toMatchObject({ kind: 'found', detail });
+});
 
-  test('the image is pulled if the updated lists have no version that is new enough', async () => {
-    await using bin = await debian('4.0.0');
-    const probe = await probeMoto(without(bin, { offline: false }));
-    if (probe.kind !== 'installable') throw new Error(`it is ${probe.kind}`);
-    await probe.install();
-    expect(await asked(bin)).toEqual(['apt-get update -qq', `docker pull --quiet ${motoImage}`]);
-  });
+test('a failed installation leaves no environment behind', async () => {
+  const python3 = fakePython('5.1.1', { pip: 'echo no route >&2; exit 1' });
+  await using bin = await createFakePath({ cat, python3 });
+  await expect(install(await probeMoto(at(bin)))).rejects.toThrow('no route');
+  expect(await readdir(join(bin.path, '.cache/moult'))).toEqual([]);
+});
 
-  test('offline, nothing is queried, and the version in the existing lists is installed', async () => {
-    await using bin = await debian('5.1.6');
-    await writeFile(join(bin.path, 'lists'), '');
-    const probe = await probeMoto(without(bin, { offline: true }));
-    if (probe.kind !== 'installable') throw new Error(`it is ${probe.kind}`);
-    await probe.install();
-    expect(await asked(bin)).toEqual(['apt-get install -y -qq --no-install-recommends python3-moto']);
-  });
-
-  test('offline and without lists, it is missing', async () => {
-    await using bin = await debian('5.1.6');
-    expect(await probeMoto(without(bin, { offline: true }))).toMatchObject({ kind: 'missing' });
-    expect(await asked(bin)).toEqual([]);
-  });
-
-  /** A fake apt, which has no candidate before an update and makes the module importable once it is installed. */
-  async function debian(candidate: string): Promise<FakePath> {
-    const here = '${0%/*}';
-    const log = `echo "\${0##*/} $*" >> "${here}/log"`;
-    return createFakePath({
-      'apt-get': `${log}; [ "$1" = update ] && : > "${here}/lists"; [ "$1" = install ] && : > "${here}/module"; :`,
-      'apt-cache': `[ -e "${here}/lists" ] && echo "  Candidate: ${candidate}" || echo "  Candidate: (none)"`,
-      python3: `[ -e "${here}/module" ] && echo ${candidate}`,
-      docker: `[ "$1" = pull ] && ${log}`,
-    });
-  }
-
-  const without = (bin: FakePath, { offline }: { offline: boolean }) =>
-    machine({ offline, env: { PATH: bin.path } });
-
-  async function asked(bin: FakePath): Promise<string[]> {
-    const log = await readFile(join(bin.path, 'log'), 'utf8').catch(() => '');
-    return log.split('\n').filter(Boolean);
-  }
+test('without a suitable Python, a rehearsal pulls the image, and the tests say what they need', async () => {
+  await using bin = await createFakePath({ python3: 'exit 1', docker: 'exit 1' });
+  const host = at(bin, { distributions: ['rhel'] });
+  await expect(install(await probeMoto(host))).rejects.toThrow(new RegExp(`docker pull .*${motoImage}`));
+  await expect(install(await probeMoto(host, { needsPython: true }))).rejects.toThrow('Python 3.10');
 });

@@ -1,100 +1,107 @@
+import { readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import {
+  describeSource,
+  findOwnEnvironment,
+  motoImage,
+  presentMoto,
+  serveMoto,
+  testedMoto,
+} from '@moult/local-cloud/moto';
 import { execa } from 'execa';
-import { successCacheEntry, succeededRecently } from './answered.js';
-import { findDebianCandidate, hasPackageLists, installDebianPackages, readPackageLists } from './debian.js';
+import { installDebianPackages } from './debian.js';
+import { installFolder } from './install-folder.js';
 import { findOnPath } from './on-path.js';
 import { canInstallDebianPackages, type Found, type Machine, type Probe } from './probe.js';
-import { atLeast } from './version.js';
 
 const name = 'moto';
-/** The moto image that the local cloud uses if it is present. A test keeps both names equal. */
-export const motoImage = 'motoserver/moto:5.2.1';
-/** The oldest moto version that the local cloud was tested with. */
-export const oldestMoto = '5.1.0';
-const pythonModule = 'python3-moto';
+
+/** How long a successful trial start counts (ms). It takes seconds; a day spares most runs the wait, and still notices a change. */
+const trialValidMs = 24 * 3600 * 1000;
+
+/** Time limit of an installation step (ms). About 60 MB are downloaded, and the network may be slow. */
+const installMs = 900_000;
 
 /**
- * Finds moto, the local cloud's AWS API emulator, as the local cloud does: as an image, a command on the PATH, or a Python module.
- * Otherwise it offers Debian's package if that is new enough, or else the image.
+ * Checks that the moto which the local cloud would use starts, and is the tested version. Otherwise it offers a virtual environment, which
+ * the local cloud prefers to any other moto, or without a suitable Python the image. `needsPython` rules the image out.
  */
-export async function probeMoto(machine: Machine): Promise<Probe> {
-  if (await succeeds(machine, 'docker', ['image', 'inspect', motoImage])) return found(`image ${motoImage}`);
-  const server = await findOnPath(machine, 'moto_server');
-  if (server !== undefined) {
-    // Skip test-running `moto_server` if that succeeded recently. Even `--help` loads all of moto, which would take most of bootstrap's
-    // time.
-    if (await succeededRecently(machine, 'moto', server)) return found(server);
-    if (await succeeds(machine, server, ['--help']))
-      return { ...found(server), files: successCacheEntry(machine, 'moto', server) };
-  }
-  const module = await readModuleVersion(machine);
-  if (module !== undefined && atLeast(module, oldestMoto)) return foundModule(module);
-  return probeInstallation(machine);
-}
-
-async function probeInstallation(machine: Machine): Promise<Probe> {
-  const mayInstall = canInstallDebianPackages(machine);
-  const candidate = mayInstall ? await findNewEnoughCandidate(machine) : undefined;
-  if (candidate !== undefined) {
-    const install = () => installModule(machine);
-    return { kind: 'installable', name, what: `Debian's ${pythonModule} ${candidate}`, install };
-  }
+export async function probeMoto(machine: Machine, { needsPython = false } = {}): Promise<Probe> {
+  const present = await tryPresentMoto(machine, needsPython).catch(() => undefined);
+  if (present !== undefined) return present;
   if (machine.offline) {
-    const reason = `the local cloud's AWS emulator is not installed: there is no image ${motoImage} and no moto_server on the PATH.`;
-    return { kind: 'missing', name, reason, next: `docker pull ${motoImage}` };
+    const reason = `the local cloud's AWS emulator is not installed in version ${testedMoto}, or does not start.`;
+    return { kind: 'missing', name, reason, next: 'run the same command once without MOULT_OFFLINE' };
   }
-  // Without apt's package lists, Debian's moto version is unknown, and this check must not change the host by fetching them. The choice
-  // between package and image is left to the installation.
-  if (mayInstall && !(await hasPackageLists(machine))) {
-    const what = `Debian's ${pythonModule}, or image ${motoImage} if that is too old`;
-    return { kind: 'installable', name, what, install: () => installEither(machine) };
+  const what = `${testedMoto} for the local cloud`;
+  return { kind: 'installable', name, what, install: () => install(machine, needsPython) };
+}
+
+/** Starts and stops moto as the local cloud does. Throws with the reason if it is unsuitable. */
+async function tryPresentMoto({ env, stateDir, now }: Machine, needsPython: boolean): Promise<Found> {
+  const source = await presentMoto(env['PATH'] ?? '', env);
+  if (source === undefined || (needsPython && source.kind === 'container'))
+    throw new Error('moto was not found');
+  const found = { kind: 'found', name, detail: `${testedMoto} (${describeSource(source)})` } as const;
+  const record = join(stateDir, 'moto-answered');
+  const [, triedAt, tried] = /^(\d+) (.+)\n$/.exec(await readFile(record, 'utf8').catch(() => '')) ?? [];
+  const age = now - Number(triedAt);
+  // A timestamp in the future comes from a wrong clock, and is ignored.
+  if (tried === found.detail && age >= 0 && age < trialValidMs) return found;
+  await using server = await serveMoto(source, `bootstrap-${String(process.pid)}`, env);
+  if (server.version !== testedMoto)
+    throw new Error(`${describeSource(source)} is not version ${testedMoto}`);
+  return { ...found, files: { [record]: `${String(now)} ${found.detail}\n` } };
+}
+
+async function install(machine: Machine, needsPython: boolean): Promise<Found> {
+  const python = (await findPython(machine)) ?? (await installPython(machine));
+  if (python !== undefined) await createEnvironment(machine, python);
+  else if (needsPython) throw new Error('the tests need Python 3.10 or newer, with its module venv');
+  else await run(machine, 'docker', ['pull', '--quiet', motoImage]);
+  return await tryPresentMoto(machine, needsPython);
+}
+
+/** A Python that is new enough for moto, and can create a virtual environment with pip. Debian ships that part separately. */
+async function findPython(machine: Machine): Promise<string | undefined> {
+  const check = ['-c', 'import ensurepip, sys, venv; sys.exit(sys.version_info < (3, 10))'];
+  const candidates = [join(machine.systemRoot, 'usr/bin/python3'), await findOnPath(machine, 'python3')];
+  for (const python of candidates.filter((path) => path !== undefined)) {
+    const options = { env: machine.env, extendEnv: false, reject: false, timeout: 20_000 };
+    if (!(await execa(python, check, options)).failed) return python;
   }
-  return { kind: 'installable', name, what: `image ${motoImage}, pulled`, install: () => pull(machine) };
+  return undefined;
 }
 
-async function findNewEnoughCandidate(machine: Machine): Promise<string | undefined> {
-  const candidate = await findDebianCandidate(machine, pythonModule);
-  return candidate !== undefined && atLeast(candidate, oldestMoto) ? candidate : undefined;
+async function installPython(machine: Machine): Promise<string | undefined> {
+  if (!canInstallDebianPackages(machine)) return undefined;
+  await installDebianPackages(machine, ['python3-venv']);
+  return await findPython(machine);
 }
 
-async function installEither(machine: Machine): Promise<Found> {
-  await readPackageLists(machine);
-  return (await findNewEnoughCandidate(machine)) === undefined ? pull(machine) : installModule(machine);
-}
-
-async function installModule(machine: Machine): Promise<Found> {
-  await installDebianPackages(machine, [pythonModule]);
-  const version = await readModuleVersion(machine);
-  if (version === undefined)
-    throw new Error(`${pythonModule} was installed, but python3 cannot import moto.server`);
-  return foundModule(version);
-}
-
-async function pull(machine: Machine): Promise<Found> {
-  await execa('docker', ['pull', '--quiet', motoImage], { ...execOptions(machine), timeout: 300_000 });
-  return found(`image ${motoImage}`);
-}
-
-async function readModuleVersion(machine: Machine): Promise<string | undefined> {
-  const script = 'import moto, moto.server; print(moto.__version__)';
-  const answer = await execa('python3', ['-c', script], {
-    ...execOptions(machine),
-    reject: false,
-    timeout: 20_000,
+async function createEnvironment(machine: Machine, python: string): Promise<void> {
+  const target = findOwnEnvironment(machine.env);
+  // The environment works after it is renamed, because moto is run as a module and not through a script with a fixed path.
+  await installFolder(target, async (work) => {
+    await run(machine, python, ['-m', 'venv', work]);
+    await run(machine, join(work, 'bin/python3'), [
+      '-m',
+      'pip',
+      'install',
+      '--quiet',
+      '--no-cache-dir',
+      '--no-compile',
+      // Only the pinned packages are installed, and none runs a build script.
+      '--no-deps',
+      '--only-binary=:all:',
+      `--requirement=${join(import.meta.dirname, 'moto-requirements.txt')}`,
+    ]);
+    // An earlier environment stops working when the system's Python is upgraded.
+    await rm(target, { recursive: true, force: true });
+    return work;
   });
-  return answer.failed ? undefined : answer.stdout.trim();
 }
 
-async function succeeds(machine: Machine, command: string, args: readonly string[]): Promise<boolean> {
-  const options = { ...execOptions(machine), reject: false, stdio: 'ignore', timeout: 20_000 } as const;
-  return !(await execa(command, args, options)).failed;
-}
-
-const execOptions = ({ env }: Machine) => ({ env, extendEnv: false }) as const;
-
-function found(detail: string): Found {
-  return { kind: 'found', name, detail };
-}
-
-function foundModule(version: string): Found {
-  return found(`${version} (python3 -m moto.server)`);
+async function run({ env }: Machine, program: string, args: readonly string[]): Promise<void> {
+  await execa(program, args, { env, extendEnv: false, stdin: 'ignore', timeout: installMs });
 }

@@ -12,14 +12,17 @@ export type Probe =
       readonly what: string;
       readonly install: () => Promise<Found>;
     }
-  | {
-      readonly kind: 'missing';
-      readonly name: string;
-      /** One sentence that describes the problem. */
-      readonly reason: string;
-      /** The command to run, or another next step. */
-      readonly next: string;
-    };
+  | Missing;
+
+/** A prerequisite that is absent and cannot be installed. */
+export interface Missing {
+  readonly kind: 'missing';
+  readonly name: string;
+  /** One sentence that describes the problem. */
+  readonly reason: string;
+  /** The command to run, or another next step. */
+  readonly next: string;
+}
 
 /** A prerequisite that is present. */
 export interface Found {
@@ -53,16 +56,16 @@ export interface Machine {
   readonly arch: string;
   /** The folder for bootstrap's own files (inside the checkout, and ignored by git). */
   readonly stateDir: string;
-  /** The root folder below which system-wide Terraform provider mirrors are searched. It is `/` except in tests. */
+  /** The root folder below which the system's files and Terraform provider mirrors are searched. It is `/` except in tests. */
   readonly systemRoot: string;
   /** Docker's socket, unless `DOCKER_HOST` overrides it. */
   readonly dockerSocket: string;
   /** The folder of apt's package lists. */
   readonly packageLists: string;
-  /** The folder of Debian's archive signing keys. */
-  readonly keyrings: string;
   /** Set by `MOULT_OFFLINE=1`, which skips all checks of remote download sites. */
   readonly offline: boolean;
+  /** Fetches a URL, following redirects. The time limit includes reading the body. */
+  readonly fetch: (url: string, timeoutMs: number) => Promise<Response>;
   /** When the run began, in milliseconds since 1970. */
   readonly now: number;
   readonly env: Readonly<Record<string, string | undefined>>;

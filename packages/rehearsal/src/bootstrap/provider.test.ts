@@ -77,31 +77,10 @@ describe('the provider comes from the registry of the installed binary', () => {
   });
 });
 
-describe('without a mirror, the registry is checked', () => {
-  const curl = (status: number) => ({ curl: `exit ${String(status)}` });
-
-  async function probed(commands: Record<string, string>, changes: Partial<Machine>) {
-    await using bin = await createFakePath({ ...tofu, ...commands });
-    return await probeProvider(at(bin, { offline: false, ...changes }));
-  }
-
-  test('once a day, not on every run', async () => {
-    const { now } = machine();
-    const first = await probed(curl(0), { now });
-    expect(first).toMatchObject({ kind: 'found', detail: '5.100.0 (registry.opentofu.org, on first use)' });
-    for (const [file, text] of Object.entries((first.kind === 'found' ? first.files : {}) ?? {})) {
-      await writeFile(file, text);
-    }
-    const day = 24 * 3600 * 1000;
-    expect(await probed(curl(1), { now: now + day - 1 })).toMatchObject({ kind: 'found' });
-    expect(await probed(curl(1), { now: now + day })).toMatchObject({ kind: 'missing' });
-    expect(await probed(curl(1), { now: now - 1 })).toMatchObject({ kind: 'missing' });
-    expect(await probed(curl(0), { now, offline: true })).toMatchObject({ kind: 'missing' });
-  });
-
-  test('a cached check of Terraform’s registry does not apply to OpenTofu’s', async () => {
-    const { now } = machine();
-    await writeFile(join(home, 'registry-answered'), `${String(now)} registry.terraform.io\n`);
-    expect(await probed(curl(1), { now })).toMatchObject({ kind: 'missing' });
-  });
+test('a network mirror in the user’s CLI configuration needs no registry', async () => {
+  await using bin = await createFakePath(terraform);
+  await writeFile(join(home, '.terraformrc'), '# provider_installation {}\n');
+  expect(await probeProvider(at(bin))).toMatchObject({ kind: 'missing' });
+  await writeFile(join(home, '.terraformrc'), 'provider_installation {\r\n  network_mirror {}\r\n}\r\n');
+  expect(await probeProvider(at(bin))).toMatchObject({ kind: 'found' });
 });

@@ -1,4 +1,4 @@
-import type { Found, Probe, Settled } from './probe.js';
+import type { Missing, Settled } from './probe.js';
 
 /** Lists the found and the absent optional prerequisites, one per line. */
 export function summary(settled: readonly Settled[]): string {
@@ -8,16 +8,15 @@ export function summary(settled: readonly Settled[]): string {
 }
 
 /** Lists the missing prerequisites, each with its next step. */
-export function missingText(missing: readonly Extract<Probe, { kind: 'missing' }>[]): string {
+export function missingText(missing: readonly Missing[]): string {
   return missing.map(({ name, reason, next }) => `bootstrap: ${name}: ${reason}\n  next: ${next}\n`).join('');
 }
 
 /** The contents of `.env.local`. Nx loads it for every task, so users need not export the detected settings. */
-export function environmentFile(found: readonly Found[]): string {
-  const lines = found.flatMap(({ environment }) => Object.entries(environment ?? {}));
+export function environmentFile(variables: Readonly<Record<string, string>>): string {
   return [
     '# Written by tools/bootstrap.mjs; safe to delete.',
-    ...lines.map(([key, value]) => `${key}=${value}`),
+    ...Object.entries(variables).map(([key, value]) => `${key}=${value}`),
     '',
   ].join('\n');
 }

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { probeInotifyLimit } from './room.js';
-import { machine } from './test-support/machine.js';
 
 let folder: string;
 let limit: string;
@@ -15,7 +14,7 @@ afterEach(() => rm(folder, { recursive: true }));
 
 test('an inotify limit for twenty instances is raised to one for eighty, once all else is present', async () => {
   await writeFile(limit, '128\n');
-  const probe = await probeInotifyLimit(limit)(machine({ isRoot: true }));
+  const probe = await probeInotifyLimit(limit)();
   if (probe.kind !== 'installable') throw new Error(`it is ${probe.kind}`);
   expect(await readFile(limit, 'utf8')).toBe('128\n');
   expect(await probe.install()).toMatchObject({ kind: 'found', detail: '512 inotify instances' });
@@ -23,22 +22,14 @@ test('an inotify limit for twenty instances is raised to one for eighty, once al
 
 test('a higher or unknown limit is unchanged', async () => {
   await writeFile(limit, '8192\n');
-  expect(await probeInotifyLimit(limit)(machine({ isRoot: true }))).toMatchObject({ kind: 'found' });
+  expect(await probeInotifyLimit(limit)()).toMatchObject({ kind: 'found' });
   await rm(limit);
-  expect(await probeInotifyLimit(limit)(machine({ isRoot: true }))).toMatchObject({ kind: 'found' });
-});
-
-test('a user who cannot change the limit gets the command, and is not stopped', async () => {
-  await writeFile(limit, '128\n');
-  expect(await probeInotifyLimit(limit)(machine({ isRoot: false }))).toMatchObject({
-    kind: 'optional',
-    without: expect.stringContaining('sudo sysctl -w fs.inotify.max_user_instances=512') as string,
-  });
+  expect(await probeInotifyLimit(limit)()).toMatchObject({ kind: 'found' });
 });
 
 test('a read-only limit does not stop bootstrap', async () => {
   await writeFile(limit, '128\n');
-  const probe = await probeInotifyLimit(limit)(machine({ isRoot: true }));
+  const probe = await probeInotifyLimit(limit)();
   if (probe.kind !== 'installable') throw new Error(`it is ${probe.kind}`);
   await rm(folder, { recursive: true });
   expect(await probe.install()).toMatchObject({ kind: 'found' });

@@ -1,5 +1,5 @@
 import { readFile, writeFile } from 'node:fs/promises';
-import type { Found, Machine, Probe } from './probe.js';
+import type { Found, Probe } from './probe.js';
 
 const name = 'inotify limit';
 
@@ -11,27 +11,21 @@ const name = 'inotify limit';
 const enough = 512;
 
 /** Checks and raises the inotify limit. `limit` is the kernel's file (proc_sys_fs(5)); a change lasts until the next boot. */
-export const probeInotifyLimit =
-  (limit: string) =>
-  async (machine: Machine): Promise<Probe> => {
-    const now = await readInotifyLimit(limit);
-    if (now === undefined || now >= enough) return found(now);
-    if (!machine.isRoot) {
-      const without = `needed for more than about 20 local instances at a time: sudo sysctl -w fs.inotify.max_user_instances=${String(enough)}`;
-      return { kind: 'optional', name, without };
-    }
-    const install = async (): Promise<Found> => {
-      // A container may not change its host's kernel settings, so continue with the current limit.
-      await writeFile(limit, String(enough)).catch(() => undefined);
-      return found(await readInotifyLimit(limit));
-    };
-    return {
-      kind: 'installable',
-      name,
-      what: `fs.inotify.max_user_instances=${String(enough)}, until the next boot`,
-      install,
-    };
+export const probeInotifyLimit = (limit: string) => async (): Promise<Probe> => {
+  const now = await readInotifyLimit(limit);
+  if (now === undefined || now >= enough) return found(now);
+  const install = async (): Promise<Found> => {
+    // A container may not change its host's kernel settings, so continue with the current limit.
+    await writeFile(limit, String(enough)).catch(() => undefined);
+    return found(await readInotifyLimit(limit));
   };
+  return {
+    kind: 'installable',
+    name,
+    what: `fs.inotify.max_user_instances=${String(enough)}, until the next boot`,
+    install,
+  };
+};
 
 /** The current limit; undefined if this kernel does not report one. */
 async function readInotifyLimit(limit: string): Promise<number | undefined> {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Found, Probe } from './probe.js';
-import { summary } from './render.js';
+import { missingText, summary } from './render.js';
 import { settleAll } from './settle.js';
 import { machine } from './test-support/machine.js';
 
@@ -24,8 +24,9 @@ function installable(calls: string[], name: string, install = () => Promise.reso
 async function settled(...probes: readonly Probe[]) {
   let said = '';
   const probers = probes.map((probe) => () => Promise.resolve(probe));
-  const answer = await settleAll(machine(), probers, (text) => (said += text));
-  return { answer, said };
+  const result = await settleAll(machine(), probers, (text) => (said += text));
+  if (result.kind === 'refused') return { answer: undefined, said: said + missingText(result.missing) };
+  return { answer: result.settled, said };
 }
 
 describe('bootstrap’s handling of probe results', () => {

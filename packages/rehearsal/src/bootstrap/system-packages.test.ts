@@ -1,4 +1,4 @@
-import { writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { probeSystemTools } from './system-packages.js';
@@ -10,10 +10,12 @@ const keyring = 'debian-archive-keyring.gpg';
 
 test('a machine with every tool and with the key of Debian’s archive lacks nothing', async () => {
   await using bin = await createFakePath({ ...withoutGpg, gpg: '' });
-  await writeFile(join(bin.path, keyring), '');
-  expect(await probeSystemTools(machine({ env: { PATH: bin.path }, keyrings: bin.path }))).toMatchObject({
+  for (const folder of ['usr/share/keyrings', 'etc/ssl/certs'])
+    await mkdir(join(bin.path, folder), { recursive: true });
+  await writeFile(join(bin.path, 'usr/share/keyrings', keyring), '');
+  expect(await probeSystemTools(machine({ env: { PATH: bin.path }, systemRoot: bin.path }))).toMatchObject({
     kind: 'found',
-    detail: `ip, iptables, losetup, mkfs.ext4, nsenter, mmdebstrap, gpg, ${keyring}`,
+    detail: `ip, iptables, losetup, mkfs.ext4, nsenter, mmdebstrap, gpg, ${keyring}, certs`,
   });
 });
 
@@ -23,11 +25,11 @@ test('mmdebstrap alone is not enough: the key of Debian’s archive, and gpg to 
   const ubuntu = machine({ distributions: ['ubuntu', 'debian'], env: { PATH: bin.path } });
   expect(await probeSystemTools(ubuntu)).toMatchObject({
     kind: 'installable',
-    what: "Debian's gpg, debian-archive-keyring",
+    what: "Debian's gpg, debian-archive-keyring, ca-certificates",
   });
-  expect(await probeSystemTools({ ...ubuntu, isRoot: false })).toMatchObject({
+  expect(await probeSystemTools({ ...ubuntu, distributions: ['fedora'] })).toMatchObject({
     kind: 'missing',
-    reason: `not on this machine: gpg, ${keyring}.`,
-    next: 'sudo apt-get install gpg debian-archive-keyring',
+    reason: `not on this machine: gpg, ${keyring}, certs.`,
+    next: expect.stringContaining('gpg, debian-archive-keyring') as string,
   });
 });

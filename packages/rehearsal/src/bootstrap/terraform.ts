@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { chmod, mkdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { formatPlatform } from '@moult/operator/provider-cache';
 import { execa } from 'execa';
 import { unzipSync } from 'fflate';
 import { condaFolder, type CondaPackage, findMicromamba, installFromCondaForge } from './conda-forge.js';
@@ -38,15 +39,28 @@ export interface Binary {
   readonly version: string;
 }
 
-/** Terraform or OpenTofu from the PATH, the copy downloaded earlier, or a pinned download from HashiCorp or else conda-forge. */
-export async function probeTerraform(machine: Machine): Promise<Probe> {
+/**
+ * The binary in `MOULT_TERRAFORM`, Terraform or OpenTofu from the PATH, the copy downloaded earlier, or a pinned download from HashiCorp or
+ * else conda-forge. `checksums` has the archives' SHA-256 by platform.
+ */
+export async function probeTerraform(
+  machine: Machine,
+  checksums: typeof archives = archives,
+): Promise<Probe> {
   const binaries = await findBinaries(machine);
   const fit = binaries.find(isNewEnough);
+  const chosen = readChosenBinary(machine);
+  if (chosen !== '') {
+    // The user's choice is not saved, so that it ends when the variable is unset.
+    if (fit !== undefined) return { ...found(fit), environment: {} };
+    const reason = `MOULT_TERRAFORM is ${chosen}, which is not Terraform or OpenTofu ${minimum} or newer.`;
+    return { kind: 'missing', name, reason, next: 'correct or unset MOULT_TERRAFORM' };
+  }
   if (fit !== undefined) return found(fit);
-  const platform = platformOf(machine);
-  if (!machine.offline && (await canReachReleases(machine, platform))) {
+  const sha256 = checksums[formatPlatform(machine)];
+  if (!machine.offline && sha256 !== undefined && (await isReachable(machine, archiveUrl(machine)))) {
     const what = `${pinned} from HashiCorp's releases`;
-    return { kind: 'installable', name, what, install: () => install(machine, platform) };
+    return { kind: 'installable', name, what, install: () => install(machine, sha256) };
   }
   const micromamba = await findMicromamba(machine);
   if (micromamba !== undefined) {
@@ -65,16 +79,20 @@ async function installWithMicromamba(machine: Machine, micromamba: string): Prom
   return found({ path: condaBinary(machine), maker: 'Terraform', version: condaPackage.version });
 }
 
-/** Which program will apply the stacks. If none is installed, Terraform is downloaded. */
-export async function detectMaker(machine: Machine): Promise<Binary['maker']> {
-  return (await findBinaries(machine)).find(isNewEnough)?.maker ?? 'Terraform';
+/** The binary that will apply the stacks. Undefined until Terraform is installed. */
+export async function findBinary(machine: Machine): Promise<Binary | undefined> {
+  return (await findBinaries(machine)).find(isNewEnough);
 }
+
+const readChosenBinary = ({ env }: Machine): string => env['MOULT_TERRAFORM']?.trim() ?? '';
 
 /** The installed binaries, in order of preference. */
 async function findBinaries(machine: Machine): Promise<Binary[]> {
   const downloaded = join(machine.stateDir, 'bin', 'terraform');
   const onIt = await Promise.all([findOnPath(machine, 'terraform'), findOnPath(machine, 'tofu')]);
-  const candidates = [...onIt, downloaded, condaBinary(machine)].filter((path) => path !== undefined);
+  const usual = [...onIt, downloaded, condaBinary(machine)].filter((path) => path !== undefined);
+  const chosen = readChosenBinary(machine);
+  const candidates = chosen === '' ? usual : [chosen];
   const answers = await Promise.all(candidates.map((path) => ask(path, machine)));
   return answers.filter((binary) => binary !== undefined);
 }
@@ -82,7 +100,8 @@ async function findBinaries(machine: Machine): Promise<Binary[]> {
 const isNewEnough = ({ version }: Binary): boolean => atLeast(version, minimum);
 
 function describeUnfitBinary([first]: readonly Binary[]): string {
-  if (first === undefined) return 'neither terraform nor tofu is on the PATH.';
+  if (first === undefined)
+    return 'neither terraform nor tofu is on the PATH, and Terraform cannot be downloaded.';
   return `${first.path} is ${first.version}, and Moult needs ${minimum} or newer.`;
 }
 
@@ -97,24 +116,12 @@ async function ask(path: string, machine: Machine): Promise<Binary | undefined> 
   return { path, maker: maker === 'OpenTofu' ? maker : 'Terraform', version };
 }
 
-/** HashiCorp's name for this platform: `linux_amd64`. */
-export function platformOf(machine: Pick<Machine, 'platform' | 'arch'>): string {
-  return `${machine.platform}_${machine.arch === 'x64' ? 'amd64' : machine.arch}`;
+function archiveUrl(machine: Machine): string {
+  return `https://releases.hashicorp.com/terraform/${pinned}/terraform_${pinned}_${formatPlatform(machine)}.zip`;
 }
 
-function archiveUrl(platform: string): string {
-  return `https://releases.hashicorp.com/terraform/${pinned}/terraform_${pinned}_${platform}.zip`;
-}
-
-async function canReachReleases(machine: Machine, platform: string): Promise<boolean> {
-  return archives[platform] !== undefined && isReachable(machine, archiveUrl(platform));
-}
-
-async function install(machine: Machine, platform: string): Promise<Found> {
-  const binary = extractVerifiedBinary(
-    await download(machine, archiveUrl(platform)),
-    archives[platform] ?? '',
-  );
+async function install(machine: Machine, sha256: string): Promise<Found> {
+  const binary = extractVerifiedBinary(await download(machine, archiveUrl(machine)), sha256);
   const folder = join(machine.stateDir, 'bin');
   await mkdir(folder, { recursive: true });
   const target = join(folder, 'terraform');
@@ -126,7 +133,7 @@ async function install(machine: Machine, platform: string): Promise<Found> {
 }
 
 /** The `terraform` binary of a release archive whose SHA-256 is the expected one; throws on any other archive. */
-export function extractVerifiedBinary(archive: Uint8Array, sha256: string): Uint8Array {
+function extractVerifiedBinary(archive: Uint8Array, sha256: string): Uint8Array {
   const actual = createHash('sha256').update(archive).digest('hex');
   if (actual !== sha256) {
     throw new Error(`the Terraform archive has SHA-256 ${actual}, expected ${sha256}: it was not installed`);

@@ -78,9 +78,21 @@ export async function chooseSubject(
       );
     return { kind: 'adopted', check: () => rehearseAdoptedCluster(cluster, recordCopy(invoked)) };
   } catch (error) {
-    if (error instanceof ConfigUnreadable) throw invalidInput(error.message);
-    throw error instanceof BuildRefused ? CommandFailed.of(error.kind, 1, error.message) : error;
+    throw toCommandError(error);
   }
+}
+
+/** Whether the command names an adopted cluster. It fails like {@link chooseSubject}, but reads nothing from AWS. */
+export async function namesAdoptedCluster(request: RehearsalRequest, invoked: Invoked): Promise<boolean> {
+  const cluster = await chooseCluster(request, invoked).catch((error: unknown) => {
+    throw toCommandError(error);
+  });
+  return cluster !== null && cluster.adopted !== null;
+}
+
+function toCommandError(error: unknown): unknown {
+  if (error instanceof ConfigUnreadable) return invalidInput(error.message);
+  return error instanceof BuildRefused ? CommandFailed.of(error.kind, 1, error.message) : error;
 }
 
 async function chooseCluster(

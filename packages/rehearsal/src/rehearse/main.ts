@@ -11,11 +11,13 @@ const { runProgram } = await import('./program.js');
 const { confirmCost: agree, cleanUp } = await import('./account-commands.js');
 const { rehearseInTerminal } = await import('./in-terminal.js');
 const { chooseSubject } = await import('../own/own-rehearsal.js');
+const { prepareRehearsal } = await import('./prepare.js');
 process.exitCode = await runProgram(process.argv.slice(2), {
   environment: commandEnvironment(process.env),
   seed: randomInt(2 ** 31),
   out: (text) => process.stdout.write(text),
   err: (text) => process.stderr.write(text),
+  prepare: (request, invoked) => prepareRehearsal(request, { ...invoked, folder: process.cwd() }),
   subject: (request, invoked) => chooseSubject(request, { ...invoked, folder: process.cwd() }),
   rehearse: rehearseInTerminal,
   account: { agree, cleanUp },

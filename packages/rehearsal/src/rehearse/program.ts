@@ -13,6 +13,11 @@ export interface ProgramParts {
   readonly seed: number;
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
+  /** Installs the prerequisites. Returns an exit code if the command has already run, under sudo. Omit on a prepared host. */
+  readonly prepare?: (
+    request: RehearsalRequest,
+    invoked: Omit<Invoked, 'folder'>,
+  ) => Promise<number | undefined>;
   /** Adapts a request to the cluster that the working folder defines. Omit to rehearse only the built-in services. */
   readonly subject?: (request: RehearsalRequest, invoked: Omit<Invoked, 'folder'>) => Promise<Subject>;
   readonly rehearse: (request: RehearsalRequest) => Promise<RehearsalResult>;
@@ -44,6 +49,8 @@ async function runCommandLine(args: readonly string[], parts: ProgramParts): Pro
   const environment = typed.flags.environment ?? typed.flags.dataFrom;
   const invoked = { args, typed: { ...typed.flags, environment }, variables: parts.environment, say };
   try {
+    const code = await parts.prepare?.(read.request, invoked);
+    if (code !== undefined) return { code, out: '', err: [] };
     const subject = (await parts.subject?.(read.request, invoked)) ?? {
       kind: 'rehearsal',
       request: read.request,

@@ -11,7 +11,7 @@ export function machine(changes: Partial<Machine> = {}): Machine {
     systemRoot: '/nowhere',
     dockerSocket: '/nowhere/docker.sock',
     packageLists: '/nowhere/lists',
-    keyrings: '/nowhere/keyrings',
+    fetch: () => Promise.reject(new Error('fetch failed')),
     offline: true,
     now: Date.UTC(2026, 0, 2),
     env: {},

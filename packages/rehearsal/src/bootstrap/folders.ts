@@ -1,0 +1,17 @@
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+
+const root = resolve(import.meta.dirname, '../../../..');
+
+/** The repository's root folder. Undefined in an installed package, which has no lock file. */
+export const checkout: string | undefined = existsSync(join(root, 'package-lock.json')) ? root : undefined;
+
+const givenHome = process.env['MOULT_HOME']?.trim() ?? '';
+
+/** The project's folder for bootstrap's files. `MOULT_HOME` applies only to an installed package. */
+export const stateDir: string =
+  checkout === undefined ? resolve(givenHome === '' ? '.moult' : givenHome) : join(checkout, '.moult');
+
+/** The file in which bootstrap saves the settings that it detected. */
+export const foundFile: string =
+  checkout === undefined ? join(stateDir, 'found.env') : join(checkout, '.env.local');

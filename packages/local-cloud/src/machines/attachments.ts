@@ -7,7 +7,7 @@ import { deviceList, deviceScriptFile } from './device-script.js';
 import { execInside } from './exec-inside.js';
 import { useOf } from './holders.js';
 import type { HostContext } from './host-context.js';
-import { bindLoop, loopDevice, unbindLoop } from './loop.js';
+import { bindFreeLoop, loopDevice, unbindLoop } from './loop.js';
 import { cutOff } from './volume-file.js';
 
 /** An attached volume: its instance, device name and loop device minor. */
@@ -40,7 +40,7 @@ export function createAttachments(host: HostContext): Attachments {
       if (device === undefined) throw new Error(`${wanted.device} is not a valid device name.`);
       const taken = devicesOf(instanceId).find((other) => other.device === device);
       if (taken) throw new Error(`${device} of ${instanceId} is ${taken.volumeId} already.`);
-      const minor = await bindFree(await host.minors.reserve(instanceId), file);
+      const minor = await bindFreeLoop(await host.minors.reserve(instanceId), file);
       const one = { volumeId, instanceId, device, minor, nvme: freeNumber(devicesOf(instanceId)) };
       attachments.set(volumeId, one);
       await listDevices(host, instanceId, devicesOf(instanceId));
@@ -87,11 +87,4 @@ function freeNumber(devices: readonly Attachment[]): number {
   let number = 1;
   while (devices.some(({ nvme }) => nvme === number)) number += 1;
   return number;
-}
-
-async function bindFree(minors: readonly number[], file: string): Promise<number> {
-  for (const minor of minors) {
-    if (await bindLoop(minor, file)) return minor;
-  }
-  throw new Error(`All ${minors.length} attachments of this machine are in use.`);
 }

@@ -1,5 +1,6 @@
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { createLoops, isLoopBound } from './loop.js';
 
 /**
  * Reserves loop device numbers (minors) for each container.
@@ -7,7 +8,11 @@ import { join } from 'node:path';
  * while attached. Access to all loop devices would expose every volume on the host.
  */
 export interface MinorStore {
-  /** Returns the container's minors, reserving them on the first call. */
+  /**
+   * Returns the container's minors. The first call reserves them and creates their devices, which must exist before the container starts:
+   * runc 1.1.5 (Debian 12) omits devices that sysfs lacks from systemd's allow list, and on cgroup v2 systemd enforces that list at the next
+   * update or reload. See https://github.com/opencontainers/runc/pull/3845.
+   */
   reserve(instanceId: string): Promise<readonly number[]>;
   release(instanceId: string): Promise<void>;
   releaseAll(): Promise<void>;
@@ -42,7 +47,9 @@ export function createMinorStore(registryDir: string, cloudId: string): MinorSto
     await mkdir(directory, { recursive: true, mode: 0o700 });
     const taken = new Set(await readdir(directory));
     for (let block = 0; block < blocks; block += 1) {
-      if (!taken.has(String(block)) && (await claim(join(directory, String(block)), cloudId))) {
+      // The kernel gives unused devices to the host's own programs too, whose files the container must not open.
+      if (taken.has(String(block)) || minorsOf(block).some(isLoopBound)) continue;
+      if (await claim(join(directory, String(block)), cloudId)) {
         mine.set(instanceId, block);
         return block;
       }
@@ -51,7 +58,11 @@ export function createMinorStore(registryDir: string, cloudId: string): MinorSto
   };
 
   return {
-    reserve: async (instanceId) => minorsOf(mine.get(instanceId) ?? (await take(instanceId))),
+    reserve: async (instanceId) => {
+      const minors = minorsOf(mine.get(instanceId) ?? (await take(instanceId)));
+      await createLoops(minors);
+      return minors;
+    },
     release: async (instanceId) => {
       const block = mine.get(instanceId);
       if (block === undefined) return;

@@ -7,6 +7,8 @@ export type DeviceFilter =
   | { readonly kind: 'works' }
   /** The test could not run, because there is no base image yet or no free loop device. */
   | { readonly kind: 'untried' }
+  /** The engine could not run a container with an instance's privileges and limits. */
+  | { readonly kind: 'container-fails'; readonly why: string }
   /** The container could not open its own device. */
   | { readonly kind: 'denies-all'; readonly why: string }
   /** The container could open a device that it was not given. */
@@ -22,7 +24,7 @@ export function deviceFilter(filter: DeviceFilter, cgroup: EngineFacts['cgroup']
   const type =
     cgroup === 'v1'
       ? `${mount('devices')}, and start dockerd again`
-      : 'a kernel with CONFIG_CGROUP_BPF: grep CGROUP_BPF /boot/config-$(uname -r)';
+      : 'runc 1.1.5 or newer, and a kernel with CONFIG_CGROUP_BPF: grep CGROUP_BPF /boot/config-$(uname -r)';
   switch (filter.kind) {
     case 'works':
       return works(check, 'A container read the block device that it was given, and not the one beside it.');
@@ -31,6 +33,12 @@ export function deviceFilter(filter: DeviceFilter, cgroup: EngineFacts['cgroup']
         check,
         'Not tested: this needs loop devices and a base image, which the first start builds.',
         `${typedCommand('up', process.env)}, and ${typedCommand('doctor', process.env)} after it`,
+      );
+    case 'container-fails':
+      return missing(
+        check,
+        `A container with an instance's privileges and limits failed: ${filter.why}`,
+        'read the warnings of "docker info" and the log of dockerd',
       );
     case 'denies-all':
       return missing(check, `A container was not given its block device: ${filter.why}`, type);

@@ -1,92 +1,128 @@
-import { mkdtemp, rm, truncate, writeFile } from 'node:fs/promises';
+import { randomUUID } from 'node:crypto';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type Docker from 'dockerode';
 import { errorMessage } from '../error-message.js';
-import type { Engine } from '../machines/engine.js';
-import { hostCommand } from '../machines/host-command.js';
+import { confineContainer } from '../machines/container-spec.js';
+import { engineFacts, type Engine } from '../machines/engine.js';
+import { runInContainer } from '../machines/exec-inside.js';
+import { bindFreeLoop, unbindLoop } from '../machines/loop.js';
+import { createMinorStore } from '../machines/minors.js';
+import { label } from '../machines/names.js';
+import { restoreShares } from '../machines/processor-weights.js';
+import { defaultRegistryDir, register, unregister } from '../machines/registry.js';
+import { Teardown } from '../teardown.js';
 import type { DeviceFilter } from './device-findings.js';
 
 /** The result of attaching files to loop devices and passing one of them to a container. */
 export interface DeviceTrial {
-  /** The error from attaching the loop devices; undefined if it worked. */
+  /** The error from creating or attaching the loop devices; undefined if it worked. */
   readonly loopFailure: string | undefined;
   readonly filter: DeviceFilter;
 }
 
-/** Tests loop devices and the device filter, then cleans up. `image` is the base image for the test container, if one exists. */
-export async function tryDevices(engine: Engine, image: string | undefined): Promise<DeviceTrial> {
-  const directory = await mkdtemp(join(tmpdir(), 'local-cloud-doctor-'));
-  const devices: string[] = [];
-  try {
-    for (const name of ['own', 'other']) devices.push(await bind(join(directory, name)));
-    const [own = 0, other = 0] = devices.map((device) => Number(device.replace('/dev/loop', '')));
-    const filter = image === undefined ? untried : await tryFilter(engine, image, { own, other });
-    return { loopFailure: undefined, filter };
-  } catch (error) {
-    return { loopFailure: errorMessage(error), filter: untried };
-  } finally {
-    for (const device of devices) await hostCommand('losetup', ['--detach', device]).catch(() => undefined);
-    await rm(directory, { recursive: true, force: true });
-  }
+/** A trial is registered as a cloud, so that `down --all` removes its resources after a kill. */
+interface Trial {
+  readonly engine: Engine;
+  readonly cloudId: string;
+  readonly stateDir: string;
+  readonly teardown: Teardown;
 }
 
 const untried: DeviceFilter = { kind: 'untried' };
 
-async function bind(file: string): Promise<string> {
-  await writeFile(file, '');
-  await truncate(file, 2 ** 20);
-  return (await hostCommand('losetup', ['--find', '--show', file])).trim();
+/**
+ * Tests loop devices and the device filter, then cleans up. `image` is the base image for the test container, if one exists.
+ * The steps follow an instance's order, because a host can lose a device rule between them: reserve, start, change the CPU shares, attach,
+ * read.
+ */
+export async function tryDevices(engine: Engine, image: string | undefined): Promise<DeviceTrial> {
+  const cloudId = `doctor-${randomUUID().slice(0, 8)}`;
+  const directory = join(tmpdir(), `local-cloud-${cloudId}`);
+  const teardown = new Teardown();
+  const trial: Trial = { engine, cloudId, stateDir: join(directory, 'host'), teardown };
+  try {
+    await register(defaultRegistryDir, cloudId, trial.stateDir);
+    teardown.add(() => unregister(defaultRegistryDir, cloudId));
+    await mkdir(trial.stateDir, { recursive: true, mode: 0o700 });
+    teardown.add(() => rm(directory, { recursive: true, force: true }));
+    const store = createMinorStore(defaultRegistryDir, cloudId);
+    teardown.add(() => store.releaseAll());
+
+    const minors = await store.reserve('own');
+    const started =
+      image === undefined ? untried : await startContainer(trial, image, minors).catch(describeFailure);
+    const own = await attachFile(trial, 'own', minors);
+    if (started.kind !== 'started') return { loopFailure: undefined, filter: started };
+    const other = await attachFile(trial, 'other', await store.reserve('other'));
+    const filter = await readDevices(started.container, own, other).catch(describeFailure);
+    return { loopFailure: undefined, filter };
+  } catch (error) {
+    return { loopFailure: errorMessage(error), filter: untried };
+  } finally {
+    await teardown.run();
+  }
 }
 
-/** The time limit for the test container (ms). It only reads two bytes, so exceeding this means that it hangs. */
-const trialMs = 20_000;
+function describeFailure(error: unknown): DeviceFilter {
+  return { kind: 'container-fails', why: errorMessage(error) };
+}
 
-/** The test container's exit codes. The shell itself uses 1 and 2. */
+/** The test container's lifetime, whose end also stops a read that hangs. The trial itself takes about a second. */
+const lifetimeSeconds = 60;
+
+async function startContainer(
+  { engine, cloudId, teardown }: Trial,
+  image: string,
+  minors: readonly number[],
+): Promise<{ readonly kind: 'started'; readonly container: Docker.Container }> {
+  const container = await engine.createContainer({
+    Image: image,
+    Entrypoint: ['sleep', String(lifetimeSeconds)],
+    Labels: { [label.cloud]: cloudId },
+    HostConfig: {
+      ...confineContainer({ vcpus: 1, memoryMiB: 512 }, { minors, engine: await engineFacts(engine) }),
+      NetworkMode: 'none',
+    },
+  });
+  teardown.add(async () => {
+    await container.remove({ force: true });
+  });
+  await container.start();
+  await restoreShares(container);
+  return { kind: 'started', container };
+}
+
+async function attachFile(
+  { stateDir, teardown }: Trial,
+  name: string,
+  minors: readonly number[],
+): Promise<number> {
+  const file = join(stateDir, name);
+  await writeFile(file, Buffer.alloc(2 ** 20));
+  const minor = await bindFreeLoop(minors, file);
+  teardown.add(() => unbindLoop(minor));
+  return minor;
+}
+
+/** The script's exit codes. The shell itself uses 1 and 2. */
 const codes = { works: 0, deniesAll: 10, deniesNothing: 11 } as const;
 
 /**
  * A script that tests a container's device filter. Its arguments are the minor numbers of an allowed and a forbidden loop device: it
  * creates both device files, and only the first may be readable.
  */
-const script = `mknod /run/own b 7 "$1" && mknod /run/other b 7 "$2" || exit 2
-head -c 1 /run/own >/dev/null || exit ${codes.deniesAll}
-head -c 1 /run/other >/dev/null 2>&1 && exit ${codes.deniesNothing}
+const script = `mknod /dev/own b 7 "$1" && mknod /dev/other b 7 "$2" || exit 2
+head -c 1 /dev/own >/dev/null || exit ${codes.deniesAll}
+head -c 1 /dev/other >/dev/null 2>&1 && exit ${codes.deniesNothing}
 exit ${codes.works}`;
 
-async function tryFilter(
-  engine: Engine,
-  image: string,
-  { own, other }: { readonly own: number; readonly other: number },
-): Promise<DeviceFilter> {
-  try {
-    const container = await engine.createContainer({
-      Image: image,
-      Entrypoint: ['/bin/sh', '-c', script, 'sh', String(own), String(other)],
-      HostConfig: {
-        NetworkMode: 'none',
-        DeviceCgroupRules: [`b 7:${own} rwm`],
-        LogConfig: { Type: 'none', Config: {} },
-      },
-    });
-    try {
-      await container.start();
-      const { StatusCode } = (await container.wait({ abortSignal: AbortSignal.timeout(trialMs) })) as {
-        readonly StatusCode: number;
-      };
-      return outcome(StatusCode);
-    } finally {
-      await container.remove({ force: true });
-    }
-  } catch (error) {
-    return { kind: 'denies-all', why: errorMessage(error) };
-  }
-}
-
-function outcome(code: number): DeviceFilter {
-  if (code === codes.works) return { kind: 'works' };
-  if (code === codes.deniesNothing) return { kind: 'denies-nothing' };
-  return {
-    kind: 'denies-all',
-    why: code === codes.deniesAll ? 'it may not open it.' : `the test container exited with ${code}.`,
-  };
+async function readDevices(container: Docker.Container, own: number, other: number): Promise<DeviceFilter> {
+  const command = ['/bin/sh', '-c', script, 'sh', String(own), String(other)];
+  const { exitCode, output } = await runInContainer(container, command);
+  if (exitCode === codes.works) return { kind: 'works' };
+  if (exitCode === codes.deniesNothing) return { kind: 'denies-nothing' };
+  if (exitCode === codes.deniesAll) return { kind: 'denies-all', why: output };
+  return { kind: 'container-fails', why: `exit code ${exitCode}: ${output}` };
 }

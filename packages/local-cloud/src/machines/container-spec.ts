@@ -53,12 +53,8 @@ export function containerFor(spec: MachineSpec, placement: Placement): Docker.Co
     Tty: true,
     ...(perNetwork ? {} : mac),
     HostConfig: {
+      ...confineContainer(spec, placement),
       NetworkMode: network,
-      // SYS_PTRACE lets root see the open files of other users' processes, as on EC2.
-      CapAdd: ['SYS_ADMIN', 'NET_ADMIN', 'SYS_PTRACE'],
-      SecurityOpt: ['seccomp=unconfined', ...(engine.appArmor === 'on' ? ['apparmor=unconfined'] : [])],
-      CgroupnsMode: 'private',
-      DeviceCgroupRules: placement.minors.map((minor) => `b 7:${minor} rwm`),
       // The engine mounts /tmp noexec by default; provisioning scripts are run from there.
       Tmpfs: {
         '/run': spec.runMiB === undefined ? '' : `size=${spec.runMiB}m`,
@@ -66,19 +62,33 @@ export function containerFor(spec: MachineSpec, placement: Placement): Docker.Co
         '/tmp': 'exec,mode=1777',
       },
       Binds: [`${placement.bootDir}:${bootDirectory}:ro`],
-      // The engine refuses more CPUs than the host has, so large instance types are capped.
-      NanoCpus: Math.min(spec.vcpus, engine.cpus) * 1_000_000_000,
-      CpuShares: newMachineShares,
-      Memory: spec.memoryMiB * 1024 * 1024,
-      // MemorySwap is memory plus swap. Instances have no swap, and Docker's default would double the limit.
-      MemorySwap: spec.memoryMiB * 1024 * 1024,
-      PidsLimit: pidsLimit,
-      LogConfig: { Type: 'json-file', Config: { 'max-size': consoleLimit, 'max-file': '2' } },
-    } as Docker.HostConfig,
+    },
     NetworkingConfig: {
       EndpointsConfig: {
         [network]: { IPAMConfig: { IPv4Address: spec.privateIp }, ...(perNetwork ? mac : {}) },
       },
     },
   };
+}
+
+/** Returns the privileges, device rules and resource limits of an instance's container. `doctor` tests a container with the same ones. */
+export function confineContainer(
+  spec: Pick<MachineSpec, 'vcpus' | 'memoryMiB'>,
+  { minors, engine }: Pick<Placement, 'minors' | 'engine'>,
+): Docker.HostConfig {
+  return {
+    // SYS_PTRACE lets root see the open files of other users' processes, as on EC2.
+    CapAdd: ['SYS_ADMIN', 'NET_ADMIN', 'SYS_PTRACE'],
+    SecurityOpt: ['seccomp=unconfined', ...(engine.appArmor === 'on' ? ['apparmor=unconfined'] : [])],
+    CgroupnsMode: 'private',
+    DeviceCgroupRules: minors.map((minor) => `b 7:${minor} rwm`),
+    // The engine refuses more CPUs than the host has, so large instance types are capped.
+    NanoCpus: Math.min(spec.vcpus, engine.cpus) * 1_000_000_000,
+    CpuShares: newMachineShares,
+    Memory: spec.memoryMiB * 1024 * 1024,
+    // MemorySwap is memory plus swap. Instances have no swap, and Docker's default would double the limit.
+    MemorySwap: spec.memoryMiB * 1024 * 1024,
+    PidsLimit: pidsLimit,
+    LogConfig: { Type: 'json-file', Config: { 'max-size': consoleLimit, 'max-file': '2' } },
+  } as Docker.HostConfig;
 }

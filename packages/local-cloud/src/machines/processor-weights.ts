@@ -1,3 +1,4 @@
+import type Docker from 'dockerode';
 import type { Engine } from './engine.js';
 import { containerName } from './names.js';
 
@@ -19,6 +20,11 @@ export interface ProcessorWeights extends Disposable {
   booted(instanceId: string): void;
 }
 
+/** Gives a booted container the normal CPU shares. */
+export async function restoreShares(container: Docker.Container): Promise<void> {
+  await container.update({ CpuShares: usual });
+}
+
 export function createProcessorWeights(engine: Engine, cloudId: string): ProcessorWeights {
   const timers = new Set<NodeJS.Timeout>();
   return {
@@ -27,7 +33,7 @@ export function createProcessorWeights(engine: Engine, cloudId: string): Process
         timers.delete(timer);
         const container = engine.getContainer(containerName(cloudId, instanceId));
         // Ignore a failure to restore the CPU shares, because the container may have been removed.
-        container.update({ CpuShares: usual }).catch(() => undefined);
+        restoreShares(container).catch(() => undefined);
       }, bootMs).unref();
       timers.add(timer);
     },

@@ -16,7 +16,6 @@ import { defaultRegistryDir, register, unregister } from './machines/registry.js
 import { sweep } from './machines/sweep.js';
 import { resolverLines, resolverOnBridge } from './resolver/resolver-service.js';
 import { timeOnBridge } from './time/time-service.js';
-import { typedCommand } from './typed-command.js';
 import { createDisturbances } from './machines/disturb.js';
 import { createProcessorWeights } from './machines/processor-weights.js';
 import { createSpeedLimits } from './machines/speed-limits.js';
@@ -51,11 +50,6 @@ export async function createDockerHost(options: DockerHostOptions): Promise<Mach
   const stateDir = join(options.stateDir, 'host');
   const engine = openEngine();
   const facts = await engineFacts(engine);
-  if (facts.mode !== 'rootful') {
-    throw new Error(
-      `Machines need a rootful Docker Engine; this one is ${facts.mode}. "${typedCommand('doctor', process.env)}" says more.`,
-    );
-  }
   const enforcement = await probeEnforcement();
   await register(registryDir, cloudId, stateDir);
   try {

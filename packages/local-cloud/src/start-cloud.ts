@@ -25,7 +25,7 @@ import type { Software } from './machines/port.js';
 import { probeEnforcement } from './machines/traffic-self-test.js';
 import { sharedAccount } from './endpoint/shared-account.js';
 import { MotoClient, type SharedAccount } from './moto/client.js';
-import { typedCommand } from './typed-command.js';
+import { requireSupportedHost } from './host-support.js';
 import { startMoto } from './moto/process.js';
 import { defaultAccountId, type HostWiring, type Settings, type StartOptions } from './options.js';
 import { announce, withdraw } from './running-clouds.js';
@@ -109,8 +109,7 @@ async function startControlPlane(
   options: StartOptions,
   teardown: Teardown,
 ): Promise<Plane> {
-  if (options.host === undefined && process.getuid?.() !== 0)
-    throw new Error(`Machines need root on Linux. "${typedCommand('doctor', process.env)}" says more.`);
+  if (options.host === undefined) await requireSupportedHost();
   const endpoint = await listen(settings.port);
   teardown.add(() => endpoint[Symbol.asyncDispose]());
   const keys = new KeyRing();

@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import type { Finding } from '../doctor/finding.js';
 import { examine } from '../doctor/findings.js';
 import { gatherHostFacts } from '../doctor/gather.js';
+import { findUnsupportedHost } from '../host-support.js';
 import { columns } from './machine-table.js';
 import type { Terminal } from './program.js';
 
@@ -17,7 +18,9 @@ export function addDoctor(
     .option('--json', 'print the findings as JSON', false)
     .action((options: { readonly json: boolean }) =>
       guarded(async () => {
-        const findings = examine(await gatherHostFacts(process.env));
+        // On an unsupported host, the other findings would suggest installations that cannot help.
+        const unsupported = await findUnsupportedHost();
+        const findings = unsupported ? [unsupported] : examine(await gatherHostFacts(process.env));
         const runs = findings.every(({ verdict }) => verdict !== 'missing');
         if (options.json) terminal.stdout(`${JSON.stringify({ runs, findings })}\n`);
         else terminal.stdout(findingsText(findings));

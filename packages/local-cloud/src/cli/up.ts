@@ -38,6 +38,9 @@ export async function up(options: UpOptions, terminal: Terminal): Promise<void> 
     ...startOptions(options),
     tell: (phase) => terminal.stderr(`${phase}\n`),
     ...(await inAccountOf(options.accountOf)),
+  }).catch((error: unknown) => {
+    interrupt.dispose();
+    throw error;
   });
   try {
     const { data, words } = announcement(cloud, options.json);

@@ -17,7 +17,6 @@ const engine = {
   mode: 'rootful',
 } as const;
 const good: HostFacts = {
-  platform: 'linux',
   uid: 0,
   engine,
   programs: all,
@@ -25,7 +24,7 @@ const good: HostFacts = {
   deviceFilter: { kind: 'works' },
   blockCgroups: true,
   enforcement: { kind: 'enforced' },
-  moto: { kind: 'serves', source: 'moto_server', version: '5.1.0' },
+  moto: { kind: 'serves', source: 'moto_server', version: '5.1.20' },
   base: 'made',
   inotifyInstances: 128,
 };
@@ -50,17 +49,15 @@ test('a host that meets all requirements gets no suggested commands', () => {
 
 describe('missing requirements', () => {
   test.each([
-    ['system', { platform: 'darwin' }, 'limactl'],
     ['system', { uid: 1000 }, 'sudo'],
     ['engine', { engine: { kind: 'silent', why: 'none answers' } }, 'docker.io'],
-    ['engine', { engine: { ...engine, mode: 'rootless' } }, 'docker context'],
-    ['engine', { engine: { ...engine, mode: 'user-namespaces' } }, 'userns-remap'],
     [
       'programs',
       { programs: { ...all, nsenter: false, ip: false, bridge: false } },
       'apt-get install iproute2 util-linux',
     ],
     ['loop devices', { loopFailure: 'no loop-control' }, 'modprobe loop'],
+    ['device filter', { deviceFilter: { kind: 'container-fails', why: 'no memory cgroup' } }, 'docker info'],
     [
       'device filter',
       { deviceFilter: { kind: 'denies-all', why: 'it may not open it.' } },
@@ -109,7 +106,7 @@ describe('partly met requirements', () => {
       says: expect.stringContaining('unknown version') as string,
     });
     expect(of('5.2.1')).toMatchObject({ verdict: 'works', says: 'moto_server, 5.2.1.' });
-    expect(of('4.2.14')?.says).toBe('moto_server is version 4.2.14; 5.1.0 or newer is needed.');
+    expect(of('4.2.14')?.says).toBe('moto_server is version 4.2.14; 5.1.20 or newer is needed.');
   });
 
   test('engine API versions are compared numerically', () => {

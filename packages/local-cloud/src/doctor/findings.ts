@@ -8,7 +8,6 @@ import { moto, type MotoFacts } from './moto-finding.js';
 
 /** The raw results of probing a host, before evaluation. */
 export interface HostFacts {
-  readonly platform: string;
   /** The effective user id; undefined on platforms without one. */
   readonly uid: number | undefined;
   readonly engine:
@@ -52,7 +51,7 @@ const inotifyPerMachine = 6;
 /** The oldest Docker Engine version that has been tested. */
 const oldestEngine = [20, 10] as const;
 
-/** Evaluates the host facts. It is pure, so that tests can cover other kinds of hosts. */
+/** Evaluates the facts of a host that `findUnsupportedHost` accepts. It is pure, so that tests can cover other kinds of hosts. */
 export function examine(facts: HostFacts): readonly Finding[] {
   return [
     system(facts),
@@ -68,14 +67,7 @@ export function examine(facts: HostFacts): readonly Finding[] {
   ];
 }
 
-function system({ platform, uid }: HostFacts): Finding {
-  if (platform !== 'linux') {
-    return missing(
-      'system',
-      `Machines need Linux, and this is ${platform}.`,
-      'limactl start template://docker-rootful',
-    );
-  }
+function system({ uid }: HostFacts): Finding {
   return uid === 0
     ? works('system', 'Linux, as root.')
     : missing(
@@ -90,21 +82,7 @@ function engine(facts: HostFacts): Finding {
   if (facts.engine.kind === 'silent') {
     return missing('engine', facts.engine.why, 'apt-get install docker.io && dockerd &');
   }
-  const { version, mode } = facts.engine;
-  if (mode === 'rootless') {
-    return missing(
-      'engine',
-      'The engine is rootless: it cannot give containers block devices or bridges.',
-      'unset DOCKER_HOST; docker context use default',
-    );
-  }
-  if (mode === 'user-namespaces') {
-    return missing(
-      'engine',
-      'The engine maps users (userns-remap): root in a container could not create devices.',
-      'remove "userns-remap" from /etc/docker/daemon.json',
-    );
-  }
+  const { version } = facts.engine;
   const [major = 0, minor = 0] = version.split('.').map(Number);
   const isOld = major < oldestEngine[0] || (major === oldestEngine[0] && minor < oldestEngine[1]);
   return isOld

@@ -24,7 +24,6 @@ export async function gatherHostFacts(env: NodeJS.ProcessEnv): Promise<HostFacts
     readFile('/proc/sys/fs/inotify/max_user_instances', 'utf8').catch(() => ''),
   ]);
   return {
-    platform: process.platform,
     uid: process.geteuid?.(),
     engine: answer,
     programs,

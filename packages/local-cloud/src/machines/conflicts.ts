@@ -15,6 +15,8 @@ const routesSchema = z.array(
     type: z.string().optional(),
     dst: z.string(),
     dev: z.string().optional(),
+    /** Omitted for the main table. */
+    table: z.string().optional(),
     metric: z.number().optional(),
   }),
 );
@@ -34,8 +36,17 @@ export function usedBlocks(routesJson: string, ours: number): UsedBlock[] {
       const block = parseBlock(route.dst);
       const kind = route.type ?? 'unicast';
       const by = route.dev === undefined ? `a ${kind} route` : `a route through ${route.dev}`;
-      return block === undefined || block.bits === 0 ? [] : [{ block, kind, by: `${route.dst} (${by})` }];
+      if (block === undefined || isDefaultRoute(block, route.table)) return [];
+      return [{ block, kind, by: `${route.dst} (${by})` }];
     });
+}
+
+/**
+ * A full-tunnel VPN overrides the default route with its halves, 0.0.0.0/1 and 128.0.0.0/1. A VPC's narrower routes take precedence over
+ * them, but only within the main table.
+ */
+function isDefaultRoute({ bits }: Block, table = 'main'): boolean {
+  return bits === 0 || (bits === 1 && table === 'main');
 }
 
 /** Describes the first route that overlaps the wanted block; undefined if the block is free. */

@@ -88,8 +88,8 @@ async function opened(
   facts: BridgeFacts,
   services: readonly BridgeService[],
 ): Promise<Live> {
-  await addBlackhole(cloudId, facts.cidr);
   try {
+    await addBlackhole(cloudId, facts.cidr);
     await createBridge(engine, cloudId, facts);
     const network = await openBridgeNetwork(facts, stateDir);
     return { network, services: await started(network, services) };

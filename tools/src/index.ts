@@ -1,3 +1,4 @@
+export { writeBundle } from './bundle/bundle.js';
 export { bundleMoult } from './bundle/bundle-moult.js';
 export { readCatalogue } from './catalogue/catalogue.js';
 export { definingCommits, recordFixture, releasedCommits, root } from './released/baseline.js';

@@ -1,11 +1,10 @@
-import { createHash } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { images } from '@moult/etcd-images';
 import { checkDefinition, definitionDigest, type LoadedDefinition } from '@moult/image-builder';
 import { BuildLog, type Machine, obtainAll, provision, upload } from '@moult/image-builder/build-steps';
 import { execa } from 'execa';
+import { buildOnce, cache, installQemu, suites } from './cache.js';
 
 /** The operating system of a virtual machine. */
 export interface Guest {
@@ -21,9 +20,6 @@ export interface Disk extends Guest {
 /** The factor on Moult's time limits. Emulated programs run ten to twenty times slower, and the limits have a margin of their own. */
 export const slowdown = 10;
 
-const cache = join(import.meta.dirname, '../../../../.moult/vm');
-const suites = { 12: 'bookworm', 13: 'trixie' } as const;
-
 const runScript = (name: string, ...args: string[]) =>
   execa('sh', [join(import.meta.dirname, name), ...args]);
 const readScript = (name: string) => readFile(join(import.meta.dirname, name), 'utf8');
@@ -31,7 +27,7 @@ const readScript = (name: string) => readFile(join(import.meta.dirname, name), '
 /** Installs QEMU and builds an unsealed disk with the etcd recipe. Provisioning runs in a chroot, because a guest cannot reach apt. */
 export async function provideDisk(guest: Guest): Promise<Disk> {
   const { debian, architecture } = guest;
-  await runScript('install-tools.sh', architecture);
+  await installQemu(architecture);
   const name = `${suites[debian]}-${architecture}`;
   const packages = await readScript('bootstrap.sh');
   const base = await buildOnce(`${name}-base`, [packages], (output) =>
@@ -56,27 +52,6 @@ export async function provideDisk(guest: Guest): Promise<Disk> {
     await runScript('pack.sh', output);
   });
   return { ...guest, folder };
-}
-
-/** Returns the cached folder for these inputs. Otherwise it builds one, which replaces outdated and unfinished ones. */
-async function buildOnce(
-  name: string,
-  inputs: readonly string[],
-  build: (output: string) => Promise<unknown>,
-): Promise<string> {
-  const folder = join(
-    cache,
-    `${name}-${createHash('sha256').update(inputs.join('\0')).digest('hex').slice(0, 12)}`,
-  );
-  if (existsSync(folder)) return folder;
-  await mkdir(cache, { recursive: true, mode: 0o700 });
-  for (const entry of await readdir(cache)) {
-    if (entry.startsWith(name)) await rm(join(cache, entry), { recursive: true });
-  }
-  await mkdir(`${folder}.partial`);
-  await build(`${folder}.partial`);
-  await rename(`${folder}.partial`, folder);
-  return folder;
 }
 
 async function provisionChroot(folder: string, loaded: LoadedDefinition): Promise<void> {

@@ -98,7 +98,8 @@ export function consulAcl(transport: Transport, options: ClientOptions = {}): Co
     deleteToken: async (accessor, more = {}) => {
       const path = `/v1/acl/token/${accessor}`;
       const refusal = await refusalOf(ask(caller, { ...more, method: 'DELETE', path }));
-      if (refusal !== null && !/not found|does not exist/i.test(refusal.message)) throw refusal;
+      // For a missing token, older versions respond 200 and newer ones 404. "ACL not found" with 403 refers to the caller's own token.
+      if (refusal !== null && refusal.status !== 404) throw refusal;
     },
   };
 }

@@ -73,8 +73,7 @@ test('the rehearsal passes every check with evidence, except speed checks left u
     phrases.checkMembersSampled,
     phrases.checkOneAtATime,
     phrases.checkMembership,
-    // The check of the version order exists only if Consul's version changed. If the older Consul could not be downloaded, only the
-    // operating system changes.
+    // The check of the version order exists only if Consul's version changed, which needs the download of the older Consul.
     ...(report.nodes.some(({ version }) => version.before !== version.after)
       ? [phrases.checkVersionOrder]
       : []),
@@ -122,7 +121,13 @@ test("Consul's version changes if the older one can be obtained, and else the ou
   const hasConda = spawnSync('micromamba', ['--version']).status === 0;
   const isChanged = versionOf(from ?? to) !== versionOf(to);
   if (hasConda) expect(isChanged, printed).toBe(true);
-  expect(printed.includes(phrases.onlySystemChanges)).toBe(!isChanged);
+  expect(printed.includes(phrases.noVersionChange)).toBe(!isChanged);
+});
+
+test('both images are built on Debian 12', () => {
+  const { from, to } = report.changed.image;
+  expect(from?.base).toMatch(/^debian-12-/);
+  expect(to.base).toMatch(/^debian-12-/);
 });
 
 test('the output is short', () => {

@@ -22,6 +22,21 @@ test.each(targets)(
   },
 );
 
+test.each(targets)('both starting images for Consul %s have the base and the files of v2', (target) => {
+  const older = olderImage(v1, target);
+  const { base, files } = v2.definition;
+  expect(older?.definition.definition).toMatchObject({ base, files });
+  expect(older?.fallback.definition).toMatchObject({ base, files });
+});
+
+// With a second source, the starting image could get a newer Consul than the target has.
+test.each(targets)('the fallback image for Consul %s can have only that version', (target) => {
+  expect(olderImage(v1, target)?.fallback.definition).toMatchObject({
+    version: `v1-consul-${target}`,
+    sources: [{ variants: [{ version: target }] }],
+  });
+});
+
 test('image v1 is not changed, and an unknown target has no predecessor', () => {
   const digest = definitionDigest(v1);
   olderImage(v1, '1.8.7');

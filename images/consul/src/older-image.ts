@@ -26,30 +26,41 @@ const installScript = '../shared-1/provision/20-consul.sh';
 const condaBranch =
   'conda) tar -xjf "$MOULT_SOURCE_CONSUL_FILE" -C "$work" bin/consul && binary=$work/bin/consul ;;';
 
-/**
- * Returns image v1 with the Consul version to upgrade from to reach `target`; undefined if none is known. The image gets a distinct
- * version, so that commands that look for the newest v1 do not select it. Pure.
- */
-export function olderImage(
-  { definition, contents }: LoadedDefinition,
-  target: string,
-): { readonly definition: LoadedDefinition; readonly source: SourceVariant } | undefined {
+/** The starting images of the default rehearsal. Each has a distinct version, so that commands that look for the newest v1 ignore it. */
+interface StartingImages {
+  /** The image with the older Consul. */
+  readonly definition: LoadedDefinition;
+  readonly source: SourceVariant;
+  /** The image with the target's own Consul, for when `source` cannot be downloaded. */
+  readonly fallback: LoadedDefinition;
+}
+
+/** Returns image v1 on Debian 12, with the Consul version to upgrade from to reach `target`; undefined if none is known. Pure. */
+export function olderImage(v1: LoadedDefinition, target: string): StartingImages | undefined {
   const source = predecessors[target];
-  if (source === undefined) return undefined;
+  const targetSource = v1.definition.sources
+    .flatMap(({ variants }) => variants)
+    .find(({ version }) => version === target);
+  if (source === undefined || targetSource === undefined) return undefined;
+  return { source, definition: deriveImage(v1, source), fallback: deriveImage(v1, targetSource) };
+}
+
+function deriveImage({ definition, contents }: LoadedDefinition, source: SourceVariant): LoadedDefinition {
   const released = contents.get(installScript);
   if (released === undefined) throw new Error(`image ${definition.version} has no ${installScript}`);
   const script = released.toString().replace(/^debian\) /m, (next) => `${condaBranch}\n${next}`);
   const { parameters } = definition;
   return {
-    source,
     definition: {
-      definition: {
-        ...definition,
-        version: `${definition.version}-consul-${source.version}`,
-        parameters: { ...parameters, PACKAGES: `${parameters['PACKAGES'] ?? ''} bzip2` },
-        sources: [{ name: 'consul', variants: [source] }],
-      },
-      contents: new Map([...contents, [installScript, Buffer.from(script)]]),
+      ...definition,
+      version: `${definition.version}-consul-${source.version}`,
+      // A first run must not depend on Debian 11, whose packages are being removed from Debian's mirrors.
+      base: { ...definition.base, name: 'debian-12-amd64-*' },
+      // Only Debian 11 needs this script, because its curl cannot sign AWS requests.
+      files: definition.files.filter(({ to }) => to !== '/usr/lib/moult/signing.sh'),
+      parameters: { ...parameters, PACKAGES: `${parameters['PACKAGES'] ?? ''} bzip2` },
+      sources: [{ name: 'consul', variants: [source] }],
     },
+    contents: new Map([...contents, [installScript, Buffer.from(script)]]),
   };
 }

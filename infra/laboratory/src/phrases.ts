@@ -141,7 +141,7 @@ export const phraseSources = {
     'members moved to the new version one by one, and none reverted',
     'packages/rehearsal/src/checks/versions.ts',
   ],
-  onlySystemChanges: ['only the operating system changes', 'packages/rehearsal/src/rehearse/both-images.ts'],
+  noVersionChange: ['without a version change', 'packages/rehearsal/src/rehearse/both-images.ts'],
   checkMembership: ['no member left or joined the cluster', 'packages/rehearsal/src/checks/configuration.ts'],
   checkNoForcedDetach: ['no volume was detached by force', 'packages/rehearsal/src/checks/detach.ts'],
   checkHostMeasured: ['the load on this host was measured', 'packages/rehearsal/src/checks/host.ts'],

@@ -8,6 +8,8 @@ export interface OlderImage {
   readonly definition: LoadedDefinition;
   /** The download source of the older service version. */
   readonly source: SourceVariant;
+  /** The image to start from if that download fails. It has the target's service version. */
+  readonly fallback: LoadedDefinition;
 }
 
 /** The subject of a rehearsal: two releases of a service, their images, and the service's workload. */

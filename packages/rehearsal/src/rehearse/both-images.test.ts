@@ -53,7 +53,7 @@ class Builder {
     onSources?.(sources);
     await setImmediate();
     this.order.push(`end ${version}`);
-    const base = { imageId: 'ami-0', name: 'base' };
+    const base = { imageId: 'ami-0', name: definition.base.name };
     const rest = { digest: '', base, tests: [], steps: [], seconds: 0, log: '' };
     return { outcome: 'found', status: 'tested', imageId: `ami-${version}`, name, version, sources, ...rest };
   }
@@ -88,18 +88,19 @@ test.each([
   ['--service consul-os', plainUpgrade, consulOs],
 ])('%s starts from the released v1', async (_, scenario, service) => {
   const { from, startRelease } = await new Builder().run(scenario, service);
-  expect(from.version).toBe('v1');
+  expect(from).toMatchObject({ version: 'v1', base: { name: 'debian-11-amd64-*' } });
   expect(startRelease).toEqual(consul.from);
 });
 
-test('without the older Consul the rehearsal starts from v1, and says so in one line', async () => {
+test('without the older Consul the rehearsal still starts on Debian 12, and says so in one line', async () => {
   const builder = new Builder();
   builder.olderFails = new BuildRefused('source', 'getaddrinfo ENOTFOUND');
-  const { startRelease } = await builder.run();
-  expect(startRelease).toEqual(consul.from);
+  const { from, startRelease } = await builder.run();
+  expect(from.base.name).toBe('debian-12-amd64-*');
+  expect(startRelease.image.version).toBe('v1-consul-1.8.7');
   expect(builder.said.filter((line) => !line.startsWith('image consul '))).toEqual([
     'using Debian',
-    'consul: cannot obtain or verify 1.7.3 from conda-forge (needs micromamba), so only the operating system changes',
+    'consul: cannot obtain or verify 1.7.3 from conda-forge (needs micromamba), so the nodes are replaced without a version change',
   ]);
   expect(builder.details).toContainEqual(expect.stringContaining('ENOTFOUND'));
 });

@@ -104,7 +104,7 @@ export async function provideBothImages(
   return result(...(await Promise.all(both)));
 }
 
-/** Provides the starting image: one with an older service version if that can be downloaded, otherwise the release's own image. */
+/** Provides the starting image: the release's own, unless the rehearsal derives one with an older service version. */
 async function provideStartingImage(
   parts: ImageParts,
   provide: Provide,
@@ -123,9 +123,9 @@ async function provideStartingImage(
   const { source } = older;
   const origin = `${originOf(source)}${source.kind === 'conda' ? ' (needs micromamba)' : ''}`;
   show.say(
-    `${service.name}: cannot obtain or verify ${source.version} from ${origin}, so only the operating system changes`,
+    `${service.name}: cannot obtain or verify ${source.version} from ${origin}, so the nodes are replaced without a version change`,
   );
-  return provide(plain);
+  return provide(older.fallback);
 }
 
 function olderImage(

@@ -2,6 +2,7 @@ import { type UploadedFile, variable } from '@moult/aws';
 import { BuildRefused } from '../build-refused.js';
 import { lastLine } from '../machine/last-line.js';
 import { describeEnd, succeeded, type Machine } from '../machine/machine.js';
+import { installArchiveFallback } from './archive-fallback.js';
 import { aptCaSetting, authorityFiles, authorityVariables, mergeCaBundles } from './authorities.js';
 import { rootOnly, type Provisioning } from './provision.js';
 import { workDir } from './work-dir.js';
@@ -141,4 +142,5 @@ export async function prepareApt(machine: Machine, work: Provisioning): Promise<
   ];
   await machine.place([...files, ...authorities], { signal: work.signal });
   if (authorities.length > 0) await mergeCaBundles(machine, work);
+  if (codename === 'bullseye' && sources === '') await installArchiveFallback(machine, work);
 }

@@ -94,6 +94,7 @@ test('provisioning scripts and tests of the image are run by the interpreter tha
   await runTests(here, work, definition.tests);
   expect(ran.map((script) => script.split('\n').at(-1))).toEqual([
     "exec '/bin/bash' '/run/moult-build/scripts/setup.sh'",
+    expect.stringContaining('apt-wrapper'),
     "exec '/usr/bin/python3' '-I' '/run/moult-build/scripts/test.sh'",
   ]);
 });

@@ -8,6 +8,7 @@ import type { LoadedDefinition } from '../definition/load.js';
 import { lastLine } from '../machine/last-line.js';
 import { describeEnd, succeeded, type Machine, type RunOutcome } from '../machine/machine.js';
 import type { ObtainedSource } from '../sources/obtain.js';
+import { removeArchiveFallback } from './archive-fallback.js';
 import { scriptCommand } from './script-command.js';
 import { workDir } from './work-dir.js';
 
@@ -61,6 +62,7 @@ export async function provision(machine: Machine, work: Provisioning): Promise<v
       );
     });
   }
+  await removeArchiveFallback(machine, work);
 }
 
 /** Runs an uploaded script as root with the build's environment. Its output is streamed and logged. */

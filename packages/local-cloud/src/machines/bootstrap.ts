@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { recipeOf, type Base } from './base-recipe.js';
 import { childEnvironment } from './child-environment.js';
+import { droppedSuiteError, listArchiveSources } from './debian-archive.js';
 import { ignoringAbsence, type Engine } from './engine.js';
 import { drained } from './engine-progress.js';
 import { HostCommandFailed, hostCommand } from './host-command.js';
@@ -32,19 +33,37 @@ export interface WantedRoot extends Base {
   readonly signal: AbortSignal | undefined;
 }
 
-/** Builds a Debian root file system with mmdebstrap, imports it as a Docker image and reports progress. */
+/**
+ * Builds a Debian root file system with mmdebstrap, imports it as a Docker image and reports progress. If the mirrors have dropped an old
+ * suite, it is built from Debian's archive, which then also becomes the image's apt source.
+ */
 export async function bootstrap(engine: Engine, wanted: WantedRoot): Promise<void> {
+  const archiveSources = listArchiveSources(wanted.suite, process.env);
+  try {
+    await bootstrapFrom(engine, wanted, []);
+  } catch (error) {
+    const isDropped =
+      error instanceof HostCommandFailed && new RegExp(droppedSuiteError, 'm').test(error.stderr);
+    if (!isDropped || archiveSources.length === 0) throw error;
+    wanted.tell("switching to Debian's archive of old releases");
+    await bootstrapFrom(engine, wanted, archiveSources);
+  }
+}
+
+/** Runs mmdebstrap once. Without `sources`, it uses its default mirrors. */
+async function bootstrapFrom(engine: Engine, wanted: WantedRoot, sources: readonly string[]): Promise<void> {
   const { tag, suite, tell, signal } = wanted;
   signal?.throwIfAborted();
   const args = ['--variant=minbase', '--format=tar', `--include=${recipeOf(wanted).packages.join(',')}`];
-  const child = spawn(bootstrapper, [...args, suite, '-'], {
+  const child = spawn(bootstrapper, [...args, suite, '-', ...sources], {
     stdio: ['ignore', 'pipe', 'pipe'],
     env: childEnvironment('tool', process.env),
     timeout: bootstrapTimeoutMs,
   });
   const end = (): void => void child.kill();
   signal?.addEventListener('abort', end);
-  const exited = once(child, 'exit') as Promise<[number | null]>;
+  // Unlike `exit`, `close` follows the last line of stderr, which decides about the fallback.
+  const exited = once(child, 'close') as Promise<[number | null]>;
   let errors = '';
   createInterface({ input: child.stderr }).on('line', (line) => {
     const phase = phaseOf(line);

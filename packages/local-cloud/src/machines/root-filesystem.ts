@@ -1,5 +1,6 @@
 import { recipeOf, registryImages, type Suite } from './base-recipe.js';
 import { bootstrap, canBootstrap, type WantedRoot } from './bootstrap.js';
+import { droppedSuiteError, listArchiveSources } from './debian-archive.js';
 import { ignoringAbsence, type Engine } from './engine.js';
 import { drained } from './engine-progress.js';
 
@@ -26,7 +27,8 @@ export async function rootFilesystem(engine: Engine, wanted: WantedRoot): Promis
   }
   tell('looking for a registry image');
   const image = await registryImage(engine, suite);
-  if (image !== undefined) return { image, from: image, prepare: installing(recipeOf(wanted).packages) };
+  if (image !== undefined)
+    return { image, from: image, prepare: createInstallScript(suite, recipeOf(wanted).packages) };
   throw noRootFilesystem(suite);
 }
 
@@ -38,10 +40,22 @@ function noRootFilesystem(suite: Suite): Error {
   );
 }
 
-function installing(packages: readonly string[]): string {
+/** Returns a script that installs packages in a registry image, from Debian's archive if the mirrors have dropped an old suite. */
+export function createInstallScript(suite: Suite, packages: readonly string[]): string {
+  const archiveSources = listArchiveSources(suite, process.env);
+  const retryFromArchive = `echo "$output" | grep -qE '${droppedSuiteError}' || exit 1
+  cat >/etc/apt/sources.list <<'SOURCES'
+${archiveSources.join('\n')}
+SOURCES
+  install_packages || exit 1`;
   return `export DEBIAN_FRONTEND=noninteractive
-apt-get update
-apt-get install -y --no-install-recommends ${packages.join(' ')}
+install_packages() {
+  apt-get update && apt-get install -y --no-install-recommends ${packages.join(' ')}
+}
+if ! output=$(install_packages 2>&1); then
+  echo "$output"
+  ${archiveSources.length === 0 ? 'exit 1' : retryFromArchive}
+fi
 apt-get clean
 `;
 }

@@ -29,11 +29,12 @@ export async function buildGoArchive(
     const work = await mkdtemp(join(cache, 'build-'));
     try {
       const env = { CGO_ENABLED: '0', GOOS: 'linux', GOARCH: 'amd64' };
-      await execa(
-        'go',
-        ['build', '-buildvcs=false', '-ldflags=-s -w', '-o', `${join(work, name)}/`, 'tool'],
-        { cwd: module, env },
-      );
+      // Consul 1.9 and 1.10 use a version of x/net that refers to private symbols of Go, which the linker rejects by default.
+      const linkerFlags = '-ldflags=-s -w -checklinkname=0';
+      await execa('go', ['build', '-buildvcs=false', linkerFlags, '-o', `${join(work, name)}/`, 'tool'], {
+        cwd: module,
+        env,
+      });
       if (service === 'etcd') {
         await rename(join(work, name, 'server'), join(work, name, 'etcd'));
         await execa('tar', ['-czf', 'archive', name], { cwd: work });

@@ -49,6 +49,13 @@ export async function runningClouds(
   return found.flatMap((cloud) => cloud ?? []).sort((a, b) => a.since.localeCompare(b.since));
 }
 
+/** The message for an empty list of clouds, which proves nothing about those of root unless this user is root. */
+export function describeNoClouds(): string {
+  return process.getuid?.() === 0
+    ? 'No cloud is running.'
+    : 'This user has no running cloud. For one that was started under sudo, run this command under sudo too.';
+}
+
 async function readRunning(file: string): Promise<RunningCloud | undefined> {
   const announcement = parse(await readFile(file, 'utf8').catch(() => ''));
   if (announcement === undefined) return undefined;

@@ -1,4 +1,4 @@
-import { runningClouds } from '../running-clouds.js';
+import { describeNoClouds, runningClouds } from '../running-clouds.js';
 import { columns } from './machine-table.js';
 import type { Terminal } from './program.js';
 
@@ -15,7 +15,7 @@ export async function list(options: ListOptions, terminal: Terminal): Promise<vo
     return;
   }
   if (clouds.length === 0) {
-    terminal.stderr('No cloud is running.\n');
+    terminal.stderr(`${describeNoClouds()}\n`);
     return;
   }
   const rows = clouds.map(({ cloudId, endpoint, region, pid, since }) => [

@@ -35,7 +35,9 @@ afterEach(() => vi.unstubAllEnvs());
 
 test('suggested commands use the spelling that works where moult is installed', () => {
   vi.stubEnv('MOULT_COMMAND', 'npx moult');
-  expect(found({ uid: 1000 }, 'system')?.type).toBe('sudo env PATH="$PATH" npx moult local-cloud doctor');
+  expect(found({ uid: 1000 }, 'system')?.type).toBe(
+    'sudo --preserve-env env PATH="$PATH" HOME="$HOME" npx moult local-cloud doctor',
+  );
   expect(found({ deviceFilter: { kind: 'untried' } }, 'device filter')?.type).toBe(
     'npx moult local-cloud up, and npx moult local-cloud doctor after it',
   );

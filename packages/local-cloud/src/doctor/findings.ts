@@ -74,7 +74,7 @@ function system({ uid }: HostFacts): Finding {
         'system',
         `Loop devices, routes and namespaces need root, and this is user ${uid ?? 'unknown'}.`,
         // Pass PATH through sudo, because root's own PATH may lack this user's Node.js.
-        `sudo env PATH="$PATH" ${typedCommand('doctor', process.env)}`,
+        `sudo --preserve-env env PATH="$PATH" HOME="$HOME" ${typedCommand('doctor', process.env)}`,
       );
 }
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { runningClouds, type RunningCloud } from '../running-clouds.js';
+import { describeNoClouds, runningClouds, type RunningCloud } from '../running-clouds.js';
 import { controlPath } from './control.js';
 
 /** Selects the running cloud with this id, or the only running cloud. The error lists the available ids. */
@@ -11,7 +11,7 @@ export async function chooseCloud(
   const ids = clouds.map((cloud) => cloud.cloudId).join(', ');
   const [only, ...others] = cloudId === undefined ? clouds : clouds.filter((one) => one.cloudId === cloudId);
   if (only !== undefined && others.length === 0) return only;
-  if (clouds.length === 0) throw new Error('No cloud is running.');
+  if (clouds.length === 0) throw new Error(describeNoClouds());
   throw new Error(
     cloudId === undefined
       ? `Several clouds are running; select one with --cloud: ${ids}.`

@@ -52,7 +52,8 @@ export function createImageStore(engine: Engine, cloudId: string): ImageStore {
         await engine.getContainer(containerName(cloudId, instanceId)).commit(asked);
       } catch (error) {
         // Docker cannot commit if the parent image was removed while the container was stopped, so fall back to a full export.
-        if (!hasStatus(error, 500)) throw error;
+        // Docker 20.10 reports this as 500, and Docker 26 as 404.
+        if (!hasStatus(error, 500) && !hasStatus(error, 404)) throw error;
         await capture(imageId, instanceId);
       }
       tags.set(imageId, tag);

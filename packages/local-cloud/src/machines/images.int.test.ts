@@ -1,5 +1,6 @@
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { z } from 'zod';
 import { imageTag } from './names.js';
 import { startTestCloud, type TestCloud } from './testing/test-cloud.js';
 
@@ -47,8 +48,11 @@ test('an attached volume and the device nodes are no part of an image', async ()
   );
   await cloud.host.images.capture('ami-volume', 'i-a');
   expect(await occurrences('ami-volume', onVolume)).toBe(0);
-  const script = `docker save "$1" | tar -xO --wildcards '*/layer.tar' | tar -t`;
-  const list = await execa('sh', ['-c', script, 'sh', imageTag(cloud.cloudId, 'ami-volume')]);
+  // The layer's path in the archive depends on Docker's version.
+  const tag = imageTag(cloud.cloudId, 'ami-volume');
+  const manifest = await execa('sh', ['-c', 'docker save "$1" | tar -xO manifest.json', 'sh', tag]);
+  const [{ Layers }] = z.tuple([z.object({ Layers: z.tuple([z.string()]) })]).parse(JSON.parse(manifest.stdout));
+  const list = await execa('sh', ['-c', 'docker save "$1" | tar -xO "$2" | tar -t', 'sh', tag, Layers[0]]);
   expect(list.stdout).toContain('usr/bin/cloud-init');
   expect(list.stdout.split('\n').filter((path) => /^dev\/(xvd|loop|disk)/.test(path))).toEqual([]);
   await cloud.run('i-a', 'umount /data');

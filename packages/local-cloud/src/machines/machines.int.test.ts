@@ -3,7 +3,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import ssh2 from 'ssh2';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { hostCommand } from './host-command.js';
 import { containerName } from './names.js';
 import { startTestCloud, type TestCloud } from './testing/test-cloud.js';
 import { until } from '../until.js';
@@ -259,6 +258,6 @@ test('a machine made from a captured one has its files, and host keys and a mach
 test('a new machine gets the normal CPU weight once it has booted', async () => {
   await cloud.launch('i-g', 17);
   const shares = async () =>
-    hostCommand('docker', ['inspect', '-f', '{{.HostConfig.CpuShares}}', `lc-${cloud.cloudId}-i-g`]);
+    (await execa('docker', ['inspect', '-f', '{{.HostConfig.CpuShares}}', `lc-${cloud.cloudId}-i-g`])).stdout;
   await expect.poll(shares, { timeout: 15_000, interval: 500 }).toBe('1024');
 });

@@ -51,7 +51,9 @@ function askUdp(query: Buffer, { host, port }: Target): Promise<Buffer | undefin
       // Ignore responses whose id does not match the query, since they may be spoofed.
       if (answer.length > 2 && answer.readUInt16BE(0) === query.readUInt16BE(0)) end(answer);
     });
-    socket.connect(port, host, () => socket.send(query));
+    // A callback of `connect` would also be called after a failure, instead of the error listener.
+    socket.once('connect', () => socket.send(query));
+    socket.connect(port, host);
   });
 }
 

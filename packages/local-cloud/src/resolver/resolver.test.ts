@@ -134,6 +134,11 @@ describe('everything else', () => {
     server.close();
   });
 
+  test('gets no answer if the socket cannot connect, as on a host without a network', async () => {
+    // Linux refuses to connect an ordinary socket to the loopback network's broadcast address.
+    expect(await forwardQuery(query('example.org'), 'udp', () => ['127.255.255.255'])).toBeUndefined();
+  });
+
   test('without servers there is no answer', async () => {
     expect(await forwardQuery(query('example.org'), 'udp', () => [])).toBeUndefined();
   });

@@ -21,7 +21,8 @@ test('the only local cloud of the region is selected, with its keys', async () =
 
 test('if no local cloud is running, the error names the command that starts one', async () => {
   await expect(cloudFor(local, {}, running(cloud(1, 'eu-west-1')))).rejects.toMatchObject({
-    message: 'No local cloud is running in us-east-1.',
+    message:
+      'This user has no local cloud in us-east-1. To use one that runs under sudo, set the variables that it printed.',
     next: 'npx @moult/local-cloud up',
   });
 });

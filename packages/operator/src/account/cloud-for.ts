@@ -21,7 +21,7 @@ export async function cloudFor(
     throw CommandFailed.of(
       'no-local-cloud',
       1,
-      `No local cloud is running in ${region}.`,
+      `This user has no local cloud in ${region}. To use one that runs under sudo, set the variables that it printed.`,
       `${packageCommand('local-cloud', environment)} up`,
     );
   throw CommandFailed.of(

@@ -19,7 +19,7 @@ export const defaultDockerSocket = '/var/run/docker.sock';
 
 /** The next step on a host that cannot run a local cloud. */
 export const otherWays =
-  'rehearse in the GitHub workflow that moult init --ci github generates, or in an AWS account with rehearse --cloud aws';
+  'rehearse in the GitHub workflow that moult init --ci github generates, or in an AWS account with moult rehearse --cloud aws (in a clone: npm run rehearse -- --cloud aws)';
 
 /**
  * Says why a host cannot run a local cloud, whatever is installed on it. Undefined if it can. Needs no root.

@@ -114,10 +114,10 @@ describe('a user who is not root', () => {
     await writeFile(join(folder, 'sudo'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   }
 
-  async function answerInTerminal(input: string) {
+  async function answerInTerminal(input: string, wrap = (command: string) => command) {
     const command = [process.execPath, ...disguise(ordinaryUser), ...args].map(shellWord).join(' ');
     const script = (await findOnPath(process, 'script')) ?? 'script';
-    return execa(script, ['--quiet', '--return', '--command', command, '/dev/null'], {
+    return execa(script, ['--quiet', '--return', '--command', wrap(command), '/dev/null'], {
       ...inFolder(),
       input,
     });
@@ -153,6 +153,13 @@ describe('a user who is not root', () => {
     expect((await answerInTerminal('Y\n')).exitCode).toBe(7);
     expect(await calls()).toMatch(/^--preserve-env\nenv\n[^]*main\.js\nprod\n--record\nmy \$record\.json\n$/);
     expect(await calls()).not.toContain('planted');
+  });
+
+  test('is not prompted by a background job', async () => {
+    const { exitCode, stdout } = await answerInTerminal('y\n', (command) => `set -m; ${command} & wait $!`);
+    expect(stdout).not.toContain('[Y/n]');
+    expect(stdout).toContain('next: sudo');
+    expect([exitCode, await calls()]).toEqual([1, '']);
   });
 
   test('declines the offer, and sudo does not run', async () => {

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { createInterface } from 'node:readline';
 import { shellWord } from '@moult/operator';
@@ -38,7 +39,7 @@ export async function offerSudo({ command, args, program }: Invocation): Promise
   // Moult sets an `AWS_SDK_JS_` variable itself.
   const aws = names.filter((name) => /^AWS_(?!SDK_JS_)/.test(name));
   const reason = aws.length === 0 ? needsRoot : `${needsRoot} The command below keeps ${aws.join(', ')}.`;
-  const hasTerminal = process.stdin.isTTY && process.stderr.isTTY;
+  const hasTerminal = process.stdin.isTTY && process.stderr.isTTY && isInForeground();
   if (!hasTerminal || !(await confirm(`${reason}\n  ${next}\nRun it now? [Y/n] `)))
     return { kind: 'not-run', reason, next };
   // Node.js is started directly, so that npx does not resolve the package's name again as root.
@@ -56,11 +57,18 @@ const relevant =
 
 /**
  * Chooses the option that keeps the user's variables. Safety rule: sudo gets no list of names, because it writes each listed variable to
- * the system log with its value. sudo-rs supports only a list, and logs no variables.
+ * the system log with its value. sudo-rs ignores the option without a list, and logs no variables.
  */
 function choosePreserveOption(version: string, names: readonly string[]): string {
   if (!version.includes('sudo-rs')) return '--preserve-env';
   return `--preserve-env=${names.filter((name) => relevant.test(name)).join(',')}`;
+}
+
+/** A background job that reads from the terminal is stopped. The fields are `pgrp` and `tpgid` in proc_pid_stat(5). */
+function isInForeground(): boolean {
+  const stat = readFileSync('/proc/self/stat', 'utf8');
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return fields[2] === fields[5];
 }
 
 /** Shows a confirmation prompt. The end of input declines. */

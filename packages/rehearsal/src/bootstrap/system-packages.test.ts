@@ -12,10 +12,11 @@ test('a machine with every tool and with the key of Debian’s archive lacks not
   await using bin = await createFakePath({ ...withoutGpg, gpg: '' });
   for (const folder of ['usr/share/keyrings', 'etc/ssl/certs'])
     await mkdir(join(bin.path, folder), { recursive: true });
+  await writeFile(join(bin.path, 'etc/ssl/certs/ca-certificates.crt'), '');
   await writeFile(join(bin.path, 'usr/share/keyrings', keyring), '');
   expect(await probeSystemTools(machine({ env: { PATH: bin.path }, systemRoot: bin.path }))).toMatchObject({
     kind: 'found',
-    detail: `ip, iptables, losetup, mkfs.ext4, nsenter, mmdebstrap, gpg, ${keyring}, certs`,
+    detail: `ip, iptables, losetup, mkfs.ext4, nsenter, mmdebstrap, gpg, ${keyring}, ca-certificates.crt`,
   });
 });
 
@@ -29,7 +30,7 @@ test('mmdebstrap alone is not enough: the key of Debian’s archive, and gpg to 
   });
   expect(await probeSystemTools({ ...ubuntu, distributions: ['fedora'] })).toMatchObject({
     kind: 'missing',
-    reason: `not on this machine: gpg, ${keyring}, certs.`,
+    reason: `not on this machine: gpg, ${keyring}.`,
     next: expect.stringContaining('gpg, debian-archive-keyring') as string,
   });
 });

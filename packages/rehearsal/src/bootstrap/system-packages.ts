@@ -19,8 +19,8 @@ export function probeSystemTools(machine: Machine): Promise<Probe> {
     // mmdebstrap's package only recommends gpg and Debian's keyring, but without them apt on Ubuntu cannot verify Debian's archive.
     gpg: 'gpg',
     '/usr/share/keyrings/debian-archive-keyring.gpg': 'debian-archive-keyring',
-    // Node.js brings its own CA certificates, but Terraform needs the system's.
-    '/etc/ssl/certs': 'ca-certificates',
+    // Node.js brings its own CA certificates, but Terraform needs the system's. Other distributions keep them elsewhere.
+    ...(canInstallDebianPackages(machine) ? { '/etc/ssl/certs/ca-certificates.crt': 'ca-certificates' } : {}),
   });
 }
 

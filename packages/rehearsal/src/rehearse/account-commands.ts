@@ -102,7 +102,8 @@ async function runPreflight(
   let found: readonly Finding[] = [];
   const parts = {
     config: { ...configOf(request, scenario, request.own?.service), stateBucket },
-    release: service.from,
+    // A derived starting image has the target's base image, so the first release's own base need not exist.
+    release: service.olderImage === undefined ? service.from : service.to,
     cloud: way.access,
     environment: way.variables,
     interrupts,

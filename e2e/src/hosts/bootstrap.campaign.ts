@@ -5,10 +5,12 @@ import { createMinimalRoot } from './test-support/minimal-root.js';
 /** Each test downloads and installs everything, as on a new machine. */
 const testMs = 3_600_000;
 
+const suites = ['bookworm', 'trixie'];
+
 const absentTools = 'for tool in "$@"; do if command -v "$tool"; then exit 1; fi; done';
 const requireAbsent = (tools: string): string => `set -- ${tools}; ${absentTools}`;
 
-test.each(['bookworm', 'trixie'])(
+test.each(suites)(
   'in a minimal %s, bootstrap ends with a moto and a Terraform that work',
   async (suite) => {
     await using root = await createMinimalRoot(suite);
@@ -33,10 +35,10 @@ test.each(['bookworm', 'trixie'])(
   testMs,
 );
 
-test(
-  'a user with sudo runs npm run rehearse in a fresh clone, and owns every file afterwards',
-  async () => {
-    await using root = await createMinimalRoot('bookworm');
+test.each(suites)(
+  'in a minimal %s, a user with sudo runs npm run rehearse in a fresh clone, and owns every file afterwards',
+  async (suite) => {
+    await using root = await createMinimalRoot(suite);
     await root.run(`apt-get update -qq; apt-get install -y -qq sudo
       useradd --create-home tester; chown -R tester /srv/moult.git
       printf 'tester ALL=(ALL) NOPASSWD: ALL\\nDefaults logfile=/var/log/sudo, loglinelen=0\\n' >/etc/sudoers.d/tester`);

@@ -51,7 +51,9 @@ test('an attached volume and the device nodes are no part of an image', async ()
   // The layer's path in the archive depends on Docker's version.
   const tag = imageTag(cloud.cloudId, 'ami-volume');
   const manifest = await execa('sh', ['-c', 'docker save "$1" | tar -xO manifest.json', 'sh', tag]);
-  const [{ Layers }] = z.tuple([z.object({ Layers: z.tuple([z.string()]) })]).parse(JSON.parse(manifest.stdout));
+  const [{ Layers }] = z
+    .tuple([z.object({ Layers: z.tuple([z.string()]) })])
+    .parse(JSON.parse(manifest.stdout));
   const list = await execa('sh', ['-c', 'docker save "$1" | tar -xO "$2" | tar -t', 'sh', tag, Layers[0]]);
   expect(list.stdout).toContain('usr/bin/cloud-init');
   expect(list.stdout.split('\n').filter((path) => /^dev\/(xvd|loop|disk)/.test(path))).toEqual([]);

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { hostCommand } from './host-command.js';
 import { line, lineOf, patience, type Line } from './testing/line.js';
@@ -264,7 +265,7 @@ test('the rules hold after a reboot, and a change made while the machine was dow
 
 test("a guest's own firewall rules are kept, but cannot bypass the policy", async () => {
   const tables = async () =>
-    (await hostCommand('docker', ['inspect', '-f', '{{.State.Pid}}', `lc-${cloud.cloudId}-i-a`])).trim();
+    (await execa('docker', ['inspect', '-f', '{{.State.Pid}}', `lc-${cloud.cloudId}-i-a`])).stdout;
   const inside = async (...args: string[]) => hostCommand('nsenter', ['-t', await tables(), '-n', ...args]);
   await inside('iptables', '-t', 'mangle', '-A', 'INPUT', '-p', 'tcp', '--dport', '1', '-j', 'ACCEPT');
   await inside('iptables', '-F');
@@ -290,7 +291,7 @@ test('a machine is closed until it gets a policy', async () => {
 
 test('a machine that is started while it runs has each of its hooks once', async () => {
   await cloud.host.machines.start('i-a');
-  const pid = await hostCommand('docker', ['inspect', '-f', '{{.State.Pid}}', `lc-${cloud.cloudId}-i-a`]);
+  const pid = (await execa('docker', ['inspect', '-f', '{{.State.Pid}}', `lc-${cloud.cloudId}-i-a`])).stdout;
   const table = await hostCommand('nsenter', ['-t', pid.trim(), '-n', 'iptables-save', '-t', 'mangle']);
   expect(table.split('\n').filter((line) => hooks.includes(line))).toEqual(hooks);
 });

@@ -1,4 +1,5 @@
 // The test runner behind `npm test`, `test:unit`, `test:machines` and `test:soak`.
+import { writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -10,7 +11,7 @@ import type { Job } from './jobs.js';
 import { lanesFor, partsOf, planQueues, type Request } from './plan.js';
 import { runQueue } from './queue.js';
 import { runJob } from './run-job.js';
-import { type Outcome, progressLine, summary } from './summary.js';
+import { formatTimes, type Outcome, progressLine, summary } from './summary.js';
 import { affectedProjects, listTestFiles, readEnvironment } from './workspace.js';
 
 const root = resolve(import.meta.dirname, '../../..');
@@ -110,6 +111,7 @@ async function run(queues: readonly (readonly Job[])[]): Promise<void> {
     print(`Running ${jobs.length} jobs, ${lanes} at a time. Their logs are in test-output.`);
     await runQueue(jobs, lanes, runAndPrint);
   }
+  if (outcomes.length > 0) await writeFile(resolve(root, 'test-output/times.tsv'), formatTimes(outcomes));
   print(summary(outcomes));
   if (stop.signal.aborted)
     print(`Interrupted: ${queues.flat().length - outcomes.length} jobs did not finish.`);

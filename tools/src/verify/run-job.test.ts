@@ -2,9 +2,10 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { parseCpuSeconds } from './cpu-time.js';
 import type { Job } from './jobs.js';
 import { runJob } from './run-job.js';
-import { summary } from './summary.js';
+import { formatTimes, progressLine, summary } from './summary.js';
 
 let root: string;
 beforeEach(async () => {
@@ -12,8 +13,8 @@ beforeEach(async () => {
 });
 afterEach(() => rm(root, { recursive: true }));
 
-const run = (kind: Job['kind'], script: string) =>
-  runJob({ name: 'job', stage: 'stage', kind, command: ['sh', '-c', script] }, root, process.env);
+const run = (kind: Job['kind'], script: string, signal?: AbortSignal) =>
+  runJob({ name: 'job', stage: 'stage', kind, command: ['sh', '-c', script] }, root, process.env, signal);
 
 const twoPassed = JSON.stringify({ numPassedTests: 2, numFailedTests: 0, testResults: [] });
 
@@ -43,11 +44,40 @@ test('the summary gives the elapsed minutes of a stage and its five slowest file
     log: '',
     started: at * 10_000,
     ended: at * 10_000 + seconds * 1000,
+    cpuSeconds: seconds * 2,
     tally: { passed: 2, failed: 0 },
     failures: [],
     files: [{ file: `file-${seconds}`, seconds }],
   }));
   const text = summary(outcomes);
-  expect(text).toMatch(/✓ machine tests +1\.5 min {2}12 passed, 0 failed/);
+  expect(text).toMatch(/✓ machine tests +1\.5 min +7\.0 min CPU {2}12 passed, 0 failed/);
+  expect(outcomes.map(progressLine)[0]).toBe('✓    10 s    20 s CPU  file-10');
+  expect(formatTimes(outcomes).split('\n')[1]).toBe('file-60\t60.0\t120.0');
   expect(text.match(/file-\d+/g)).toEqual(['file-60', 'file-50', 'file-40', 'file-30', 'file-20']);
+});
+
+test('the CPU time of a job includes its child processes, but no waiting', async () => {
+  const busy = await run('command', 'node -e "while (process.cpuUsage().user < 300_000);"; exit 1');
+  expect(busy.cpuSeconds).toBeGreaterThan(0.25);
+  expect((await run('command', 'sleep 0.5')).cpuSeconds).toBeLessThan(0.25);
+});
+
+test.each([
+  ['dash', '0m0.000000s 0m0.000000s\n2m1.250000s 0m0.250000s'],
+  ['bash with a decimal comma', '0m0,000s 0m0,000s\n2m1,250s 0m0,250s'],
+])('the CPU time is read from %s', (_, output) => {
+  expect(parseCpuSeconds(output)).toBe(121.5);
+});
+
+test('a cancelled job gets SIGTERM, and is killed if it keeps running', async () => {
+  const stop = new AbortController();
+  const script = 'trap "echo terminated" TERM; echo $$; while sleep 0.1; do :; done';
+  const running = run('command', script, stop.signal);
+  const readLog = (): Promise<string> => readFile(join(root, 'test-output/job.log'), 'utf8');
+  await expect.poll(readLog).toMatch(/^\d+\n/);
+  stop.abort();
+  expect((await running).tally.failed).toBe(1);
+  const log = await readLog();
+  expect(log).toContain('terminated');
+  expect(() => process.kill(Number.parseInt(log, 10), 0)).toThrow('ESRCH');
 });

@@ -1,6 +1,7 @@
 import { mkdir, open, readFile, rm } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
-import { execa } from 'execa';
+import { execa, type Result } from 'execa';
+import { measureCpuTime, parseCpuSeconds } from './cpu-time.js';
 import type { Job } from './jobs.js';
 import type { Outcome } from './summary.js';
 import { failuresOf, gist, jobTally, tallyOf, timesOf } from './tally.js';
@@ -21,7 +22,7 @@ export async function runJob(
   // The results of an earlier run must not count for a command that crashes before it writes its own.
   await rm(results, { force: true });
   const reporters = ['--no-color', '--reporter=verbose', '--reporter=json', `--outputFile.json=${results}`];
-  const [program, ...args] = job.command;
+  const [program, ...args] = measureCpuTime(job.command);
   const output = await open(log, 'w');
   const started = Date.now();
   const command = await execa(program, job.kind === 'command' ? args : [...args, ...reporters], {
@@ -30,7 +31,9 @@ export async function runJob(
     preferLocal: true,
     localDir: root,
     // execa's types know only descriptors up to 9; any descriptor works.
-    stdio: ['ignore', output.fd as 1, output.fd as 2],
+    stdio: ['ignore', output.fd as 1, output.fd as 2, 'pipe'],
+    // Killing the shell would leave its command running.
+    forceKillAfterDelay: false,
     reject: false,
     timeout: deadlineMs,
     ...(signal === undefined ? {} : { cancelSignal: signal }),
@@ -40,7 +43,7 @@ export async function runJob(
   const tally = jobTally(!command.failed, job.kind === 'command' ? undefined : [tallyOf(json)]);
   const failures = failuresOf(json).map((failure) => ({ ...failure, file: relative(root, failure.file) }));
   if (tally.failed > 0 && failures.length === 0) {
-    const why = gist(`${await readFile(log, 'utf8')}\n${command.shortMessage ?? 'No test ran.'}`);
+    const why = gist(`${await readFile(log, 'utf8')}\n${describeEnd(command)}`);
     failures.push({ name: 'the command failed', file: job.name, why });
   }
   const files =
@@ -53,8 +56,18 @@ export async function runJob(
     log: relative(root, log),
     started,
     ended,
+    cpuSeconds: parseCpuSeconds(command.stdio[3]),
     tally,
     failures,
     files,
   };
+}
+
+function describeEnd({
+  timedOut,
+  exitCode,
+  signal,
+}: Pick<Result, 'timedOut' | 'exitCode' | 'signal'>): string {
+  if (timedOut) return 'The command timed out.';
+  return exitCode === 0 ? 'No test ran.' : `The command ended with ${exitCode ?? signal ?? 'an error'}.`;
 }

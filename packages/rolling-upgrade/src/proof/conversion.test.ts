@@ -4,6 +4,7 @@ import { nothingYet } from '../journal/progress.js';
 import type { Plan } from '../plan/plan.js';
 import { aftermath, Scenario } from '../simulator/index.js';
 import { planned, scenarioHere, versions } from '../test-support/converting.js';
+import { selectStride } from '../test-support/sweeps.js';
 
 async function converted(): Promise<Scenario> {
   const scenario = scenarioHere();
@@ -232,7 +233,7 @@ test.each(['forth', 'back'] as const)(
     const hands = quiet.scenario.hands();
     await quiet.scenario.runOnce(quiet.plan, hands);
     const expected = way === 'forth' ? '3' : '2';
-    for (let touch = 1; touch <= hands.touches; touch += 7)
+    for (let touch = 1; touch <= hands.touches; touch += selectStride(7))
       for (const when of ['before', 'after'] as const) {
         const { scenario, plan } = await begin();
         const last = await scenario.runToEnd(plan, [{ killAt: { touch, when } }, { loseAnswers: 'all' }]);

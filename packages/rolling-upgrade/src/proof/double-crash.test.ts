@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { prng } from '../simulator/index.js';
 import { type Kind, story, wrongAfter } from '../test-support/story.js';
+import { selectSeeds } from '../test-support/sweeps.js';
 
 const kinds: readonly Kind[] = ['create', 'upgrade', 'rollback'];
 
@@ -15,11 +16,11 @@ const samples = Array.from({ length: 600 }, (_, seed) => ({
   second: { touch: 1 + pick(200), when: when() },
 }));
 
-test.each([0, 150, 300, 450])(
+test.each(selectSeeds([0, 150, 300, 450]))(
   'a run that is killed twice, at 150 pairs of I/O calls from sample %i, still finishes correctly',
   { timeout: 120_000 },
   async (from) => {
-    for (const sample of samples.slice(from, from + 150)) {
+    for (const sample of selectSeeds(samples.slice(from, from + 150))) {
       const { seed, strategy, kind, first, second } = sample;
       const one = await story(kind, { seed, nodes: 3, strategy });
       const end = await one.scenario.runToEnd(one.plan, [{ killAt: first }, { killAt: second }]);

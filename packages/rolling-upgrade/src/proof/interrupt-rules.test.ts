@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { aftermath, Scenario } from '../simulator/index.js';
 import { wrongAfter } from '../test-support/story.js';
+import { selectStride } from '../test-support/sweeps.js';
 
 describe('an interrupted run', () => {
   test('finishes the node that is down before it stops at the first Ctrl-C', async () => {
@@ -24,7 +25,7 @@ describe('an interrupted run', () => {
   });
 
   test('stops at once on the second Ctrl-C, and goes on later', { timeout: 60_000 }, async () => {
-    for (let touch = 10; touch <= 90; touch += 1) {
+    for (let touch = 10; touch <= 90; touch += selectStride(1)) {
       const scenario = new Scenario({ seed: 2, nodes: 3 });
       const plan = await scenario.mustPlan('upgrade', '2');
       const hands = scenario.hands({ interruptAt: { touch, wish: 'now' } });

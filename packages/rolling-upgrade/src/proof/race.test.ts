@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { Lease } from '../journal/lease.js';
 import { race, races } from '../test-support/race.js';
 import { story, wrongAfter } from '../test-support/story.js';
+import { listSeeds, selectStride } from '../test-support/sweeps.js';
 
 races(150);
 races(60, ['replace-root-volume']);
@@ -15,7 +16,7 @@ for (const where of ['before-check', 'before-call'] as const) {
       const quiet = await story('upgrade', setup);
       await quiet.scenario.runOnce(quiet.plan);
       const total = [...quiet.scenario.world.effects.values()].reduce((sum, count) => sum + count, 0);
-      for (let effect = 1; effect <= total; effect += 1) {
+      for (let effect = 1; effect <= total; effect += selectStride(1)) {
         const one = await story('upgrade', setup);
         const kinds = await race(one, effect, { faults: { freezeAt: { effect, where } }, laterMs: 2_000 });
         expect({ effect, kinds: [...kinds].sort(), wrong: wrongAfter(one) }).toEqual({
@@ -35,7 +36,7 @@ test(
   'even with a lease that admits every runner, the journal lets only the last to attach continue',
   { timeout: 60_000 },
   async () => {
-    for (let seed = 0; seed < 100; seed += 1) {
+    for (const seed of listSeeds(0, 100)) {
       const one = await story('upgrade', { seed, nodes: 3 });
       let epoch = 0;
       const generous = (): Lease => ({

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { beginResize, findProblems, planSize, readSize, requirePlan } from '../test-support/resized.js';
+import { selectStride } from '../test-support/sweeps.js';
 
 describe.each([
   [3, 5],
@@ -16,7 +17,7 @@ describe.each([
     'resumes after a kill %s every call',
     { timeout: 120_000 },
     async (when) => {
-      for (let touch = await countCalls(); touch > 0; touch -= 1) {
+      for (let touch = await countCalls(); touch > 0; touch -= selectStride(1)) {
         const { scenario, plan } = await beginResize(from, to);
         const { kind } = await scenario.runToEnd(plan, [{ killAt: { touch, when } }]);
         const found = {
@@ -55,7 +56,7 @@ describe.each([
     'gets there by abort, repair and another resize if %s is terminated at any point',
     { timeout: 120_000 },
     async (victim) => {
-      for (let touch = (await countCalls()) - 1; touch > 0; touch -= 4) {
+      for (let touch = (await countCalls()) - 1; touch > 0; touch -= selectStride(4)) {
         const { scenario, plan } = await beginResize(from, to);
         const { cloud, time } = scenario.world;
         const hands = scenario.hands();

@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
 import { seededUpgrade } from '../test-support/seeded-upgrade.js';
+import { listSeeds, selectSeeds } from '../test-support/sweeps.js';
 
-test.each([1, 51, 101, 151])(
+test.each(selectSeeds([1, 51, 101, 151]))(
   '50 seeded upgrades from seed %i finish correctly',
   { timeout: 60_000 },
   async (first) => {
-    for (let seed = first; seed < first + 50; seed += 1) {
+    for (const seed of listSeeds(first, 50)) {
       const { end, wrong } = await seededUpgrade(seed);
       expect({ seed, end, wrong }).toEqual({ seed, end: 'finished', wrong: [] });
     }

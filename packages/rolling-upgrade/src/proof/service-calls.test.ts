@@ -5,6 +5,7 @@ import type { RunEvent } from '../perform/events.js';
 import { done, type Outcome } from '../perform/outcome.js';
 import { ringRules, Scenario, simRules } from '../simulator/index.js';
 import { atStep, silence } from '../test-support/at-step.js';
+import { selectStride } from '../test-support/sweeps.js';
 
 const timeoutMs = 60_000;
 const calls: readonly ServiceCall[] = [
@@ -105,7 +106,7 @@ test.each(['resumed', 'aborted'])(
   'a run that is killed after any call and then %s restores every setting',
   async (then) => {
     let killedWithChanges = 0;
-    for (let touch = 3; ; touch += 1) {
+    for (let touch = 3; ; touch += selectStride(1)) {
       const cluster = createCluster(1);
       const { scenario, world } = cluster;
       const plan = await scenario.mustPlan('upgrade', '2');
@@ -118,7 +119,7 @@ test.each(['resumed', 'aborted'])(
       const end = await (then === 'aborted' ? cluster.abort() : scenario.runOnce(null));
       expect({ touch, end: end.kind, ...cluster.state() }).toEqual({ touch, end: 'finished', ...original });
     }
-    expect(killedWithChanges).toBeGreaterThan(20);
+    expect(killedWithChanges).toBeGreaterThan(20 / selectStride(1));
   },
 );
 

@@ -13,6 +13,7 @@ import {
 } from './checked.js';
 import type { Points } from './crash-matrix.js';
 import { wrongAfter } from './story.js';
+import { selectStride } from './sweeps.js';
 
 /** A check that misbehaves until an operator has resumed the run. */
 interface Trouble {
@@ -61,7 +62,7 @@ export function checkMatrix(what: string, setup: Partial<Setup>, { first, every 
       const quiet = await upgrade(trouble, setup, {});
       expect(quiet.problems).toEqual([]);
       let kills = 0;
-      for (let touch = first; touch <= quiet.touches; touch += every) {
+      for (let touch = first; touch <= quiet.touches; touch += selectStride(every)) {
         for (const when of ['before', 'after'] as const) {
           const { problems, wasKilled } = await upgrade(trouble, setup, { killAt: { touch, when } });
           expect({ touch, when, wasKilled, problems }).toEqual({

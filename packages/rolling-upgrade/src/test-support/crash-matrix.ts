@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { StrategyName } from '../model/release.js';
 import type { Setup } from '../simulator/index.js';
 import { type Kind, story, wrongAfter } from './story.js';
+import { selectSeeds, selectStride } from './sweeps.js';
 
 const kinds: readonly Kind[] = ['create', 'upgrade', 'rollback'];
 
@@ -32,7 +33,7 @@ export function crashMatrix(
     // A new node has no root volume to replace.
     if (strategy === 'replace-root-volume' && kind === 'create') continue;
     const what = `${kind} of ${String(nodes)} nodes by ${strategy}`;
-    test.each(parts)(
+    test.each(selectSeeds(parts))(
       `${what} survives a kill before and after ${which} of the world, part %i`,
       { timeout: 120_000 },
       async (part) => {
@@ -54,7 +55,7 @@ async function killAt(points: Points, kind: Kind, setup: Parameters<typeof story
   });
   expect(wrongAfter(quiet)).toEqual([]);
   let kills = 0;
-  for (let touch = points.first; touch <= hands.touches; touch += points.every) {
+  for (let touch = points.first; touch <= hands.touches; touch += selectStride(points.every)) {
     for (const when of ['before', 'after'] as const) {
       const one = await story(kind, setup);
       const last = await one.scenario.runToEnd(one.plan, [{ killAt: { touch, when } }]);

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { StrategyName } from '../model/release.js';
 import { aftermath } from '../simulator/index.js';
 import { story } from './story.js';
+import { selectStride } from './sweeps.js';
 
 /** How long the member stays down: long enough to be noticed, and shorter than any deadline. */
 const awayMs = 30_000;
@@ -23,7 +24,7 @@ export function memberLost(strategy: StrategyName, nodes: 3 | 5, { every, of }: 
     await quiet.scenario.runOnce(quiet.plan, counting);
     let samples = 0;
     let runs = 0;
-    for (let touch = 1; touch <= counting.touches; touch += every) {
+    for (let touch = 1; touch <= counting.touches; touch += selectStride(every)) {
       const inTurn = members.filter((_, at) => at === runs % nodes);
       for (const victim of of === 'each member' ? members : inTurn) {
         const { scenario, plan } = await story('upgrade', setup);

@@ -3,6 +3,7 @@ import type { Lease } from '../journal/lease.js';
 import type { StrategyName } from '../model/release.js';
 import { type Ended, type Faults, Interleaved, prng } from '../simulator/index.js';
 import { story, type Story, wrongAfter } from './story.js';
+import { selectStride } from './sweeps.js';
 
 /** The options of a race between two runners. */
 export interface Race {
@@ -47,8 +48,9 @@ export function races(
     `of two runners racing ${String(count)} times by ${strategies.join(' and ')} exactly one acts at a time, and the run ends as it should`,
     { timeout: 120_000 },
     async () => {
+      const stride = selectStride(1);
       const ends = new Map<string, number>();
-      for (let seed = 0; seed < count; seed += 1) {
+      for (let seed = 0; seed < count; seed += stride) {
         const strategy = strategies[seed % strategies.length] ?? strategies[0];
         const one = await story('upgrade', { seed, nodes: 3, strategy });
         // A third of the races have no fault. In the others, the first runner is suspended before one of its calls.
@@ -61,7 +63,7 @@ export function races(
         ends.set(key, (ends.get(key) ?? 0) + 1);
       }
       console.log(`${String(count)} races:`, Object.fromEntries(ends));
-      expect(ends.get('finished + overtaken') ?? 0).toBeGreaterThan(0.3 * count);
+      expect(ends.get('finished + overtaken') ?? 0).toBeGreaterThan((0.3 * count) / stride);
     },
   );
 }

@@ -15,8 +15,9 @@ export function unitTests(projectRoot: string): ViteUserConfig {
   const config = tests(projectRoot, ['src/**/*.test.ts'], ['src/**/*.int.test.ts']);
   // An AWS client that a test fails to fake must not look for credentials at the host's metadata address.
   const env = { AWS_EC2_METADATA_DISABLED: 'true' };
+  const tags = [{ name: 'programs', description: 'Starts other programs, so a plain `npm test` omits it.' }];
   // Some tests start shells and servers, possibly on a busy host. Only a hung test takes this long.
-  return { ...config, test: { ...config.test, env, isolate: false, testTimeout: 30_000 } };
+  return { ...config, test: { ...config.test, env, tags, isolate: false, testTimeout: 30_000 } };
 }
 
 /** Integration tests. Within one Vitest process the files run one at a time, because a project's files may share address blocks. */

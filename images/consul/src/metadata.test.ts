@@ -1,3 +1,4 @@
+// @module-tag programs
 import { readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import { metadataService, type Answer } from './testing/metadata-service.js';

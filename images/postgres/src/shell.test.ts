@@ -1,3 +1,4 @@
+// @module-tag programs
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { shellViolations } from '@moult/guest-files/shell-rules';

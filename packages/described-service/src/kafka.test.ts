@@ -1,3 +1,4 @@
+// @module-tag programs
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { loadDescription } from './format/load.js';

@@ -1,3 +1,4 @@
+// @module-tag programs
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { ClusterConnection } from '@moult/service';
 import { rulesOf } from './rules.js';

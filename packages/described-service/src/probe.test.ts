@@ -1,3 +1,4 @@
+// @module-tag programs
 import { expect, test } from 'vitest';
 import { rulesOf } from './rules.js';
 import { describedService } from './service.js';

@@ -1,3 +1,4 @@
+// @module-tag programs
 import { beforeAll, describe, expect, test } from 'vitest';
 import { fixture, releasedCommits, root } from './baseline.js';
 import { brokenCommands, type Commands, commandsSchema, readCommands } from './commands.js';

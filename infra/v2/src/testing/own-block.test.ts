@@ -1,3 +1,4 @@
+// @module-tag programs
 import { execFileSync } from 'node:child_process';
 import { takeBlock } from '@moult/laboratory';
 import { expect, test } from 'vitest';

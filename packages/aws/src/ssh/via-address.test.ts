@@ -1,3 +1,4 @@
+// @module-tag programs
 import { expect, test } from 'vitest';
 import { instanceAnswer, noInstance } from '../testing/answers.js';
 import { scriptedEc2 } from '../testing/scripted-ec2.js';

@@ -1,3 +1,4 @@
+// @module-tag programs
 import { execFileSync } from 'node:child_process';
 import { constants } from 'node:buffer';
 import { mkdtemp, rm, truncate, writeFile } from 'node:fs/promises';

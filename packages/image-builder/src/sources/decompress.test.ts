@@ -1,3 +1,4 @@
+// @module-tag programs
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { sha256 } from '../definition/contents.js';

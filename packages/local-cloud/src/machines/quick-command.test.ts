@@ -1,3 +1,4 @@
+// @module-tag programs
 import { expect, test } from 'vitest';
 import { quickCommand, readEndings, scriptOf } from './quick-command.js';
 

@@ -1,3 +1,4 @@
+// @module-tag programs
 import { spawn } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { atLeast, findChildPython } from './version.js';

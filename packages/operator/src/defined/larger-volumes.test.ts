@@ -1,3 +1,4 @@
+// @module-tag programs
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClusterDescription } from '@moult/cluster-stack';

@@ -1,3 +1,4 @@
+// @module-tag programs
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';

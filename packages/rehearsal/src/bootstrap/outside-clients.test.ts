@@ -1,3 +1,4 @@
+// @module-tag programs
 import { expect, test } from 'vitest';
 import { probeAwsCli, probeBoto3 } from './outside-clients.js';
 import { createFakePath } from './test-support/fake-path.js';

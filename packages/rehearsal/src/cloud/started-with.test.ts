@@ -1,3 +1,4 @@
+// @module-tag programs
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { sourcesEnvironment, toolEnvironment } from './started-with.js';

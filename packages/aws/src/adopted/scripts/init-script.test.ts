@@ -1,3 +1,4 @@
+// @module-tag programs
 import { rmSync, utimesSync } from 'node:fs';
 import { expect, test, vi } from 'vitest';
 import { ScriptMachine } from '../../testing/script-machine.js';

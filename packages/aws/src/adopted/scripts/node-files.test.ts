@@ -1,3 +1,4 @@
+// @module-tag programs
 import { readlinkSync, rmSync, renameSync, statSync, symlinkSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { expect, test, vi } from 'vitest';

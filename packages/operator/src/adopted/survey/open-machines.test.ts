@@ -1,3 +1,4 @@
+// @module-tag programs
 import { SshFailed } from '@moult/aws';
 import { expect, test } from 'vitest';
 import { adoptedAccount } from '../../testing/adopted-account.js';

@@ -1,3 +1,4 @@
+// @module-tag programs
 import { regionalRole } from '@moult/cluster-stack';
 import { etcdService } from '@moult/etcd-probe';
 import { expect, test } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag programs
 import { expect, test } from 'vitest';
 import { fakeTerraform } from '../../testing/fake-terraform.js';
 import { clusterTags, recordedSession, stateKey } from '../../testing/recorded-session.js';

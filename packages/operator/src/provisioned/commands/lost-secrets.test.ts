@@ -1,3 +1,4 @@
+// @module-tag programs
 import type { ClusterSecrets } from '@moult/aws';
 import { expect, test } from 'vitest';
 import { requireCapability } from '@moult/service';

@@ -1,3 +1,4 @@
+// @module-tag programs
 import { spawnSync } from 'node:child_process';
 import { S3RestoreJournal, type SshPool } from '@moult/aws';
 import { consul } from '@moult/consul-probe/service';

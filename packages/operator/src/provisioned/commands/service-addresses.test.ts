@@ -1,3 +1,4 @@
+// @module-tag programs
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { nothingYet } from '@moult/rolling-upgrade';
 import { Scenario } from '@moult/rolling-upgrade/simulator';

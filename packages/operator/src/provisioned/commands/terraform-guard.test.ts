@@ -1,3 +1,4 @@
+// @module-tag programs
 import { ownerOf } from '@moult/aws';
 import { expect, test } from 'vitest';
 import { recordsLocation } from '../session/cluster-session.js';

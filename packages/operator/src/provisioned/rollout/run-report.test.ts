@@ -1,3 +1,4 @@
+// @module-tag programs
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Ports } from '@moult/rolling-upgrade';

@@ -1,114 +1,125 @@
 import { createHash } from 'node:crypto';
-import { Readable } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
-import { S3Client } from '@aws-sdk/client-s3';
+import {
+  DeleteObjectCommand,
+  DeleteObjectsCommand,
+  GetObjectCommand,
+  ListObjectsV2Command,
+  type ListObjectsV2CommandInput,
+  NoSuchKey,
+  PutObjectCommand,
+  type PutObjectCommandInput,
+  S3Client,
+  S3ServiceException,
+} from '@aws-sdk/client-s3';
 
-interface Request {
-  readonly method: string;
-  readonly path: string;
-  readonly query?: Readonly<Record<string, unknown>>;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body?: string | Uint8Array;
+type Handler = (args: object) => Promise<{ readonly output: object; readonly response: object }>;
+
+/** The part of an SDK command that does not depend on its action. */
+interface Command {
+  readonly input: object;
+  readonly middlewareStack: { resolve(handler: Handler, context: object): Handler };
 }
 
-interface Answer {
-  readonly statusCode: number;
-  readonly headers: Record<string, string>;
-  readonly body: Readable;
-}
-
-/** An in-memory S3 bucket behind a real client: get, list, delete and put, including conditional writes. Bucket names are ignored. */
+/**
+ * An in-memory S3 bucket: get, list, delete and put, including conditional writes. Bucket names are ignored. It answers commands instead of
+ * HTTP requests, because signing and parsing would take most of a test's time. The tests of `@moult/aws` cover that layer.
+ */
 export class MemoryObjects {
   readonly objects: Map<string, string> = new Map<string, string>();
   /** The exact bytes of each binary object, keyed by the object's content as text. */
   readonly #bytes = new Map<string, Uint8Array>();
 
   client(): S3Client {
-    const handle = async (sent: Request): Promise<{ response: Answer }> => {
-      // Responses are always asynchronous, like those of a real store.
-      await Promise.resolve();
-      const request = sent.body instanceof Readable ? { ...sent, body: await buffer(sent.body) } : sent;
-      const { query = {} } = request;
-      if (query['delete'] !== undefined) return { response: this.#deleteMany(request) };
-      const isList = query['list-type'] !== undefined;
-      return { response: isList ? this.#listed(query) : this.#answer(request) };
+    const send = async (command: Command): Promise<object> => {
+      const handle: Handler = async () => {
+        // Responses are always asynchronous, like those of a real store.
+        await Promise.resolve();
+        return { output: this.#answer(command), response: { headers: { date: new Date().toUTCString() } } };
+      };
+      // Callers add middleware to a command, for example to read the store's clock.
+      const { output } = await command.middlewareStack.resolve(
+        handle,
+        {},
+      )({ input: command.input, request: {} });
+      return output;
     };
-    return new S3Client({
-      region: 'us-east-1',
-      endpoint: 'http://s3.test',
-      forcePathStyle: true,
-      maxAttempts: 1,
-      credentials: { accessKeyId: 'test', secretAccessKey: 'test' },
-      requestHandler: { handle } as never,
+    const credentials = { accessKeyId: 'test', secretAccessKey: 'test' };
+    return Object.assign(new S3Client({ region: 'us-east-1', endpoint: 'http://s3.test', credentials }), {
+      send,
     });
   }
 
-  #answer({ method, path, headers, body = '' }: Request): Answer {
-    const key = decodeURIComponent(path).split('/').slice(2).join('/');
-    const kept = this.objects.get(key);
-    if (method === 'DELETE') {
-      this.objects.delete(key);
-      return reply(204, '');
-    }
-    if (method === 'PUT') {
-      const match = headers['if-match'];
-      const isMet =
-        (headers['if-none-match'] === undefined || kept === undefined) &&
-        (match === undefined || (kept !== undefined && etagOf(kept) === match));
-      if (!isMet) return reply(412, '<Error><Code>PreconditionFailed</Code></Error>');
-      this.objects.set(key, this.#textOf(body));
-      return reply(200, '');
-    }
-    return kept === undefined
-      ? reply(404, '<Error><Code>NoSuchKey</Code></Error>')
-      : reply(200, this.#bodyOf(kept), { etag: etagOf(kept), 'last-modified': new Date().toUTCString() });
+  #answer(command: object): object {
+    if (command instanceof GetObjectCommand) return this.#get(command.input.Key ?? '');
+    if (command instanceof PutObjectCommand) return this.#put(command.input);
+    if (command instanceof ListObjectsV2Command) return this.#list(command.input);
+    if (command instanceof DeleteObjectCommand) return this.#delete([command.input]);
+    if (command instanceof DeleteObjectsCommand) return this.#delete(command.input.Delete?.Objects ?? []);
+    throw new Error(`MemoryObjects does not support ${command.constructor.name}.`);
   }
 
-  #textOf(body: string | Uint8Array): string {
+  #get(key: string): object {
+    const text = this.objects.get(key);
+    if (text === undefined)
+      throw new NoSuchKey({ message: 'no such key', $metadata: { httpStatusCode: 404 } });
+    return {
+      ETag: etagOf(text),
+      // S3's times have a resolution of one second.
+      LastModified: new Date(Math.floor(Date.now() / 1000) * 1000),
+      Body: {
+        transformToString: () => Promise.resolve(text),
+        transformToByteArray: () =>
+          Promise.resolve(new Uint8Array(this.#bytes.get(text) ?? Buffer.from(text))),
+      },
+    };
+  }
+
+  #put({ Key = '', Body = '', IfMatch, IfNoneMatch }: PutObjectCommandInput): object {
+    const kept = this.objects.get(Key);
+    const isMet =
+      (IfNoneMatch === undefined || kept === undefined) &&
+      (IfMatch === undefined || (kept !== undefined && etagOf(kept) === IfMatch));
+    if (!isMet)
+      throw new S3ServiceException({
+        name: 'PreconditionFailed',
+        $fault: 'client',
+        $metadata: { httpStatusCode: 412 },
+      });
+    this.objects.set(Key, this.#textOf(Body));
+    return {};
+  }
+
+  #textOf(body: unknown): string {
     if (typeof body === 'string') return body;
-    const text = Buffer.from(body).toString('utf8');
-    this.#bytes.set(text, body);
+    if (!(body instanceof Uint8Array)) throw new Error('MemoryObjects does not support streams.');
+    const bytes = Buffer.from(body);
+    const text = bytes.toString('utf8');
+    this.#bytes.set(text, bytes);
     return text;
   }
 
-  #bodyOf(text: string): string | Uint8Array {
-    return this.#bytes.get(text) ?? text;
-  }
-
-  #deleteMany({ body = '' }: Request): Answer {
-    const xml = typeof body === 'string' ? body : Buffer.from(body).toString('utf8');
-    for (const [, key = ''] of xml.matchAll(/<Key>(.*?)<\/Key>/g)) this.objects.delete(key);
-    return reply(200, '<DeleteResult></DeleteResult>');
+  #delete(objects: readonly { readonly Key: string | undefined }[]): object {
+    for (const { Key = '' } of objects) this.objects.delete(Key);
+    return {};
   }
 
   /** With a delimiter, keys that contain it after the prefix are listed as one common prefix. */
-  #listed(query: Readonly<Record<string, unknown>>): Answer {
-    const {
-      prefix = '',
-      delimiter,
-      'start-after': after = '',
-    } = query as Readonly<Partial<Record<'prefix' | 'delimiter' | 'start-after', string>>>;
-    const keys = [...this.objects.keys()].filter((key) => key.startsWith(prefix) && key > after);
+  #list({ Prefix = '', Delimiter, StartAfter = '' }: ListObjectsV2CommandInput): object {
+    const keys = [...this.objects.keys()].filter((key) => key.startsWith(Prefix) && key > StartAfter);
     const folderOf = (key: string): string | undefined => {
-      const end = delimiter === undefined ? -1 : key.indexOf(delimiter, prefix.length);
+      const end = Delimiter === undefined ? -1 : key.indexOf(Delimiter, Prefix.length);
       return end < 0 ? undefined : key.slice(0, end + 1);
     };
-    const folders = new Set(keys.flatMap((key) => folderOf(key) ?? []));
-    const found = [
-      ...keys
-        .filter((key) => folderOf(key) === undefined)
-        .map((key) => `<Contents><Key>${key}</Key></Contents>`),
-      ...[...folders].map((folder) => `<CommonPrefixes><Prefix>${folder}</Prefix></CommonPrefixes>`),
-    ];
-    return reply(200, `<ListBucketResult>${found.join('')}</ListBucketResult>`);
+    const folders = [...new Set(keys.flatMap((key) => folderOf(key) ?? []))];
+    const files = keys.filter((key) => folderOf(key) === undefined);
+    // The SDK omits empty lists.
+    return {
+      Contents: files.length === 0 ? undefined : files.map((Key) => ({ Key })),
+      CommonPrefixes: folders.length === 0 ? undefined : folders.map((folder) => ({ Prefix: folder })),
+    };
   }
 }
 
 function etagOf(text: string): string {
   return `"${createHash('md5').update(text).digest('hex')}"`;
-}
-
-function reply(statusCode: number, body: string | Uint8Array, headers: Record<string, string> = {}): Answer {
-  const date = new Date().toUTCString();
-  return { statusCode, headers: { date, ...headers }, body: Readable.from([Buffer.from(body)]) };
 }

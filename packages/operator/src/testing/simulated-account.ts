@@ -1,5 +1,4 @@
 import type { Tag } from '@aws-sdk/client-ec2';
-import { GetObjectCommand } from '@aws-sdk/client-s3';
 import * as aws from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import type { Ports } from '@moult/rolling-upgrade';
@@ -16,7 +15,7 @@ import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-s
 import * as specs from '../provisioned/stack/choose-spec.js';
 import * as secrets from '../provisioned/stack/ensure-secrets.js';
 import { journalOf } from '../rollout/current-run.js';
-import { type AwsAnswers, named } from './aws-clients.js';
+import type { AwsAnswers } from './aws-clients.js';
 import {
   clusterTags,
   type RecordedSession,
@@ -178,14 +177,8 @@ export class SimulatedAccount {
     vi.spyOn(fileSystems, 'growFileSystems').mockResolvedValue();
   }
 
-  /** Bypasses the S3 client for journals and missing objects, because it would take most of the time. */
+  /** Keeps journals in memory, because reading them from the bucket would take most of the time. */
   #shortenReads(): void {
-    const { s3 } = this.session.clients;
-    const send = s3.send.bind(s3);
-    s3.send = (command: object): Promise<unknown> =>
-      command instanceof GetObjectCommand && !this.#store.objects.has(command.input.Key ?? '')
-        ? Promise.reject(named('NoSuchKey', 'no such key'))
-        : send(command as never);
     const journals = new Map<string, MemoryJournal>();
     vi.spyOn(aws, 'S3Journal').mockImplementation(function (_: unknown, { prefix }: { prefix: string }) {
       journals.set(prefix, journals.get(prefix) ?? new MemoryJournal());

@@ -11,6 +11,7 @@ const config: ViteUserConfig = {
     ...unit.test,
     include: ['{e2e,images/*,infra/*,packages/*,tools}/src/**/*.test.ts'],
     exclude: ['**/*.int.test.ts', '**/node_modules'],
+    setupFiles: [resolve(import.meta.dirname, 'src/test-inputs/setup.ts')],
     // Vitest's default of one worker fewer than there are cores would leave one of two cores idle.
     maxWorkers: '100%',
     // The simulator creates many short-lived objects, which a larger young generation collects less often.

@@ -34,7 +34,7 @@ jobs:
         with: { fetch-depth: 0 }
       - uses: ./.github/actions/prepare
       - uses: ./.github/actions/test
-        with: { script: test, artifact: output-test }
+        with: { script: test, options: --full, artifact: output-test }
       # The report of every push is kept. Its seed is fixed, so that one commit has one outcome.
       - uses: ./.github/actions/test
         with: { script: rehearse, options: --seed 1, artifact: output-rehearsal }

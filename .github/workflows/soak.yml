@@ -67,4 +67,5 @@ jobs:
       - uses: ./.github/actions/test
         with:
           script: test
+          options: --full
           artifact: output-node-${{ matrix.node }}

@@ -1,3 +1,4 @@
+import { unitOutput } from '../test-inputs/records.js';
 import { exclusive, locksOf } from './locks.js';
 import type { Queued } from './queue.js';
 import { projectOf, type Tier } from './tiers.js';
@@ -9,8 +10,15 @@ export interface Job extends Queued {
   readonly command: readonly [program: string, ...args: string[]];
   /** Working directory, from the repository root. Default: the root. */
   readonly folder?: string;
-  /** `file` and `files`: the command is Vitest, and its tests are counted. `command`: it counts as one check. */
-  readonly kind: 'command' | 'file' | 'files';
+  /**
+   * `command` counts as one check. The tests of the other kinds are counted: for `file` and `files` the command is Vitest, and for `projects`
+   * it leaves a `results.json` for each project under `outputs`.
+   */
+  readonly kind: 'command' | 'file' | 'files' | 'projects';
+  /** A folder that the job writes, from the repository root. It is removed first. */
+  readonly outputs?: string;
+  /** Variables that override the environment. */
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 const fromSources = ['node', '--conditions=@moult/source', '--import', 'tsx'] as const;
@@ -28,12 +36,16 @@ export const bundle: Job = check('bundle', [...fromSources, 'tools/src/bundle/ma
 /** Checks the project references. It also writes the project graph, which ESLint's rules for layers and dependencies read. */
 const references = check('project references', ['nx', 'sync:check']);
 
+const formatting = check('formatting', ['oxfmt', '--check', '.']);
+const tidy = check('tidy', ['tsx', 'tools/src/tidy/main.ts']);
+const lint = check('lint', ['oxlint', '.'], [types.name]);
+
 /** Static checks, quickest feedback first. */
 export const staticChecks: readonly Job[] = [
-  check('formatting', ['oxfmt', '--check', '.']),
-  check('tidy', ['tsx', 'tools/src/tidy/main.ts']),
+  formatting,
+  tidy,
   references,
-  check('lint', ['oxlint', '.'], [types.name]),
+  lint,
   check('architecture lint', ['eslint', '.'], [references.name]),
   check('unused code', ['knip']),
   check('published packages', ['tsx', 'tools/src/packed/main.ts'], [types.name, bundle.name]),
@@ -51,10 +63,37 @@ export const sharedImages: Job = {
 /** Removes each safety rule in turn and expects its test to fail. */
 export const mutations: Job = check('mutations', [...fromSources, 'tools/src/mutations/main.ts']);
 
+const unitTests = { name: 'unit tests', stage: 'unit tests', outputs: unitOutput };
+
+/** Nx's daemon would outlive the run, and may not have noticed the latest edit yet. */
+const nxVariables = { NX_DAEMON: 'false', NX_ISOLATE_PLUGINS: 'false' };
+
+/** Fails if a unit test has read a file on which its cached result does not depend. */
+export const testInputs: Job = {
+  ...check('test inputs', ['tsx', 'tools/src/test-inputs/main.ts'], [unitTests.name]),
+  env: nxVariables,
+};
+
+/** The jobs of a plain `npm test`, cheapest first. They need only Node.js. */
+export const quickJobs: readonly Job[] = [
+  formatting,
+  tidy,
+  types,
+  lint,
+  {
+    ...unitTests,
+    kind: 'projects',
+    command: ['nx', 'run-many', '--targets=test-quick', '--parallel=100%', '--output-style=static'],
+    env: nxVariables,
+    after: [formatting.name, tidy.name],
+  },
+  testInputs,
+];
+
 /** The unit tests under these paths as one Vitest project, so that each module is loaded once per worker. */
 export function unitJob(paths: readonly string[]): Job {
   const command = ['vitest', 'run', '--config', 'tools/vitest.unit.mts', ...paths] as const;
-  return { name: 'unit tests', stage: 'unit tests', kind: 'files', command };
+  return { ...unitTests, kind: 'files', command, env: { MOULT_SWEEPS: 'all' } };
 }
 
 /** The job that runs one integration test file or campaign in a process of its own. */

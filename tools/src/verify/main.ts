@@ -2,28 +2,17 @@
 import { writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
-import { parseArgs } from 'node:util';
 import { onStopSignals } from '@moult/aws';
-import { prepareHostOrExplain } from '@moult/rehearsal/bootstrap';
 import { errorMessage } from '@moult/rolling-upgrade';
-import { z } from 'zod';
+import { parseCommandLine, usage } from './command-line.js';
 import type { Job } from './jobs.js';
-import { lanesFor, partsOf, planQueues, type Request } from './plan.js';
+import { lanesFor, planQueues, type Request } from './plan.js';
 import { runQueue } from './queue.js';
 import { runJob } from './run-job.js';
 import { formatTimes, type Outcome, progressLine, summary } from './summary.js';
 import { affectedProjects, listTestFiles, readEnvironment } from './workspace.js';
 
 const root = resolve(import.meta.dirname, '../../..');
-
-const usage = `Usage: npm test | npm run test:unit | test:machines | test:soak [-- OPTIONS] [PATH...]
-
-  PATH          only test files whose path from the repository root starts with PATH
-  --base REF    only projects affected since REF; npm test also runs their machine tests
-  --part NAME   only this part of the machine tests or the soak (repeatable); npm test also runs it
-  --whole       npm test also runs all machine tests
-  --list        print the jobs and run nothing
-`;
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
@@ -35,39 +24,23 @@ try {
 }
 
 async function main(): Promise<void> {
-  const { values, positionals } = parseArgs({
-    allowPositionals: true,
-    options: {
-      base: { type: 'string' },
-      part: { type: 'string', multiple: true, default: [] },
-      whole: { type: 'boolean', default: false },
-      list: { type: 'boolean', default: false },
-      help: { type: 'boolean', default: false },
-    },
-  });
-  if (values.help) {
+  const { request: asked, base, action } = parseCommandLine(process.argv.slice(2));
+  if (action === 'help') {
     print(usage);
     return;
   }
-  const [first, ...paths] = positionals;
-  const command = z.enum(['unit', 'check', 'machines', 'soak']).parse(first);
-  const known = Object.keys(partsOf(command));
-  const unknown = values.part.find((part) => !known.includes(part));
-  if (unknown !== undefined)
-    throw new Error(`--part ${unknown}: the parts are ${known.join(', ') || 'none'}.`);
-  const addsAllParts = values.whole || (values.base !== undefined && values.part.length === 0);
-  const parts = command === 'check' && addsAllParts ? known : values.part;
-  const request: Request = { command, parts, paths, ...(await limitTo(values.base)) };
+  const request: Request = { ...asked, ...(await limitTo(base)) };
   const files = await listTestFiles(root);
   const queues = planQueues(request, files);
   refuseUnmatchedPaths(request, files);
-  if (values.list) print(queues.flatMap((jobs) => jobs.map(({ name }) => name)).join('\n'));
-  else if (await prepareForTests(command)) await run(queues);
+  if (action === 'list') print(queues.flatMap((jobs) => jobs.map(({ name }) => name)).join('\n'));
+  else if (await prepareForTests(request.command)) await run(queues);
 }
 
 /** Installs the tests' prerequisites. Returns false, with the exit code set, if the host was refused or the tests have run under sudo. */
 async function prepareForTests(command: Request['command']): Promise<boolean> {
-  if (command === 'unit') return true;
+  if (command === 'quick' || command === 'unit') return true;
+  const { prepareHostOrExplain } = await import('@moult/rehearsal/bootstrap');
   process.exitCode = await prepareHostOrExplain({
     purpose: 'tests',
     command: command === 'check' ? 'npm test --' : `npm run test:${command} --`,

@@ -4,8 +4,10 @@ import {
   fileJob,
   type Job,
   mutations,
+  quickJobs,
   sharedImages,
   staticChecks,
+  testInputs,
   types,
   unitJob,
 } from './jobs.js';
@@ -22,8 +24,8 @@ import {
 
 /** The tests that a command line asks for. */
 export interface Request {
-  /** The test command. `check` stands for `npm test`. */
-  readonly command: 'unit' | 'check' | 'machines' | 'soak';
+  /** The test command. `quick` stands for a plain `npm test`, and `check` for one with options or paths. */
+  readonly command: 'quick' | 'unit' | 'check' | 'machines' | 'soak';
   /** Names of parts of the machine tests or the soak. Empty means all, except for `check`, where it means none. */
   readonly parts: readonly string[];
   /** Path prefixes that limit the test files. Empty means no limit. */
@@ -64,12 +66,14 @@ export function lanesFor(jobs: readonly Job[], cores: number): number {
 /** The queues that a request runs, one after the other. They depend only on the request and the file names. */
 export function planQueues(request: Request, files: readonly string[]): readonly (readonly Job[])[] {
   const { command, parts } = request;
+  if (command === 'quick') return [quickJobs];
   const unit = unitJobs(request, files);
   if (command === 'unit') return [unit];
   if (command === 'check') {
     const rehearsal = fileJobs('rehearsal', request, files);
     const integration = fileJobs('integration', request, files);
-    const checks = [...rehearsal, types, bundle, ...unit, ...staticChecks, ...integration];
+    const inputs = unit.length === 0 ? [] : [testInputs];
+    const checks = [...rehearsal, types, bundle, ...unit, ...staticChecks, ...inputs, ...integration];
     return parts.length === 0 ? [checks] : [checks, withSetup(fileJobs('machines', request, files))];
   }
   const tests = fileJobs(command, request, files);

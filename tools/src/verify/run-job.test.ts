@@ -82,3 +82,20 @@ test('a cancelled job gets SIGTERM, and is killed if it keeps running', async ()
   expect(log).toContain('terminated');
   expect(() => process.kill(Number.parseInt(log, 10), 0)).toThrow('ESRCH');
 });
+
+test('the results of all projects are added up, without those of an earlier run', async () => {
+  const runProjects = (names: string) => {
+    const script = `for name in $NAMES; do mkdir -p out/$name; echo '${twoPassed}' > out/$name/results.json; done`;
+    const job: Job = {
+      name: 'job',
+      stage: 'stage',
+      kind: 'projects',
+      outputs: 'out',
+      env: { NAMES: names },
+      command: ['sh', '-c', script],
+    };
+    return runJob(job, root, process.env);
+  };
+  expect((await runProjects('tools packages/a')).tally).toEqual({ passed: 4, failed: 0 });
+  expect((await runProjects('')).tally).toEqual({ passed: 0, failed: 1 });
+});

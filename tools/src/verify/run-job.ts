@@ -1,6 +1,7 @@
 import { mkdir, open, readFile, rm } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { execa, type Result } from 'execa';
+import { glob } from 'tinyglobby';
 import { measureCpuTime, parseCpuSeconds } from './cpu-time.js';
 import type { Job } from './jobs.js';
 import type { Outcome } from './summary.js';
@@ -21,13 +22,15 @@ export async function runJob(
   await mkdir(dirname(stem), { recursive: true });
   // The results of an earlier run must not count for a command that crashes before it writes its own.
   await rm(results, { force: true });
+  if (job.outputs !== undefined) await rm(join(root, job.outputs), { recursive: true, force: true });
+  const isVitest = job.kind === 'file' || job.kind === 'files';
   const reporters = ['--no-color', '--reporter=verbose', '--reporter=json', `--outputFile.json=${results}`];
   const [program, ...args] = measureCpuTime(job.command);
   const output = await open(log, 'w');
   const started = Date.now();
-  const command = await execa(program, job.kind === 'command' ? args : [...args, ...reporters], {
+  const command = await execa(program, isVitest ? [...args, ...reporters] : args, {
     cwd: join(root, job.folder ?? '.'),
-    env,
+    env: { ...env, ...job.env },
     preferLocal: true,
     localDir: root,
     // execa's types know only descriptors up to 9; any descriptor works.
@@ -39,9 +42,11 @@ export async function runJob(
     ...(signal === undefined ? {} : { cancelSignal: signal }),
   }).finally(() => output.close());
   const ended = Date.now();
-  const json = job.kind === 'command' ? '' : await readFile(results, 'utf8').catch(() => '');
-  const tally = jobTally(!command.failed, job.kind === 'command' ? undefined : [tallyOf(json)]);
-  const failures = failuresOf(json).map((failure) => ({ ...failure, file: relative(root, failure.file) }));
+  const reports = isVitest ? [await readFile(results, 'utf8').catch(() => '')] : await readReports(job, root);
+  const tally = jobTally(!command.failed, job.kind === 'command' ? undefined : reports.map(tallyOf));
+  const failures = reports
+    .flatMap(failuresOf)
+    .map((failure) => ({ ...failure, file: relative(root, failure.file) }));
   if (tally.failed > 0 && failures.length === 0) {
     const why = gist(`${await readFile(log, 'utf8')}\n${describeEnd(command)}`);
     failures.push({ name: 'the command failed', file: job.name, why });
@@ -49,7 +54,7 @@ export async function runJob(
   const files =
     job.kind === 'file'
       ? [{ file: job.name, seconds: (ended - started) / 1000 }]
-      : timesOf(json).map(({ file, seconds }) => ({ file: relative(root, file), seconds }));
+      : reports.flatMap(timesOf).map(({ file, seconds }) => ({ file: relative(root, file), seconds }));
   return {
     name: job.name,
     stage: job.stage,
@@ -61,6 +66,12 @@ export async function runJob(
     failures,
     files,
   };
+}
+
+async function readReports({ outputs }: Job, root: string): Promise<readonly string[]> {
+  if (outputs === undefined) return [];
+  const files = await glob(`${outputs}/**/results.json`, { cwd: root, absolute: true });
+  return Promise.all(files.map((file) => readFile(file, 'utf8')));
 }
 
 function describeEnd({

@@ -2,11 +2,13 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { glob } from 'tinyglobby';
 import { expect, test } from 'vitest';
+import { hasProgramsTag } from '../test-inputs/programs-tag.js';
+import { parseCommandLine } from './command-line.js';
 import type { Job } from './jobs.js';
 import { sharedResources } from './locks.js';
 import { lanesFor, planQueues, type Request, startFirst } from './plan.js';
 import { runQueue } from './queue.js';
-import { isUnder, machineParts, soakParts, tierOf, withoutMachines } from './tiers.js';
+import { isUnder, machineParts, projectOf, soakParts, tierOf, withoutMachines } from './tiers.js';
 import { listTestFiles } from './workspace.js';
 
 const root = resolve(import.meta.dirname, '../../..');
@@ -25,7 +27,7 @@ const filesOf = (jobs: readonly Job[]): string[] =>
     })
     .toSorted();
 
-test('every file that is named like a test runs in exactly one of npm test, test:machines and test:soak', async () => {
+test('every file that is named like a test runs in exactly one of npm test --full, test:machines and test:soak', async () => {
   const named = await glob('**/*.{test,spec,campaign}.{ts,mts,cts,tsx,js,mjs}', {
     cwd: root,
     ignore: ['**/node_modules', '**/dist', '**/out-tsc', '**/test-output'],
@@ -56,7 +58,7 @@ test('every file has the Vitest configuration that its job names', () => {
   expect(configs.filter((config) => !existsSync(config))).toEqual([]);
 });
 
-test('npm test has the unit tests, one rehearsal and the static checks, and machine tests only on request', () => {
+test('npm test --full has the unit tests, one rehearsal and the static checks, and machine tests only on request', () => {
   const jobs = jobsOf('check');
   expect(filesOf(jobs)).toEqual(expect.arrayContaining(filesOf(jobsOf('unit'))));
   expect(jobs.filter(({ stage }) => stage === 'rehearsal')).toHaveLength(1);
@@ -110,4 +112,49 @@ test.each([
 ])('the workflow %s has a job for every part', (workflow, parts) => {
   const listed = /^ +part:\s+\[([^\]]+)\]/m.exec(read(`.github/workflows/${workflow}.yml`))?.[1];
   expect(listed?.match(/[\w-]+/g)?.toSorted()).toEqual(Object.keys(parts).toSorted());
+});
+
+const planNpmTest = (options: string): Job[] =>
+  planQueues(parseCommandLine(`check ${options}`.trim().split(' ')).request, files).flat();
+
+test.each(['', '--list'])(
+  'npm test with the options "%s" plans only the quick jobs, cheapest first',
+  (options) => {
+    expect(planNpmTest(options).map(({ name }) => name)).toEqual([
+      'formatting',
+      'tidy',
+      'types',
+      'lint',
+      'unit tests',
+      'test inputs',
+    ]);
+  },
+);
+
+test('every project with unit tests has the configuration from which Nx infers test-quick', () => {
+  const projects = new Set(filesOf(jobsOf('unit')).map(projectOf));
+  expect([...projects].filter((project) => !existsSync(join(root, project, 'vitest.config.mts')))).toEqual(
+    [],
+  );
+});
+
+test.each(['--full', '--part core', '--whole', '--base main', 'e2e images infra packages tools'])(
+  'npm test with %s runs every check, unit test and seed without the cache',
+  (options) => {
+    const jobs = planNpmTest(options);
+    const expected = [...jobsOf('quick'), ...jobsOf('check')].map(({ name }) => name);
+    expect(jobs.map(({ name }) => name)).toEqual(expect.arrayContaining(expected));
+    const unit = jobs.filter(({ stage }) => stage === 'unit tests');
+    expect(unit).toMatchObject([{ kind: 'files', env: { MOULT_SWEEPS: 'all' } }]);
+    expect(filesOf(unit)).toEqual(files.filter((file) => tierOf(file) === 'unit'));
+    expect(filesOf(unit).some((file) => hasProgramsTag(join(root, file)))).toBe(true);
+  },
+);
+
+test('.ci/run and the workflows never run a plain npm test', () => {
+  const options = /^npm test --silent --(.*)/m.exec(read('.ci/run'))?.[1] ?? '';
+  expect(planNpmTest(options.trim())).toEqual(jobsOf('check', { parts: ['core'] }));
+  const workflows = read('.github/workflows/ci.yml') + read('.github/workflows/soak.yml');
+  const calls = [...workflows.matchAll(/script: test,?\s+(?:options: ([\w-]+))?/g)];
+  expect(calls.map(([, option]) => option)).toEqual(['--base', '--full', '--full']);
 });

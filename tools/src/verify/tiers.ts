@@ -1,6 +1,6 @@
 import { declaredGroups } from './declared.js';
 
-/** The test tiers. `npm test` runs the first three. */
+/** The test tiers. `npm test -- --full` runs the first three. */
 export type Tier = 'unit' | 'integration' | 'rehearsal' | 'machines' | 'soak';
 
 /** Named subsets of a tier, as path prefixes. A file belongs to the first part that matches it. */

@@ -30,8 +30,13 @@ export async function affectedProjects(root: string, base: string): Promise<read
   const names = z.array(z.string()).parse(JSON.parse(stdout));
   const folders: string[] = [];
   for (const manifest of (await glob(`${projects}/package.json`, { cwd: root })).toSorted()) {
-    const { nx } = manifestSchema.parse(JSON.parse(await readFile(join(root, manifest), 'utf8')));
-    if (names.includes(nx.name)) folders.push(dirname(manifest));
+    const folder = dirname(manifest);
+    if (names.includes(await readProjectName(root, folder))) folders.push(folder);
   }
   return folders;
+}
+
+/** Nx's name of the project in a folder. */
+export async function readProjectName(root: string, folder: string): Promise<string> {
+  return manifestSchema.parse(JSON.parse(await readFile(join(root, folder, 'package.json'), 'utf8'))).nx.name;
 }

@@ -92,14 +92,14 @@ describe('targets with side effects are never cached', () => {
           tags: ['layer:image', 'bakes'],
           targets: {
             build: { command, cache: true },
-            test: { command, cache: true, outputs: ['{projectRoot}/terraform.tfstate'] },
+            'test-quick': { command, cache: true, outputs: ['{projectRoot}/terraform.tfstate'] },
           },
         },
       }),
     );
     expect(await cachedEffects()).toEqual([
       'baker:build is cached',
-      'baker:test puts back {projectRoot}/terraform.tfstate',
+      'baker:test-quick puts back {projectRoot}/terraform.tfstate',
       'infra-v2:destroy is cached',
     ]);
   });
@@ -118,7 +118,7 @@ describe('targets with side effects are never cached', () => {
   /** Whether a target is deterministic and changes nothing outside the workspace. */
   function computes(target: string, tags: readonly string[]): boolean {
     const bakes = target === 'build' && tags.includes('bakes');
-    return !bakes && ['build', 'typecheck', 'lint', 'test', 'pack-check'].includes(target);
+    return !bakes && ['build', 'typecheck', 'lint', 'test-quick', 'pack-check'].includes(target);
   }
 
   /** Matches synthesized stacks, Moult's working folder and Terraform state. */

@@ -60,6 +60,7 @@ describe.each([
     ['moult rehearse', [moult, 'rehearse']],
     ['moult local-cloud up', [moult, 'local-cloud', 'up']],
     ['a clone without npm packages', [join(import.meta.dirname, 'start.mjs'), 'program.ts']],
+    ['npm test -- --full', [join(import.meta.dirname, 'start.mjs'), 'program.ts', 'check', '--full']],
   ])('%s', async (_, args) => {
     const { exitCode, stderr } = await run(host, args, await serveRootlessEngine());
     expect(stderr).toContain(cause);
@@ -69,7 +70,7 @@ describe.each([
   });
 });
 
-test.each(['--cloud aws', '--cloud=aws', '--help'])(
+test.each(['--cloud aws', '--cloud=aws', '--help', 'check'])(
   'with %s, a clone on a Mac installs its npm packages',
   async (line) => {
     await mkdir(join(folder, 'tools'));

@@ -34,6 +34,8 @@ await import(pathToFileURL(program).href);
  * @returns {boolean}
  */
 function startsLocalCloud() {
+  // These are the arguments of a plain `npm test`.
+  if (args.join(' ') === 'check') return false;
   const withoutCloud = /(^| )(--cloud[ =]aws|--data-from|--help|-h|--list)([ =]|$)/i;
   return !withoutCloud.test(args.join(' ')) && !existsSync('moult.config.ts');
 }

@@ -57,7 +57,9 @@ function httpAccount(): { readonly options: SessionOptions; readonly writes: rea
   const client = { region: 'us-east-1', credentials, requestHandler: { handle } };
   const { config, release, say, interrupts, typed } = recordedSession().session;
   const cloud = { kind: 'aws', client, env: {}, backend: [] } as const;
-  return { options: { config, release, say, interrupts, typed, cloud, environment: {} }, writes };
+  const home = mkdtempSync(join(tmpdir(), 'moult-'));
+  onTestFinished(() => rmSync(home, { recursive: true }));
+  return { options: { config, release, say, interrupts, typed, cloud, home, environment: {} }, writes };
 }
 
 test('a dry run of the sweep command lists the expired environments and deletes nothing', async () => {

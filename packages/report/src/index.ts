@@ -19,6 +19,7 @@ export {
   type VoterCount,
 } from './model/quorum.js';
 export type { Stop } from './model/stop.js';
+export type { TerraformCall } from './build/terraform-calls.js';
 export type { Lane, Mark, Phase, Span, Timeline } from './model/timeline.js';
 export type {
   Latencies,

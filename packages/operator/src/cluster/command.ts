@@ -23,7 +23,7 @@ export interface ClusterCaller {
   ) => Promise<boolean>;
   /** The rehearsal's throwaway environment, which no setting describes. */
   readonly throwaway?: Required<Pick<SessionOptions, 'auth' | 'cloud' | 'lifetime'>> &
-    Pick<ClusterSession, 'onApplied'>;
+    Pick<ClusterSession, 'onApplied' | 'onTerraformCall'>;
 }
 
 /** One call of a cluster's method. */

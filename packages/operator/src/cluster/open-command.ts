@@ -84,10 +84,10 @@ export function withProvisioned<Value>(
 ): Promise<Value> {
   return withProvisionedOptions(command, (options) =>
     withOpenSession(options, command.name, async (opened) => {
-      const onApplied = command.caller?.throwaway?.onApplied;
+      const { onApplied, onTerraformCall } = command.caller?.throwaway ?? {};
       const session = await prepareSession(
         command.cluster,
-        { ...opened, ...(onApplied && { onApplied }) },
+        { ...opened, onTerraformCall, ...(onApplied && { onApplied }) },
         definition,
       );
       return work({ ...session, writes: command.writes === false ? 'left' : 'tried', report: 'on' });

@@ -50,11 +50,22 @@ export async function currentRun(records: RunRecords): Promise<RunSeen> {
 
 /** All entries of a run. Only those that this command has not read yet are fetched. */
 export async function entriesOf(records: RunRecords, run: string): Promise<readonly Entry[]> {
-  const journal = `${records.place.prefix}${run}`;
+  const journal = cacheKey(records, run);
   const known = records.entries?.get(journal) ?? [];
   const all = [...known, ...(await journalOf(records, run).read(known.length))];
   records.entries?.set(journal, all);
   return all;
+}
+
+/** Caches an entry that is known to be stored, unless earlier ones are missing from the cache. Reading it back would cost a request. */
+export function cacheEntry(records: RunRecords, run: string, entry: Entry): void {
+  const journal = cacheKey(records, run);
+  const known = records.entries?.get(journal) ?? [];
+  if (entry.seq === known.length) records.entries?.set(journal, [...known, entry]);
+}
+
+function cacheKey({ place }: RunRecords, run: string): string {
+  return `${place.prefix}${run}`;
 }
 
 /** Returns the run that has begun and not finished, or null. A run with an empty journal counts as never begun. */

@@ -16,7 +16,7 @@ import type { CommandEnd } from '../report/run-report.js';
 import { writeReport } from '../report/write-report.js';
 import { isRollbackDue, rollBackAutomatically } from './automatic-rollback.js';
 import { type Confirm, confirmWriteLoss } from './confirm-write-loss.js';
-import { currentRun, entriesOf, newRun, type RunSeen, runToResume } from './current-run.js';
+import { cacheEntry, currentRun, entriesOf, newRun, type RunSeen, runToResume } from './current-run.js';
 import { executeRun, type RunToExecute } from './execute-run.js';
 import { sayPending } from './finalization-state.js';
 import type { Deployment, ManagedCluster, PlannedRollout, Target } from './managed-cluster.js';
@@ -98,7 +98,10 @@ async function runToEnd(
   const { onResult } = frontendOf(runner);
   const progress = { isMade: false };
   const onEvent: typeof runner.onEvent = (event) => {
-    progress.isMade ||= event.kind === 'recorded';
+    if (event.kind === 'recorded') {
+      progress.isMade = true;
+      cacheEntry(records, run, event.entry);
+    }
     runner.onEvent?.(event);
   };
   const report = async (ended: CommandEnd, after: Observation | null = null): Promise<void> => {

@@ -4,6 +4,7 @@ import type {
   ImageFacts,
   NodeFacts,
   ReportParts,
+  TerraformCall,
   TerraformChange,
 } from '@moult/report';
 import type { AskedSpeed } from './speed.js';
@@ -29,6 +30,8 @@ export interface Evidence {
   readonly images: { readonly from: ImageFacts; readonly to: ImageFacts };
   /** The changes of the Terraform plans that the scenario applied; null if this process applied none. */
   readonly terraform: readonly TerraformChange[] | null;
+  /** The Terraform commands that this process ran during the scenario. */
+  readonly terraformCalls?: readonly TerraformCall[];
   readonly nodes: readonly NodeFacts[];
   readonly faults: ReportParts['faults'];
   readonly watched: ClientsResult;

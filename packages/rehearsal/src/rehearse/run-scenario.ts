@@ -1,11 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  type ClusterSession,
-  readStack,
-  type StackSeen,
-  type Throwaway,
-  withAppliedChanges,
-} from '@moult/cli';
+import { type ClusterSession, readStack, type StackSeen, type Throwaway } from '@moult/cli';
 import { prepareForBackup } from '@moult/operator';
 import type { NodeFacts, NodeSeen } from '@moult/report';
 import type { ClientsResult } from '../clients/messages.js';
@@ -32,6 +26,7 @@ import type { RunWatch } from '../watch/run-watch.js';
 import { readRun, type RunRead } from '../watch/journal.js';
 import { copyLimits, keyPrefix } from '../own/data-copy.js';
 import { chooseCommands, type RehearsedCommands } from '../scenario/commands.js';
+import { watchTerraform } from '../watch/watch-terraform.js';
 import { startWatching } from './watching.js';
 import { describeEnvironment } from '../request/environment.js';
 import { wrapOptionalQueries } from './open-questions.js';
@@ -86,10 +81,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
   const questions: NodeQuery = { clients: place.clients, service, description, reach };
   const before = await observeNodes(questions);
   show.phase(isResize(service) ? 'resize' : `${scenario.name} to ${to.name}`, 'upgrade');
-  let terraform: Evidence['terraform'] = null;
-  const onApplied: ClusterSession['onApplied'] = (changes) => {
-    terraform = withAppliedChanges(terraform ?? [], changes);
-  };
+  const terraform = watchTerraform();
   const stage: Omit<ScenarioContext, 'voters'> = {
     service,
     description,
@@ -97,7 +89,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
     created,
     watch: parts.watch,
     cloud: place.local,
-    session: { ...session, release: to, onApplied, checks: service.own?.checks },
+    session: { ...session, release: to, ...terraform.listeners, checks: service.own?.checks },
     commands,
     privateKey: throwaway.login.privateKey,
     say: (line) => show.say(line),
@@ -120,7 +112,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
     scenario: played.checks,
     watched,
     nodes: factsOf(run.plan.nodes, before, after ?? new Map()),
-    terraform,
+    ...terraform.read(),
     leadership: scenario.leadership ?? 'disturbed',
     readBack: held.traffic,
     ...(replicas && {

@@ -43,6 +43,7 @@ export function judgeEvidence(evidence: Evidence): ReportParts {
     releaseBefore: evidence.releaseBefore,
     images: evidence.images,
     terraform: evidence.terraform,
+    terraformCalls: evidence.terraformCalls ?? [],
     nodes: evidence.nodes,
     faults: evidence.faults,
     environment: evidence.environment,

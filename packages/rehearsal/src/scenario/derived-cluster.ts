@@ -28,6 +28,7 @@ export type ThrowawayAccess = Pick<
   | 'login'
   | 'onApplied'
   | 'onEvent'
+  | 'onTerraformCall'
   | 'say'
   | 'stateBucket'
   | 'typed'
@@ -87,7 +88,13 @@ export async function runOnDerived(
       openInterrupts: () => ({ ...interrupts, [Symbol.dispose]: () => undefined }),
     }),
     confirm: () => Promise.resolve(true),
-    throwaway: { auth: await session.login(), cloud, lifetime, ...(onApplied && { onApplied }) },
+    throwaway: {
+      auth: await session.login(),
+      cloud,
+      lifetime,
+      onTerraformCall: session.onTerraformCall,
+      ...(onApplied && { onApplied }),
+    },
   });
   try {
     await work(cluster);

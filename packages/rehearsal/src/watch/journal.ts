@@ -1,5 +1,6 @@
 import { type RunRecord, S3CurrentRun, S3Journal } from '@moult/aws';
 import type { ClusterSession } from '@moult/cli';
+import { currentRun } from '@moult/operator';
 import type { Entry, Plan } from '@moult/rolling-upgrade';
 
 /** A run of a cluster with its whole journal. */
@@ -11,13 +12,14 @@ export interface RunRead {
   readonly entries: readonly Entry[];
 }
 
-type Where = Pick<ClusterSession, 'clients' | 'stateBucket' | 'config' | 'release'>;
+type Where = Pick<ClusterSession, 'clients' | 'stateBucket' | 'config' | 'release' | 'entries'>;
 
 /** Reads a cluster's current or last run from the state bucket; null if there is none with a plan. */
 export async function readRun(where: Where): Promise<RunRead | null> {
-  const record = await readCurrentRun(where);
+  const place = { bucket: where.stateBucket, prefix: prefixOf(where) };
+  const { pointer, entries } = await currentRun({ s3: where.clients.s3, place, entries: where.entries });
+  const { record } = pointer;
   if (record === null) return null;
-  const entries = await journalOf(where, record.run).read(0);
   const [plan] = entries.flatMap(({ fact }) => (fact.kind === 'plan-accepted' ? [fact.plan] : []));
   return plan === undefined ? null : { run: record.run, intent: record.intent, plan, entries };
 }

@@ -14,6 +14,7 @@ import { type Fault, marksOf } from './marks.js';
 import { type NodeFacts, nodeRowsOf } from './node-rows.js';
 import { runChecksOf } from './run-checks.js';
 import { type StepTaken, stepsTaken } from './steps-taken.js';
+import { addTerraformCalls, type TerraformCall } from './terraform-calls.js';
 import { type ExpectedEnd, verdictOf } from './verdict-of.js';
 import type { Gate } from '../model/gate.js';
 import type { PlanShape } from '../model/plan-shape.js';
@@ -31,6 +32,8 @@ export interface ReportParts {
   readonly releaseBefore: string | null;
   readonly images: { readonly from: ImageFacts | null; readonly to: ImageFacts };
   readonly terraform: readonly TerraformChange[] | null;
+  /** The Terraform commands to show on the timeline. */
+  readonly terraformCalls?: readonly TerraformCall[];
   readonly nodes: readonly NodeFacts[];
   readonly faults: readonly Fault[];
   readonly traffic: TrafficSeen | null;
@@ -74,7 +77,7 @@ export function reportOf(parts: ReportParts): RunReport {
     stop: stopOf(entries),
     changed: changedOf(parts),
     plan: planShapeOf(plan),
-    timeline: timelineOf(parts, steps),
+    timeline: addTerraformCalls(timelineOf(parts, steps), parts.terraformCalls ?? []),
     gates: gatesOf(plan, steps),
     nodes: rows,
     checks: [...checks, ...(speed ?? [])],
@@ -113,11 +116,11 @@ function changedOf({ plan, releaseBefore, images, terraform }: ReportParts): Cha
   };
 }
 
-function windowOf({ entries, followed, traffic, quorum, faults }: ReportParts): Stretch {
+function windowOf({ entries, followed, traffic, quorum, faults, terraformCalls = [] }: ReportParts): Stretch {
   const instants = [
     ...[...entries, ...(followed?.entries ?? [])].map(({ at }) => at),
     ...faults.map(({ at }) => at),
-    ...[traffic, quorum].flatMap((seen) => (seen === null ? [] : [seen.from, seen.to])),
+    ...[traffic, quorum, ...terraformCalls].flatMap((seen) => (seen === null ? [] : [seen.from, seen.to])),
   ];
   if (instants.length === 0) return { from: 0, to: 0 };
   return { from: reduce(instants, Math.min), to: reduce(instants, Math.max) };

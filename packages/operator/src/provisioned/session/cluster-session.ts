@@ -9,7 +9,7 @@ import type { CommandHints } from '../../render/command-hints.js';
 import type { DesiredDeployment } from '../release/desired-deployment.js';
 import { clusterPrefix, type SshPools } from '../engine/open-cluster.js';
 import type { PlannedChange } from '../terraform/messages.js';
-import type { TerraformSignals } from '../terraform/settings.js';
+import type { TerraformSettings, TerraformSignals } from '../terraform/settings.js';
 import type { CloudAccess } from '../../account/cloud-access.js';
 import { readStackState, type StackState } from './stack-state.js';
 import type { ChosenImage } from './choose-image.js';
@@ -77,6 +77,8 @@ export interface ClusterSession {
   readonly keepsVolumes?: true;
   /** Called with the changes of each Terraform plan once it is applied; an empty list if the plan had none. */
   readonly onApplied?: (changes: readonly PlannedChange[]) => void;
+  /** Called with the times of each Terraform process, once it has exited. */
+  readonly onTerraformCall?: TerraformSettings['onCall'];
   /** `tried` writes a test key to measure availability while nodes are replaced. Default: no test writes. */
   readonly writes?: 'tried' | 'left';
   /** Whether each run ends with a report in `folder`. Default: `off`. */

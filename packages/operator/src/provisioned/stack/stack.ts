@@ -12,7 +12,7 @@ import type { RunRecords } from '../../rollout/current-run.js';
 import type { Runner } from '../../rollout/managed-cluster.js';
 import { type CloudAccess, commandVariables } from '../../account/cloud-access.js';
 import type { DesiredDeployment } from '../release/desired-deployment.js';
-import type { TerraformSignals } from '../terraform/settings.js';
+import type { TerraformSettings, TerraformSignals } from '../terraform/settings.js';
 
 /** Where Terraform runs, under the cluster's lease. */
 export interface Workspace {
@@ -27,6 +27,7 @@ export interface Workspace {
   readonly signals: TerraformSignals;
   /** Rejects if the lease was lost. */
   readonly still: () => Promise<void>;
+  readonly onCall?: TerraformSettings['onCall'];
 }
 
 /** An initialised Terraform configuration. Disposing it records that this process no longer works on it. */
@@ -49,7 +50,7 @@ export class Stack implements AsyncDisposable {
     const { holder, now, say } = runner;
     const notes = await LockRecord.begin({ s3: records.s3, records: records.place, state, holder, now });
     const progress = new Progress(say, () => performance.now());
-    // Prints a progress line now, because the AWS provider takes about ten seconds to start without any output.
+    // Prints a progress line now, because the AWS provider takes seconds to start without any output.
     say(shown === null ? 'terraform: planning' : 'terraform: using the plan that was shown');
     const terraform = createTerraform(workspace, folder, { notes, progress });
     const stack = new Stack(runner, terraform, notes, progress);
@@ -153,7 +154,7 @@ export async function writeConfiguration(
 }
 
 function createTerraform(
-  { cloud, account, folder: home, signals, still }: Workspace,
+  { cloud, account, folder: home, signals, still, onCall }: Workspace,
   folder: string,
   { notes, progress }: { readonly notes: LockRecord; readonly progress: Progress },
 ): Terraform {
@@ -169,10 +170,11 @@ function createTerraform(
     backend: cloud.backend,
     ...(cloud.kind === 'aws' && account !== undefined ? { account } : {}),
     onMessage: (message) => progress.hear(message),
-    // Records the Terraform process, so that a lock that it leaves can later be proved stale. If recording fails, Terraform is stopped
-    // during the seconds before it locks the state.
+    // Records the Terraform process, so that a lock that it leaves can later be proved stale. If recording fails, Terraform is
+    // interrupted, and releases any lock that it has taken.
     onProcess: (pid, does) => void notes.add(pid, does).catch((error: unknown) => unnoted.abort(error)),
     onEnd: (how) => notes.ended(how),
+    onCall,
     mayStart: still,
     signals: {
       leave: AbortSignal.any([signals.leave, unnoted.signal]),

@@ -46,7 +46,18 @@ export async function withClusterLease<Value>(
 
 /** The Terraform workspace of a leased session. */
 export function workspaceOf({ session, signals, still }: LeasedSession): Workspace {
-  const { folder, cloud, account, release } = session;
+  const { folder, cloud, account, release, onTerraformCall: onCall } = session;
   const [records, state, runner] = [recordsOf(session), stateLocation(session), runnerOf(session)];
-  return { records, state, runner, folder, synthesise: release.synthesise, cloud, account, signals, still };
+  return {
+    records,
+    state,
+    runner,
+    folder,
+    synthesise: release.synthesise,
+    cloud,
+    account,
+    signals,
+    still,
+    onCall,
+  };
 }

@@ -36,9 +36,13 @@ export function differencesIn(text: string): ReadonlyMap<string, readonly Differ
   return new Map(updates.map(({ address, change }) => [address, differencesOf(change)]));
 }
 
-function differencesOf(
-  change: z.infer<typeof planSchema>['resource_changes'][number]['change'],
-): Difference[] {
+/** A resource before and after an update. The other fields mirror those values with `true` wherever they are unknown or sensitive. */
+type Update = Partial<
+  Record<'before' | 'after' | 'after_unknown' | 'before_sensitive' | 'after_sensitive', unknown>
+>;
+
+/** The attributes that one update changes. Pure. */
+export function differencesOf(change: Update): Difference[] {
   const marked = (value: unknown): readonly string[] =>
     leaves(value).flatMap(([path, is]) => (is === true ? [path] : []));
   // Values that are known only after the apply are not shown, because they follow from the other changes.

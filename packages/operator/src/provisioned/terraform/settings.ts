@@ -1,3 +1,4 @@
+import type { TerraformCall } from '@moult/report';
 import type { Deadlines } from './deadlines.js';
 import type { TerraformMessage } from './messages.js';
 
@@ -21,6 +22,8 @@ export interface TerraformSettings {
   readonly onProcess?: (pid: number, does: 'takes-lock' | 'takes-none') => void;
   /** Called when a Terraform exits. A killed one has left its lock. */
   readonly onEnd?: (how: 'by-itself' | 'killed') => void;
+  /** Called with the times of each Terraform process, once it has exited. */
+  readonly onCall?: ((call: TerraformCall) => void) | undefined;
   readonly signals: TerraformSignals;
   /** Called before every start. If it rejects, Terraform is not started and the call rejects. */
   readonly mayStart?: () => Promise<void>;

@@ -1,10 +1,10 @@
-import { rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { withLoginProcess } from '@moult/aws';
 import { spanText } from '@moult/rolling-upgrade';
-import { childEnvironment } from '../../program/child-environment.js';
+import { bindAccount } from './bind-account.js';
 import { deadlines, type TerraformWork } from './deadlines.js';
 import { differencesIn } from './differences.js';
+import { buildEnvironment } from './environment.js';
 import { explain } from './explain.js';
 import { whyUnusable } from './find-terraform.js';
 import { InitNote } from './init-note.js';
@@ -20,6 +20,7 @@ import {
 } from './messages.js';
 import { initialiseWithCache } from './provider-cache.js';
 import type { TerraformSettings } from './settings.js';
+import { recordVerifiedProviders, selectVerifiedProviders } from './verified-providers.js';
 
 /** A failure of Terraform. The message is one sentence, and `advice` is the next step. */
 export class TerraformFailed extends Error {
@@ -81,15 +82,11 @@ export class Terraform {
 
   /** Initialises the folder, unless it was already initialised with the same inputs. */
   async init(): Promise<void> {
-    const { binary, folder, account, backend, env } = this.#settings;
-    await bindAccount(folder, account ?? null);
-    const note = new InitNote(folder, [binary, env['TF_CLI_CONFIG_FILE'] ?? '', ...backend]);
-    const initialise = async (): Promise<void> => {
-      const args = ['-input=false', '-reconfigure', ...this.#backend()];
-      await this.#runInit((cached) => this.#run('init', [...args, ...cached]));
-      await note.write();
-    };
-    if (await note.isCurrent()) this.#initialiseAgain = initialise;
+    await bindAccount(this.#settings.folder, this.#settings.account ?? null);
+    const args = ['-input=false', '-reconfigure', ...this.#backend()];
+    const initialise = (): Promise<void> =>
+      this.#runInit((cached) => this.#run('init', [...args, ...cached]));
+    if (await new InitNote(this.#settings).isCurrent()) this.#initialiseAgain = initialise;
     else await initialise();
   }
 
@@ -116,13 +113,16 @@ export class Terraform {
 
   /** Runs `terraform init` with the provider cache. If it fails because Terraform is missing or too old, the error says so. */
   async #runInit(work: (cached: readonly string[]) => Promise<unknown>): Promise<void> {
+    const env = buildEnvironment(this.#settings);
     try {
-      await initialiseWithCache({ ...this.#settings, env: this.#environment() }, work);
+      await initialiseWithCache({ ...this.#settings, env }, work);
     } catch (error) {
       if (!(error instanceof TerraformFailed)) throw error;
-      const unfit = await whyUnusable(this.#settings.binary, this.#environment());
+      const unfit = await whyUnusable(this.#settings.binary, env);
       throw unfit === null ? error : this.#failed(plain(unfit));
     }
+    await recordVerifiedProviders(this.folder, env);
+    await new InitNote(this.#settings).write();
   }
 
   /** Plans and saves the plan, so that what is shown and what is applied are the same. */
@@ -140,9 +140,11 @@ export class Terraform {
 
   /** Adds the attribute differences of in-place updates, which the plan's messages omit. */
   async explained(plan: SavedPlan): Promise<SavedPlan> {
-    if (!plan.changes.some(({ action }) => action === 'update')) return plan;
-    const lines = await this.#plainly('plan', ['show', '-json', '-no-color', plan.file]);
-    const differences = differencesIn(lines.find((line) => line.startsWith('{')) ?? '{}');
+    const updated = plan.changes.filter(({ action }) => action === 'update').map(({ address }) => address);
+    if (updated.length === 0) return plan;
+    const { readDifferences } = await import('./plan-file.js');
+    const differences =
+      (await readDifferences(join(this.folder, plan.file), updated)) ?? (await this.#showDifferences(plan));
     return {
       ...plan,
       changes: plan.changes.map((change) => {
@@ -150,6 +152,11 @@ export class Terraform {
         return own === undefined ? change : { ...change, differences: own };
       }),
     };
+  }
+
+  async #showDifferences({ file }: SavedPlan): Promise<ReturnType<typeof differencesIn>> {
+    const lines = await this.#plainly('plan', ['show', '-json', '-no-color', file]);
+    return differencesIn(lines.find((line) => line.startsWith('{')) ?? '{}');
   }
 
   async apply(plan: SavedPlan): Promise<void> {
@@ -206,23 +213,28 @@ export class Terraform {
     args: readonly string[],
     how: Pick<LoggedProcess, 'signal' | 'onLine'>,
   ): Promise<string | null> {
-    const { binary, folder, log, graceMs, onProcess, onEnd, mayStart } = this.#settings;
+    const { binary, folder, log, graceMs, onProcess, onEnd, onCall, mayStart } = this.#settings;
+    const [command = ''] = args;
+    const env = buildEnvironment(this.#settings);
+    const verified = work === 'init' ? {} : await selectVerifiedProviders(folder, env);
     await mayStart?.();
     if (how.signal.aborted) throw new DOMException('terraform was not started', 'AbortError');
     this.#calls += 1;
     const began = performance.now();
+    const from = Date.now();
     const ended = await runLogged({
       ...how,
       command: [binary, ...args],
       folder,
       log,
-      env: await withLoginProcess(this.#environment(), dirname(log)),
+      env: await withLoginProcess({ ...env, ...verified }, dirname(log)),
       ...(graceMs === undefined ? {} : { graceMs }),
       deadlineMs: this.#deadlineOf(work),
-      onStart: (pid) => onProcess?.(pid, lockless.has(args[0] ?? '') ? 'takes-none' : 'takes-lock'),
+      onStart: (pid) => onProcess?.(pid, lockless.has(command) ? 'takes-none' : 'takes-lock'),
     });
     onEnd?.(isKilled(ended) ? 'killed' : 'by-itself');
     this.#workedMs += performance.now() - began;
+    onCall?.({ command, from, to: Date.now(), outcome: ended.kind === 'ended' ? 'succeeded' : 'failed' });
     return this.#judged(work, ended, how.signal);
   }
 
@@ -253,20 +265,6 @@ export class Terraform {
   #failed(...diagnostics: readonly Diagnostic[]): TerraformFailed {
     return new TerraformFailed(diagnostics, this.#settings.log);
   }
-
-  #environment(): Record<string, string> {
-    return {
-      // Terraform starts the AWS provider three times for a plan, and each start is mostly Go's garbage collection. With rarer
-      // collections a plan takes a third less processor time, and 150 MB more memory. `MOULT_PASS_VARIABLES=GOGC` overrides it.
-      GOGC: '400',
-      ...childEnvironment('terraform', this.#settings.inherited ?? process.env),
-      TF_IN_AUTOMATION: '1',
-      CHECKPOINT_DISABLE: '1',
-      // Overrides a workspace selected in the folder: Moult reads the default workspace's state.
-      TF_WORKSPACE: 'default',
-      ...this.#settings.env,
-    };
-  }
 }
 
 function asksForInit({ diagnostics }: TerraformFailed): boolean {
@@ -279,19 +277,3 @@ function isKilled(ended: LoggedEnd): boolean {
 
 const hasSaved = 'it has saved its state and released its lock';
 const keepsLock = 'its lock remains, and the next command removes it';
-
-/**
- * The name of the override file that restricts the AWS account. Terraform merges it into the configuration, so the release's frozen
- * configuration stays unchanged.
- */
-const accountFile = 'account_override.tf.json';
-
-/** Restricts the AWS provider to one account, whichever credentials Terraform finds. Null allows any, as a local cloud requires. */
-async function bindAccount(folder: string, account: string | null): Promise<void> {
-  if (account === null) {
-    await rm(join(folder, accountFile), { force: true });
-    return;
-  }
-  const provider = { aws: [{ allowed_account_ids: [account] }] };
-  await writeFile(join(folder, accountFile), JSON.stringify({ provider }));
-}

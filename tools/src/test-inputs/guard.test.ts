@@ -1,10 +1,10 @@
 // @module-tag programs
-import { mkdir, mkdtemp, realpath, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { unitJob } from '../verify/jobs.js';
+import { quickJobs } from '../verify/jobs.js';
 import { runJob } from '../verify/run-job.js';
 import type { Outcome } from '../verify/summary.js';
 import { programsComment } from './programs-tag.js';
@@ -16,31 +16,49 @@ import { execFile, spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
-import { test } from 'vitest';
-test('runs', async () => { ${body}; });
+import { expect, test } from 'vitest';
+test('runs', async () => {
+  expect(process.env).toMatchObject({ AWS_EC2_METADATA_DISABLED: 'true', MOULT_SWEEPS: 'sample' });
+  expect(process.env.AWS_PROFILE).toBeUndefined();
+  ${body};
+});
 `;
 
-const inputs = ['{projectRoot}/**/*', '{workspaceRoot}/docs/declared.md'];
+const { targetDefaults } = JSON.parse(await readFile(join(repository, 'nx.json'), 'utf8')) as {
+  targetDefaults: object;
+};
+const inputs = ['...', '{workspaceRoot}/docs/declared.md'];
 const files = {
   '.gitignore': 'node_modules\ntest-output\ndist\n.nx\n',
-  'nx.json': '{}',
+  'nx.json': JSON.stringify({
+    cacheDirectory: '.nx/cache',
+    plugins: [join(import.meta.dirname, 'nx-plugin.mjs')],
+    targetDefaults,
+  }),
   'package.json': JSON.stringify({ type: 'module', workspaces: ['packages/*'] }),
   'docs/declared.md': '',
   'docs/other.js': '',
   'tools/vitest.unit.mts': `import unit from '${repository}/tools/vitest.unit.mts';\nexport default { ...unit, root: process.cwd() };`,
   'packages/a/package.json': JSON.stringify({
     name: 'a',
-    nx: { name: 'a', targets: { 'test-quick': { command: 'true', inputs } } },
+    nx: { name: 'a', targets: { 'test-quick': { inputs } } },
   }),
+  'packages/a/vitest.config.mts': '',
   'packages/a/dist/built.js': '',
-  'packages/a/src/declared.test.ts': createTest("readFileSync('docs/declared.md')"),
+  'packages/a/src/declared.test.ts': createTest(
+    "if (readFileSync('docs/declared.md', 'utf8') !== '') void Promise.reject(new Error('edited'))",
+  ),
   'packages/a/src/built.test.ts': createTest("readFileSync('packages/a/dist/built.js')"),
   'packages/a/src/reads.test.ts': createTest("await readFile('docs/other.js')"),
   'packages/a/src/lists.test.ts': createTest("readdirSync('docs')"),
   'packages/a/src/probes.test.ts': createTest("existsSync('docs/other.js')"),
   'packages/a/src/imports.test.ts': createTest("await import(process.cwd() + '/docs/other.js')"),
-  'packages/a/src/starts.test.ts': createTest("spawnSync('true'); await promisify(execFile)('echo')"),
-  'packages/a/src/tagged.test.ts': programsComment + createTest("spawnSync('true'); readdirSync('docs')"),
+  'packages/b/package.json': JSON.stringify({ name: 'b', nx: { name: 'b' } }),
+  'packages/b/vitest.config.mts': '',
+  'packages/b/src/starts.test.ts': createTest(
+    "spawnSync('git', ['version']); await promisify(execFile)('echo')",
+  ),
+  'packages/b/src/tagged.test.ts': programsComment + createTest("spawnSync('true'); readdirSync('docs')"),
 };
 
 let root: string;
@@ -52,14 +70,20 @@ beforeAll(async () => {
     await writeFile(join(root, path), text);
   }
   await symlink(join(repository, 'node_modules'), join(root, 'node_modules'));
-  outcome = await runJob(unitJob([]), root, process.env);
+  outcome = await runUnitTests();
 }, 120_000);
 afterAll(() => rm(root, { recursive: true }));
 
-test('a unit test that starts a program fails unless it has the tag', () => {
-  expect(outcome.tally).toEqual({ passed: 8, failed: 1 });
+function runUnitTests(): Promise<Outcome> {
+  const job = quickJobs.find(({ kind }) => kind === 'projects');
+  if (job === undefined) throw new Error('npm test has no unit tests.');
+  return runJob(job, root, { NX_WORKSPACE_ROOT_PATH: root, NX_SKIP_NX_CACHE: 'false', AWS_PROFILE: 'prod' });
+}
+
+test('a unit test that starts a program fails, or is omitted if it has the tag', () => {
+  expect(outcome.tally).toEqual({ passed: 7, failed: 1 });
   expect(outcome.failures).toMatchObject([
-    { file: 'packages/a/src/starts.test.ts', why: expect.stringContaining('starts true, echo,') as string },
+    { file: 'packages/b/src/starts.test.ts', why: expect.stringContaining('starts git, echo,') as string },
   ]);
 });
 
@@ -81,4 +105,18 @@ test('a cached test fails the check if it reads, lists, probes or imports a file
     'reads.test.ts reads undeclared files (1): docs/other.js',
   ]);
   expect(exitCode).toBe(1);
+}, 120_000);
+
+test('a second run repeats only the project that failed, and still counts all tests', async () => {
+  const again = await runUnitTests();
+  const log = await readFile(join(root, again.log), 'utf8');
+  expect(log).toContain('starts.test.ts');
+  expect(log).not.toContain('declared.test.ts');
+  expect(again.tally).toEqual({ passed: 7, failed: 1 });
+}, 120_000);
+
+test('an edit of a declared file repeats the tests, and an unhandled error fails them', async () => {
+  await rm(join(root, 'packages/b/src/starts.test.ts'));
+  await writeFile(join(root, 'docs/declared.md'), 'edited');
+  expect((await runUnitTests()).tally).toEqual({ passed: 6, failed: 1 });
 }, 120_000);

@@ -15,13 +15,18 @@ export const probedPaths: Set<string> = new Set();
 
 observePaths(['readFile', 'open', 'createReadStream', 'copyFile', 'cp', 'readdir', 'opendir'], readPaths);
 observePaths(['access', 'exists', 'stat', 'lstat'], probedPaths);
-for (const name of ['spawnSync', 'execSync', 'execFileSync'])
-  observeCalls(childProcess, name, (program) => startedPrograms.add(String(program)));
+for (const name of ['spawnSync', 'execSync', 'execFileSync']) observeCalls(childProcess, name, recordProgram);
 // Every asynchronous function of `node:child_process` ends in this method.
 observeCalls(childProcess.ChildProcess.prototype, 'spawn', (options) =>
   startedPrograms.add((options as { file: string }).file),
 );
 syncBuiltinESMExports();
+
+function recordProgram(program: unknown, args: unknown): void {
+  // `moultBuild` runs this once per process, in whichever test comes first. The result is only a label, and git may be missing.
+  const isBuildLabel = program === 'git' && Array.isArray(args) && args[0] === 'describe';
+  if (!isBuildLabel) startedPrograms.add(String(program));
+}
 
 function observePaths(names: readonly string[], paths: Set<string>): void {
   const record = (path: unknown): void => {
@@ -35,13 +40,13 @@ function observePaths(names: readonly string[], paths: Set<string>): void {
   }
 }
 
-/** Passes the first argument of every call of a method to `record`. */
-function observeCalls(owner: object, name: string, record: (argument: unknown) => void): void {
+/** Passes the arguments of every call of a method to `record`. */
+function observeCalls(owner: object, name: string, record: (...args: unknown[]) => void): void {
   const original: unknown = Reflect.get(owner, name);
   if (typeof original !== 'function') return;
   const observed = new Proxy(original, {
-    apply(target, self, args): unknown {
-      record(args[0]);
+    apply(target, self, args: unknown[]): unknown {
+      record(...args);
       return Reflect.apply(target, self, args);
     },
   });

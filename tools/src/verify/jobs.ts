@@ -66,7 +66,7 @@ export const mutations: Job = check('mutations', [...fromSources, 'tools/src/mut
 const unitTests = { name: 'unit tests', stage: 'unit tests', outputs: unitOutput };
 
 /** Nx's daemon would outlive the run, and may not have noticed the latest edit yet. */
-const nxVariables = { NX_DAEMON: 'false', NX_ISOLATE_PLUGINS: 'false' };
+const nxVariables = { NX_DAEMON: 'false', NX_ISOLATE_PLUGINS: 'false', FORCE_COLOR: '0' };
 
 /** Fails if a unit test has read a file on which its cached result does not depend. */
 export const testInputs: Job = {
@@ -83,7 +83,7 @@ export const quickJobs: readonly Job[] = [
   {
     ...unitTests,
     kind: 'projects',
-    command: ['nx', 'run-many', '--targets=test-quick', '--parallel=100%', '--output-style=static'],
+    command: ['nx', 'run-many', '--targets=test-quick', '--output-style=static'],
     env: nxVariables,
     after: [formatting.name, tidy.name],
   },

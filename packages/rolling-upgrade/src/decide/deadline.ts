@@ -1,5 +1,5 @@
 import type { Progress, StepState } from '../journal/progress.js';
-import { deadlinesOf } from '../model/settings.js';
+import { deadlinesOf, defaultSettings } from '../model/settings.js';
 import type { StepName } from '../model/step-name.js';
 import { hasLeader } from '../plan/traits.js';
 import type { Situation } from './site.js';
@@ -19,11 +19,14 @@ const drivenSteps: ReadonlySet<StepName> = new Set<StepName>([
 /** Progress extends a step by at most this long (ms), in case a measure keeps rising although the work never ends. */
 const maxExtensionMs = 86_400_000;
 
+const defaultsMs = deadlinesOf(defaultSettings);
+
 /** A step's deadline (ms): the plan's, unless an operator has raised it. */
 export function deadlineOf({ plan, progress }: Pick<Situation, 'plan' | 'progress'>, step: StepName): number {
   // Without a leader, the replicas may have to be repaired before a member is added, which reads all data.
   const like = step === 'add-member' && !hasLeader(plan.service) ? 'finish-resize' : step;
-  return progress.deadlinesMs?.[step] ?? plan.settings.deadlinesMs[step] ?? deadlinesOf(plan.settings)[like];
+  const { deadlinesMs } = plan.settings;
+  return progress.deadlinesMs?.[step] ?? deadlinesMs[step] ?? deadlinesMs[like] ?? defaultsMs[like];
 }
 
 /**

@@ -18,18 +18,18 @@ export interface Situation {
   readonly progress: Progress;
   readonly observation: Observation;
   /** The steps (as `keyOf` keys) whose call was made after `observation` was taken, so that it cannot show their results yet. */
-  readonly called?: ReadonlySet<string>;
+  readonly called?: ReadonlySet<string> | undefined;
   /**
    * The service's downgrade rules. If omitted, a node is never rolled back to its old root volume after another version has written to its
    * data.
    */
-  readonly rules?: Pick<ServiceRules, 'wayBack'>;
+  readonly rules?: Pick<ServiceRules, 'wayBack'> | undefined;
   /** When the download of the service's snapshot last made progress. */
-  readonly downloadedAt?: number;
+  readonly downloadedAt?: number | undefined;
   /** When the members' work last advanced, and its progress for the operator. */
-  readonly work?: { readonly advancedAt: number; readonly says: readonly string[] };
+  readonly work?: { readonly advancedAt: number; readonly says: readonly string[] } | undefined;
   /** The finished image checks of the open steps, by `keyOf`. Omitted if the driver has none. */
-  readonly imageChecks?: ReadonlyMap<string, ImageChecks>;
+  readonly imageChecks?: ReadonlyMap<string, ImageChecks> | undefined;
 }
 
 /** A unique key for one step of one node, or of the cluster. */
@@ -87,14 +87,22 @@ export function nodeSite(situation: Situation, move: Move): NodeSite {
   const node = situation.plan.nodes.find((one) => one.name === move.node);
   if (node === undefined)
     throw new Error(`The plan replaces ${move.node}, which is not in its list of nodes.`);
+  // Every decision builds several sites, and Node.js 20 is slow to add properties after a spread. `Required` ensures that none is forgotten.
+  const { progress, observation, called, rules, downloadedAt, work, imageChecks } = situation;
   return {
-    ...situation,
+    progress,
+    observation,
+    called,
+    rules,
+    downloadedAt,
+    work,
+    imageChecks,
     plan: narrowToNode(situation.plan, situation.plan.nodeTargets, move.node),
     subject: move.node,
     move,
     node,
-    replacement: isWithdrawn(situation, move) ? null : replacementOf(situation.progress, move.node),
-  };
+    replacement: isWithdrawn(situation, move) ? null : replacementOf(progress, move.node),
+  } satisfies Required<NodeSite>;
 }
 
 /** The plan's node replacements, plus an unplanned one for each node that lost its instance during the data conversion. */

@@ -85,7 +85,7 @@ async function cloudAndGuests(
   const machines = alive.filter(({ node }) => inHand === undefined || inHand.has(node)).map(({ id }) => id);
   if (plan.strategy !== 'replace-root-volume' || ports.roots === undefined)
     return { cloud, guests: await eyes.guests(machines) };
-  const roots = await ports.roots.look({ ...askedOfRoots, instances: alive.map(({ id }) => id) });
+  const roots = await ports.roots.look({ instances: alive.map(({ id }) => id), ...askedOfRoots });
   const rootOf = new Map(
     roots.attached.flatMap(({ instance, volume }) => (volume === null ? [] : [[instance, volume] as const])),
   );

@@ -30,15 +30,16 @@ export class Monitor {
   #advancedAt = 0;
   #report = { at: 0, says: [] as readonly string[] };
 
-  /** Starts the image checks that are due, and returns the situation with all results so far. */
-  update<Known extends Situation>(situation: Known, { checkImage, rules }: ServiceDriver): Known & Situation {
+  /** Starts the image checks that are due, and returns all results so far. */
+  update(
+    situation: Situation,
+    { checkImage }: ServiceDriver,
+  ): Pick<Situation, 'downloadedAt' | 'work' | 'imageChecks'> {
     if (situation.observation.at !== this.#measuredAt) this.#measure(situation);
     return {
-      ...situation,
-      rules,
       downloadedAt: this.downloadedAt,
       work: { advancedAt: this.#advancedAt, says: this.#report.says },
-      ...(checkImage && { imageChecks: this.#collectChecks(situation, checkImage) }),
+      imageChecks: checkImage && this.#collectChecks(situation, checkImage),
     };
   }
 

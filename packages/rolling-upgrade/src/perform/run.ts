@@ -111,10 +111,9 @@ class Run {
         const overtaken = await this.#checkOwnership();
         if (overtaken !== null) return overtaken;
         const { progress } = this.#recorder;
-        observation = await gather(this.#ports, this.#plan(), nodesInHand(progress), {
-          ...rootsInProgress(progress),
-          ...chooseScope(progress, observation),
-        });
+        const { nodes, members, focus } = chooseScope(progress, observation);
+        const scope = { nodes, members, focus, ...rootsInProgress(progress) };
+        observation = await gather(this.#ports, this.#plan(), nodesInHand(progress), scope);
         this.#observingMs = this.#ports.clock.now() - observation.at;
         yield { kind: 'looked', at: observation.at, service: observation.service };
         end = yield* this.#decideOn(observation);
@@ -146,9 +145,10 @@ class Run {
       const { progress } = this.#recorder;
       const wish = this.#request.stop.wish();
       if (wish === 'now') return { kind: 'interrupted', at: 'now' };
-      const situation = this.#monitor.update({ plan, progress, observation, called }, this.#ports.driver);
+      const results = this.#monitor.update({ plan, progress, observation, called }, this.#ports.driver);
+      const situation = { plan, progress, observation, called, rules: this.#ports.driver.rules, ...results };
       const { heldHalts, yielded } = this.#turns;
-      const { decision, watch } = decide({ ...situation, watch: this.#watch, wish, heldHalts, yielded });
+      const { decision, watch } = decide({ watch: this.#watch, wish, heldHalts, yielded, ...situation });
       this.#watch = watch;
       const end = yield* this.#carryOut(decision, situation);
       if (end !== 'goes-on') return end;

@@ -164,9 +164,9 @@ export const wayBackRules: readonly Mutation[] = [
   },
   {
     rule: 'a run applies its service’s downgrade rules',
-    file: 'perform/monitor.ts',
-    find: '...situation, rules,',
-    put: '...situation,',
+    file: 'perform/run.ts',
+    find: 'rules: this.#ports.driver.rules, ...results',
+    put: '...results',
     test: [limits, 'if the rules allow it'],
   },
   {

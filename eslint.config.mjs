@@ -86,7 +86,11 @@ const workspace = [
   },
   {
     files: ['**/*.ts', '**/*.mts'],
-    languageOptions: { parser: tseslint.parser, parserOptions: { tsconfigRootDir: import.meta.dirname } },
+    languageOptions: {
+      parser: tseslint.parser,
+      // No rule here reads JSDoc or the standard library's globals, which the parser would otherwise prepare for each file.
+      parserOptions: { tsconfigRootDir: import.meta.dirname, jsDocParsingMode: 'none', lib: [] },
+    },
     rules: { 'no-restricted-syntax': ['error', noSpreadLiteral, noOwnErrorMessage] },
   },
   { files: ['**/*.ts', '**/*.mts', '**/*.mjs'], rules: boundaries(inProduction) },

@@ -1,7 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { execa } from 'execa';
-import { glob } from 'tinyglobby';
+import { listFiles } from '../workspace/list-files.js';
 import { evidence } from './evidence.js';
 import { folderCircles } from './folder-circles.js';
 import { links } from './links.js';
@@ -26,15 +25,8 @@ for (const { path, line, message } of violations) {
 process.stderr.write(`tidy: ${String(files.length)} files, ${String(violations.length)} violations\n`);
 process.exitCode = violations.length > 0 ? 1 : 0;
 
-/** Reads the files that git tracks or would track. Without git, it reads all files that .gitignore does not name. */
 async function readRepository(folder: string): Promise<SourceFile[]> {
-  const listed = await execa('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], {
-    cwd: folder,
-    reject: false,
-  });
-  const paths = listed.failed
-    ? await withoutGit(folder)
-    : listed.stdout.split('\0').filter((path) => path !== '');
+  const paths = await listFiles(folder);
   const read = paths.map(async (path) => ({
     path,
     text: await readFile(join(folder, path), 'utf8').then(
@@ -42,12 +34,6 @@ async function readRepository(folder: string): Promise<SourceFile[]> {
       () => undefined,
     ),
   }));
-  // A file deleted in the working tree is still listed until the deletion is committed.
+  // Git also lists links to folders, which cannot be read.
   return (await Promise.all(read)).flatMap(({ path, text }) => (text === undefined ? [] : [{ path, text }]));
-}
-
-async function withoutGit(folder: string): Promise<string[]> {
-  const ignored = (await readFile(join(folder, '.gitignore'), 'utf8')).split('\n').filter(Boolean);
-  const ignore = ['.git', ...ignored].flatMap((name) => [`**/${name}`, `**/${name}/**`]);
-  return glob('**/*', { cwd: folder, dot: true, ignore });
 }

@@ -28,7 +28,12 @@ function check(name: string, command: Job['command'], after: readonly string[] =
 }
 
 /** Type-checks all projects and writes each `dist`, from which tests run the commands. */
-export const types: Job = check('types', ['tsc', '--build']);
+export const types: Job = {
+  // Projects already build in parallel, and several checkers of one project would each resolve the same types.
+  ...check('types', ['tsc', '--build', '--checkers', '1']),
+  // The compiler is a Go program, which otherwise spends much of its time on garbage collection.
+  env: { GOGC: '300', GOMEMLIMIT: '1500MiB' },
+};
 
 /** Bundles the `moult` command. It does not go through Nx, whose cache would rewrite `dist` while tests read it. */
 export const bundle: Job = check('bundle', [...fromSources, 'tools/src/bundle/main.ts']);
@@ -38,7 +43,10 @@ const references = check('project references', ['nx', 'sync:check']);
 
 const formatting = check('formatting', ['oxfmt', '--check', '.']);
 const tidy = check('tidy', ['tsx', 'tools/src/tidy/main.ts']);
-const lint = check('lint', ['oxlint', '.'], [types.name]);
+const lint = check('lint', ['tsx', 'tools/src/lint/main.ts'], [types.name]);
+
+/** Syntax trees are short-lived, and a larger young generation collects them less often. */
+const eslint = ['node', '--max-semi-space-size=64', 'node_modules/eslint/bin/eslint.js'] as const;
 
 /** Static checks, quickest feedback first. */
 export const staticChecks: readonly Job[] = [
@@ -46,7 +54,7 @@ export const staticChecks: readonly Job[] = [
   tidy,
   references,
   lint,
-  check('architecture lint', ['eslint', '.'], [references.name]),
+  check('architecture lint', [...eslint, '.'], [references.name]),
   check('unused code', ['knip']),
   check('published packages', ['tsx', 'tools/src/packed/main.ts'], [types.name, bundle.name]),
 ];

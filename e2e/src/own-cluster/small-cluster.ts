@@ -34,7 +34,7 @@ export async function createSmallCluster(
 export async function defineSmallCluster(
   team: TeamFolder,
   lab: Laboratory,
-  service: string | { readonly name: string; readonly settings: object },
+  service: string | { readonly name: string; readonly version?: string; readonly settings?: object },
   others: readonly string[] = [],
 ): Promise<void> {
   const { name, ...rest } = typeof service === 'string' ? { name: service } : service;

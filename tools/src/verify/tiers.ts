@@ -48,6 +48,8 @@ export const withoutMachines: readonly string[] = [
   'packages/operator/src/provisioned/rollout/preview-stack.',
   'packages/operator/src/provisioned/terraform/deadlines.',
   'packages/operator/src/provisioned/terraform/logged-process.',
+  'packages/operator/src/provisioned/terraform/plan-file.',
+  'packages/operator/src/provisioned/terraform/verified-providers.',
   'packages/member-probe/',
   'packages/rehearsal/src/bootstrap/downloads.',
   'packages/rehearsal/src/bootstrap/prepare-host.',

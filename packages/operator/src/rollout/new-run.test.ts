@@ -6,7 +6,7 @@ import { runnerOf, recordsOf } from '../provisioned/session/cluster-session.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { createStackDeployment } from '../provisioned/rollout/stack-target.js';
 import { description } from '../testing/test-session.js';
-import { currentRun, newRun } from './current-run.js';
+import { cacheEntry, currentRun, entriesOf, journalOf, newRun } from './current-run.js';
 import { startRun } from './run-rollout.js';
 
 test('only the first of two runs that were planned from the same state begins', async () => {
@@ -44,4 +44,22 @@ test('a rollout does not begin if another run began after it was planned', async
   const rollout = { target, planned, last: cluster.last } as Parameters<typeof startRun>[1];
   await expect(startRun(cluster, rollout)).rejects.toMatchObject({ exitCode: 3 });
   expect(writes).toEqual([]);
+});
+
+test('a cached entry is not read again, and one after a gap is not cached', async () => {
+  const records = { ...recordsOf(recordedSession().session), entries: new Map<string, readonly Entry[]>() };
+  const createEntry = (seq: number): Entry => ({
+    seq,
+    id: String(seq),
+    at: 0,
+    by: 'operator',
+    fact: { kind: 'runner-attached', epoch: 1 },
+  });
+  const stored = [createEntry(0), createEntry(1), createEntry(2)] as const;
+  for (const entry of stored) await journalOf(records, 'run').append(entry);
+  cacheEntry(records, 'run', stored[0]);
+  cacheEntry(records, 'run', stored[2]);
+  const read = await entriesOf(records, 'run');
+  expect(read).toEqual(stored);
+  expect(read[0]).toBe(stored[0]);
 });

@@ -23,15 +23,21 @@ class Builder {
   /** The error for any image with another Consul version. */
   olderFails: Error | null = null;
   freeBytes = 2 ** 40;
+  /** The image whose build ends last. */
+  slow = '';
 
-  run(scenario: Scenario = plainUpgrade, service: RehearsedService = consul): Promise<BothImages> {
+  run(
+    scenario: Scenario = plainUpgrade,
+    service: RehearsedService = consul,
+    onStartingImage: () => void = () => undefined,
+  ): Promise<BothImages> {
     const show = {
       say: (line: string) => void this.said.push(line),
       detail: (line: string) => void this.details.push(line),
       waits: new Waits(() => 0),
     };
     return provideBothImages(
-      { service, scenario, show, interrupts: { first: new AbortController().signal } },
+      { service, scenario, show, onStartingImage, interrupts: { first: new AbortController().signal } },
       { clients: {} as Clients },
       { provideImage: (loaded, parts) => this.#provide(loaded, parts), freeBytes: () => this.freeBytes },
     );
@@ -52,6 +58,7 @@ class Builder {
     const sources = [{ ...variant, name, from: variant.kind === 'url' ? variant.url : 'a package' }];
     onSources?.(sources);
     await setImmediate();
+    if (version === this.slow) await setImmediate();
     this.order.push(`end ${version}`);
     const base = { imageId: 'ami-0', name: definition.base.name };
     const rest = { digest: '', base, tests: [], steps: [], seconds: 0, log: '' };
@@ -119,4 +126,16 @@ test.each([
   builder.freeBytes = freeBytes;
   await builder.run();
   expect(builder.order.slice(0, 2)).toEqual(['start v2', second]);
+});
+
+test('the starting image is announced before the target is built, but only with enough memory', async () => {
+  const announce = async (freeBytes: number): Promise<readonly string[]> => {
+    const builder = new Builder();
+    builder.freeBytes = freeBytes;
+    builder.slow = 'v2';
+    await builder.run(plainUpgrade, consul, () => builder.order.push('announced'));
+    return builder.order;
+  };
+  expect((await announce(2 ** 40)).slice(-2)).toEqual(['announced', 'end v2']);
+  expect(await announce(5 * 2 ** 30)).not.toContain('announced');
 });

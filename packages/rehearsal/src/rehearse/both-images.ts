@@ -25,12 +25,17 @@ export interface BothImages {
   readonly startRelease: InfraRelease;
 }
 
+/** The part of the images that the creation of the cluster needs. */
+export type StartingImage = Omit<BothImages, 'to'>;
+
 interface ImageParts {
   readonly service: RehearsedService;
   readonly scenario: Scenario;
   readonly show: Pick<Show, 'say' | 'detail' | 'waits'>;
   readonly interrupts: { readonly first: AbortSignal };
   readonly request?: { readonly subnet?: string };
+  /** Called once the starting image is ready, if the host has enough memory to create the cluster beside the other build. */
+  readonly onStartingImage?: (image: StartingImage) => void;
 }
 
 /** Access to the host and the image builder, which tests replace. */
@@ -47,6 +52,9 @@ type Provide = (
 
 /** Free memory needed for two concurrent builds, each with an instance and an archive in progress (bytes). */
 const concurrentBuildBytes = 4 * 2 ** 30;
+
+/** Free memory needed for a build beside a cluster of the largest service (bytes). */
+const buildBesideClusterBytes = 8 * 2 ** 30;
 
 /** Finds or builds both images. They are built concurrently if there is enough memory and the newer one does not depend on the older. */
 export async function provideBothImages(
@@ -71,19 +79,24 @@ export async function provideBothImages(
     { given: request?.subnet, instanceTypes, tags },
   );
   const provide = createImageProvider(parts, { clients, signal, subnetId: subnet.id, tags }, actions);
-  const result = (from: BuildResult, to: BuildResult): BothImages => {
-    const image = { name: from.name, version: from.version };
-    return { from, to, startRelease: { ...service.from, image } };
+  const announce = (from: BuildResult): StartingImage => {
+    const start = {
+      from,
+      startRelease: { ...service.from, image: { name: from.name, version: from.version } },
+    };
+    if (!signal.aborted && actions.freeBytes() > buildBesideClusterBytes) parts.onStartingImage?.(start);
+    return start;
   };
   if (release.image.version === service.from.image.version) {
     const only = await provide(plain);
-    return result(only, only);
+    return { ...announce(only), to: only };
   }
   // Only built-in rehearsals adjust the target version to the starting one. A defined cluster keeps the version that it names, and the
   // planner refuses a step that is too large.
   if (service.own === undefined && followsAnother(newer)) {
     const from = await provide(plain);
-    return result(from, await provide(limitToOneStep(newer, from, release)));
+    const limited = limitToOneStep(newer, from, release);
+    return { ...announce(from), to: await provide(limited) };
   }
   // The starting image depends on which service version the target image downloads. That is known long before the target is built, so its
   // build can start early.
@@ -94,14 +107,15 @@ export async function provideBothImages(
   const built = target.then(({ sources }) => sources);
   const ready = isConcurrent ? Promise.race([obtained, built]) : built;
   const both = [
-    ready.then((sources) => provideStartingImage(parts, provide, plain, sources)),
+    ready.then((sources) => provideStartingImage(parts, provide, plain, sources)).then(announce),
     target,
   ] as const;
   // If one image build fails, abort the other. Both must have ended before the cloud that they run on is removed.
   for (const one of both) one.catch((error: unknown) => failed.abort(error));
   await Promise.allSettled(both);
   failed.signal.throwIfAborted();
-  return result(...(await Promise.all(both)));
+  const [start, to] = await Promise.all(both);
+  return { ...start, to };
 }
 
 /** Provides the starting image: the release's own, unless the rehearsal derives one with an older service version. */

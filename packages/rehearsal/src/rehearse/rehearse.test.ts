@@ -1,6 +1,8 @@
+import { once } from 'node:events';
 import { access, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import type { Interrupts, OpenThrowaway } from '@moult/cli';
 import type { LocalCloud } from '@moult/local-cloud';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -160,6 +162,23 @@ test('a failed image build stops the cloud, which removes the build’s resource
   const result = await fakes.rehearse({ bothImages: () => Promise.reject(error) });
   expect(result).toEqual({ kind: 'failed', error, left: { kind: 'nothing' } });
   expect(fakes.did).toEqual(['stop the cloud']);
+});
+
+test('a failed creation aborts the second build, which ends before anything is removed', async () => {
+  const fakes = new Fakes();
+  const error = new Error('No capacity.');
+  const result = await fakes.rehearse({
+    bothImages: async ({ onStartingImage, interrupts }) => {
+      onStartingImage?.({ from: image } as unknown as BothImages);
+      await once(interrupts.first, 'abort');
+      await setImmediate();
+      fakes.did.push('end the build');
+      throw new Error('aborted');
+    },
+    runScenario: () => Promise.reject(error),
+  });
+  expect(result).toMatchObject({ kind: 'failed', error });
+  expect(fakes.did).toEqual(['end the build', 'remove', 'stop the cloud']);
 });
 
 test('an environment that cannot be opened fails with its reason, and the cloud is stopped', async () => {

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { mkdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { type SessionOptions, type Interrupts, type OpenThrowaway, openThrowaway } from '@moult/cli';
+import { type Interrupts, type OpenThrowaway, openThrowaway } from '@moult/cli';
 import type { LocalCloud } from '@moult/local-cloud';
 import type { ReportParts, ReportVerdict } from '@moult/report';
 import { errorMessage } from '@moult/rolling-upgrade';
@@ -9,7 +9,6 @@ import { type EndedCloud, listHostLeftovers } from '../leftovers/host-leftovers.
 import { mergeLeftovers, type Leftovers, leftoversOf, lookForLeftovers } from '../leftovers/leftovers.js';
 import { listStateLeftovers } from '../leftovers/state-leftovers.js';
 import { openCloud, type RehearsalCloud } from '../cloud/rehearsal-cloud.js';
-import { imageFacts } from '../cloud/images.js';
 import type { Evidence } from '../checks/evidence.js';
 import { judgeEvidence, buildRehearsalReport, withPhases } from '../report/rehearsal-report.js';
 import type { Scenario } from '../scenario/scenario.js';
@@ -23,6 +22,7 @@ import { inspectionLines, listNodeAddresses } from './inspection.js';
 import type { RehearsalRequest } from '../request/request.js';
 import type { RehearsalResult } from '../report/result.js';
 import { openEnvironment } from './open-environment.js';
+import { startImages } from './pending-images.js';
 import { runScenario } from './run-scenario.js';
 import { writeReport } from './write-report.js';
 
@@ -102,7 +102,8 @@ export async function rehearse(
     // Report no leftover resources if an image build fails: its resources disappear with the local cloud, or are deleted from the AWS
     // account during teardown.
     left = leftoversOf([]);
-    const { images, release } = await provideImages(parts, place, actions);
+    await using images = await startImages(parts, place, actions.bothImages);
+    const { release } = images;
     left = { kind: 'not-looked', because: 'no environment was created' };
     environment = await openEnvironment(parts, { place, watch, release }, actions.openThrowaway);
 
@@ -134,22 +135,6 @@ export async function rehearse(
     if (place !== null) left = mergeLeftovers([left, await closeCloud(parts, place, actions)]);
   }
   return await result(left).catch((error: unknown) => ({ kind: 'failed', error, left }));
-}
-
-/**
- * Provides the starting and target images. Safety rule: a rehearsal on real data builds none, because a build in that account could change
- * the tags of images that production runs.
- */
-async function provideImages(
-  parts: RehearsalParts,
-  place: RehearsalCloud,
-  actions: Pick<RehearsalActions, 'bothImages'>,
-): Promise<{ readonly images: Evidence['images']; readonly release: SessionOptions['release'] }> {
-  const { copy, from } = parts.service;
-  if (copy !== undefined) return { images: copy.images, release: from };
-  parts.show.phase('find or build the images');
-  const built = await actions.bothImages(parts, place);
-  return { images: { from: imageFacts(built.from), to: imageFacts(built.to) }, release: built.startRelease };
 }
 
 /** Deletes the local snapshots of a rehearsal on real data. Safety rule: no real data stays on this machine, however the rehearsal ends. */

@@ -25,11 +25,12 @@ import type { Show } from '../show/show.js';
 import type { RunWatch } from '../watch/run-watch.js';
 import { readRun, type RunRead } from '../watch/journal.js';
 import { copyLimits, keyPrefix } from '../own/data-copy.js';
-import { chooseCommands, type RehearsedCommands } from '../scenario/commands.js';
+import { chooseCommands, chooseCreation } from '../scenario/commands.js';
 import { watchTerraform } from '../watch/watch-terraform.js';
 import { startWatching } from './watching.js';
 import { describeEnvironment } from '../request/environment.js';
 import { wrapOptionalQueries } from './open-questions.js';
+import type { PendingImages } from './pending-images.js';
 import type { RehearsalRequest } from '../request/request.js';
 
 /** The clients run for this long before and after the upgrade (ms), to measure the undisturbed cluster as a baseline. */
@@ -44,7 +45,7 @@ export interface ScenarioParts {
   readonly service: RehearsedService;
   readonly scenario: Scenario;
   readonly place: RehearsalCloud;
-  readonly images: Evidence['images'];
+  readonly images: PendingImages;
   readonly watch: RunWatch;
   readonly show: Show;
 }
@@ -63,14 +64,15 @@ class ClusterNotCreated extends Error {
  * unknown and the rest is still returned. Rejects if the cluster could not be created, or after an interrupt.
  */
 export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): Promise<Evidence> {
-  const { request, service, scenario, place, images, show } = parts;
+  const { request, service, scenario, place, show } = parts;
   const { seed } = request;
   const { session } = throwaway;
   // Start the child process for the client traffic early, so that it loads while the cluster is being created.
   using clients = forkClients();
   const to = releaseTo(scenario, service);
-  const commands = chooseCommands(service, to, images);
-  const created = await createCluster(parts, session, commands);
+  const created = await createCluster(parts, session);
+  // The build must end before the clients start, because its load would distort their measurements.
+  const images = { from: parts.images.from, to: await parts.images.awaitTarget() };
   const { description } = await readSessionStack(parts, throwaway);
   await using cluster = await watchWithClients(session, description, service);
   const { reach } = cluster;
@@ -90,7 +92,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
     watch: parts.watch,
     cloud: place.local,
     session: { ...session, release: to, ...terraform.listeners, checks: service.own?.checks },
-    commands,
+    commands: chooseCommands(service, to, images),
     privateKey: throwaway.login.privateKey,
     say: (line) => show.say(line),
   };
@@ -172,10 +174,10 @@ function maxOutageMsOf({ request, scenario, service }: ScenarioParts): number {
 }
 
 async function createCluster(
-  { service, show }: ScenarioParts,
+  { service, show, images }: ScenarioParts,
   session: ClusterSession,
-  { create, defined }: RehearsedCommands,
 ): Promise<RunRead> {
+  const { create, restore } = chooseCreation(service, images.from.id);
   show.phase(`create ${service.from.name}`);
   const said: string[] = [];
   const say = (line: string): void => {
@@ -195,7 +197,7 @@ async function createCluster(
   if (service.copy !== undefined) {
     show.phase('restore the backup');
     const { backup } = service.copy;
-    const restored = await defined?.restore(session, backup);
+    const restored = await restore?.(session, backup);
     session.interrupts.first.throwIfAborted();
     if (restored !== 0)
       throw new Error(`The restore of backup ${backup.id} ended with exit code ${String(restored)}.`);

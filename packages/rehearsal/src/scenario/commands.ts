@@ -8,17 +8,34 @@ import { type DerivedDefinition, runOnDerived } from './derived-cluster.js';
 /** `apply` plans for itself, and its confirmation prompt is answered with yes. */
 const noPlan = undefined;
 
+/** The rehearsal's clients measure availability, so the commands write no test key. */
+const options = { writes: false };
+
 type Command = (session: ClusterSession) => Promise<ExitCode>;
 
-/** The commands that a rehearsal runs: those of a ready-made release, or those of `Cluster` for a definition. */
-export interface RehearsedCommands {
+/** The commands that set up a rehearsal's cluster. */
+interface CreationCommands {
   readonly create: Command;
+  /** Set for a definition: loads a backup into the created cluster. */
+  readonly restore?: (session: ClusterSession, backup: CopySource['backup']) => Promise<ExitCode>;
+}
+
+/** The commands that a scenario runs: those of a ready-made release, or those of `Cluster` for a definition. */
+export interface RehearsedCommands {
   readonly upgrade: Command;
   readonly rollback: Command;
-  /** Set for a definition: the one that `upgrade` applies, and the command that loads a backup into the created cluster. */
-  readonly defined?: {
-    readonly target: DerivedDefinition;
-    readonly restore: (session: ClusterSession, backup: CopySource['backup']) => Promise<ExitCode>;
+  /** Set for a definition: the one that `upgrade` applies. */
+  readonly defined?: { readonly target: DerivedDefinition };
+}
+
+/** Chooses the commands that create a rehearsal's cluster from an image. */
+export function chooseCreation({ own, from }: RehearsedService, imageId: string): CreationCommands {
+  if (own === undefined) return { create };
+  const start = deriveStart(own, from, imageId);
+  return {
+    create: (session) => runOnDerived(start, session, applyDefinition),
+    restore: (session, { id, environment }) =>
+      runOnDerived(start, session, (cluster) => cluster.restore(id, { from: environment })),
   };
 }
 
@@ -29,26 +46,29 @@ export function chooseCommands(
   images: Readonly<Record<'from' | 'to', { readonly id: string }>>,
 ): RehearsedCommands {
   const { own } = service;
-  if (own === undefined) return { create, upgrade, rollback };
-  // Safety rule: on a copy of real data, both definitions are isolated, so that neither opens a route to production.
-  const common = { contents: own.contents, isolation: service.from.stack?.isolation };
-  const start = { ...common, definition: own.from, imageId: images.from.id };
+  if (own === undefined) return { upgrade, rollback };
+  const start = deriveStart(own, service.from, images.from.id);
   const definition = to === service.neverHealthy ? own.neverHealthy : own.to;
   const target =
     own.from.nodes === own.to.nodes
-      ? { ...common, definition, imageId: images.to.id, variant: 'next' }
+      ? { ...start, definition, imageId: images.to.id, variant: 'next' }
       : { ...start, definition };
-  // The rehearsal's clients measure availability, so the commands write no test key.
-  const options = { writes: false };
-  const applyDefinition = (cluster: ClusterCommands): Promise<unknown> => cluster.apply(noPlan, options);
   return {
-    create: (session) => runOnDerived(start, session, applyDefinition),
     upgrade: (session) => runOnDerived(target, session, applyDefinition),
     rollback: (session) => runOnDerived(target, session, (cluster) => cluster.rollback(options)),
-    defined: {
-      target,
-      restore: (session, { id, environment: from }) =>
-        runOnDerived(start, session, (cluster) => cluster.restore(id, { from })),
-    },
+    defined: { target },
   };
+}
+
+function deriveStart(
+  own: NonNullable<RehearsedService['own']>,
+  from: InfraRelease,
+  imageId: string,
+): DerivedDefinition {
+  // Safety rule: on a copy of real data, both definitions are isolated, so that neither opens a route to production.
+  return { contents: own.contents, isolation: from.stack?.isolation, definition: own.from, imageId };
+}
+
+function applyDefinition(cluster: ClusterCommands): Promise<unknown> {
+  return cluster.apply(noPlan, options);
 }

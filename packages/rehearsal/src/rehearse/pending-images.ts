@@ -1,0 +1,52 @@
+import type { InfraRelease } from '@moult/cli';
+import type { ImageFacts } from '@moult/report';
+import { imageFacts } from '../cloud/images.js';
+import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
+import type { Show } from '../show/show.js';
+import type { provideBothImages, StartingImage } from './both-images.js';
+
+/** A rehearsal's images, of which the target may still be building. Disposal aborts that build, and waits until it has cleaned up. */
+export interface PendingImages extends AsyncDisposable {
+  readonly from: ImageFacts;
+  /** The release that creates the cluster from the starting image. */
+  readonly release: InfraRelease;
+  /** Waits for the target image. Rejects if its build has failed. */
+  readonly awaitTarget: () => Promise<ImageFacts>;
+}
+
+/**
+ * Starts to provide both images, and resolves once the cluster can be created. Safety rule: a rehearsal on real data builds none, because a
+ * build in that account could change the tags of images that production runs.
+ */
+export async function startImages(
+  parts: Parameters<typeof provideBothImages>[0] & { readonly show: Pick<Show, 'phase'> },
+  place: RehearsalCloud,
+  provide: typeof provideBothImages,
+): Promise<PendingImages> {
+  const { service, show } = parts;
+  if (service.copy !== undefined) {
+    const { from, to } = service.copy.images;
+    const awaitTarget = (): Promise<ImageFacts> => Promise.resolve(to);
+    return { from, release: service.from, awaitTarget, [Symbol.asyncDispose]: () => Promise.resolve() };
+  }
+  show.phase('find or build the images');
+  const disposed = new AbortController();
+  const interrupts = { first: AbortSignal.any([parts.interrupts.first, disposed.signal]) };
+  let onStartingImage: (image: StartingImage) => void = () => undefined;
+  const early = new Promise<StartingImage>((resolve) => (onStartingImage = resolve));
+  let isBuilding = true;
+  const both = provide({ ...parts, interrupts, onStartingImage }, place).finally(() => (isBuilding = false));
+  const { from, startRelease } = await Promise.race([early, both]);
+  return {
+    from: imageFacts(from),
+    release: startRelease,
+    awaitTarget: async () => {
+      if (isBuilding) show.phase('finish the second image');
+      return imageFacts((await both).to);
+    },
+    [Symbol.asyncDispose]: async () => {
+      disposed.abort();
+      await Promise.allSettled([both]);
+    },
+  };
+}

@@ -47,8 +47,10 @@ export async function launch(run: BuildRun, access: Access, what: Launch): Promi
     undo.add(made, () => terminate(settings.ec2, id));
     return id;
   });
-  const { host, hostKeys } = await step(context, `read host keys of ${what.role} instance`, async (tell) => {
-    const running = await awaitRunning(run, instanceId, tell);
+  const host = await step(context, `start ${what.role} instance`, (tell) =>
+    awaitRunning(run, instanceId, tell),
+  );
+  const hostKeys = await step(context, `read host keys of ${what.role} instance`, async (tell) => {
     const [keys, cidr] = await Promise.all([
       readHostKeys(settings.ec2, instanceId, {
         deadlineMs: consoleMs,
@@ -56,10 +58,10 @@ export async function launch(run: BuildRun, access: Access, what: Launch): Promi
         signal: settings.signal,
         tell,
       }),
-      admit({ ...settings, admit: access.admitted }, access.groupId, running),
+      admit({ ...settings, admit: access.admitted }, access.groupId, host),
     ]);
     run.log.write(`admitted ${cidr} to ${access.groupId}\n`);
-    return { host: running, hostKeys: keys };
+    return keys;
   });
   const session = await step(context, `log in on ${what.role} instance`, (tell) =>
     dial(
@@ -93,9 +95,9 @@ async function awaitRunning(
       if (found !== undefined && state === 'running') return { kind: 'done', value: found };
       const reason = found?.StateReason?.Message;
       requireNotStopped(instanceId, state, reason);
-      // Omit the state reason from the message if it only repeats the instance's state, as it often does on EC2.
-      const why = reason === undefined || reason === state ? '' : `: ${reason}`;
-      return { kind: 'not-yet', because: `${instanceId} is ${state}${why}` };
+      // On EC2, the state reason often only repeats the state. A local cloud reports the build of its base image there.
+      const because = reason === undefined || reason === state ? `${instanceId} is ${state}` : reason;
+      return { kind: 'not-yet', because };
     },
     {
       what: `${instanceId} of type ${loaded.definition.instanceType} to run`,

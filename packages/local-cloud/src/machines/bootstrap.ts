@@ -17,6 +17,15 @@ const bootstrapper = 'mmdebstrap';
  */
 const bootstrapTimeoutMs = 1_800_000;
 
+/** Options that shorten this build, and those of all images that copy its result. */
+const shortcuts = [
+  // dpkg need not flush files that go straight into an archive. On an instance, it must behave as it does on EC2.
+  '--dpkgopt=force-unsafe-io',
+  '--customize-hook=rm "$1/etc/dpkg/dpkg.cfg.d/99mmdebstrap"',
+  // Translations and changelogs are a fifth of the image. dpkg's `path-exclude` would make mmdebstrap filter every archive, which is slower.
+  '--customize-hook=rm -rf "$1"/usr/share/locale/*/ "$1"/usr/share/doc/*/*.gz',
+];
+
 /** Whether this host can make a root file system without a container registry. */
 export async function canBootstrap(): Promise<boolean> {
   return hostCommand(bootstrapper, ['--version']).then(
@@ -55,7 +64,7 @@ async function bootstrapFrom(engine: Engine, wanted: WantedRoot, sources: readon
   const { tag, suite, tell, signal } = wanted;
   signal?.throwIfAborted();
   const args = ['--variant=minbase', '--format=tar', `--include=${recipeOf(wanted).packages.join(',')}`];
-  const child = spawn(bootstrapper, [...args, suite, '-', ...sources], {
+  const child = spawn(bootstrapper, [...args, ...shortcuts, suite, '-', ...sources], {
     stdio: ['ignore', 'pipe', 'pipe'],
     env: childEnvironment('tool', process.env),
     timeout: bootstrapTimeoutMs,

@@ -24,8 +24,10 @@ export async function addRule(rule: Rule, comment: string): Promise<void> {
 
 /** Removes every iptables rule whose comment begins with `comment` and whose arguments include all of `having`. */
 export async function removeRules(comment: string, having: readonly string[] = []): Promise<void> {
-  for (const table of ['nat', 'filter', 'mangle'] as const) {
-    const saved = await hostCommand('iptables-save', ['-t', table]);
+  // One call lists all tables, each of which begins with a line such as `*nat`.
+  const [, ...tables] = (await hostCommand('iptables-save', [])).split(/^\*/m);
+  for (const saved of tables) {
+    const [table = ''] = saved.split('\n', 1);
     for (const deletion of deletionsFor(saved, comment, having)) {
       await hostCommand('iptables', [...lock, '-t', table, ...deletion]);
     }

@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { unitOutput } from '../test-inputs/records.js';
 import { exclusive, locksOf } from './locks.js';
 import type { Queued } from './queue.js';
@@ -27,12 +28,15 @@ function check(name: string, command: Job['command'], after: readonly string[] =
   return { name, stage: name, kind: 'command', command, after };
 }
 
+/** How many projects compile at once. Each needs its own memory. */
+const builders = Math.min(availableParallelism(), 4);
+
 /** Type-checks all projects and writes each `dist`, from which tests run the commands. */
 export const types: Job = {
   // Projects already build in parallel, and several checkers of one project would each resolve the same types.
-  ...check('types', ['tsc', '--build', '--checkers', '1']),
+  ...check('types', ['tsc', '--build', '--checkers', '1', '--builders', String(builders)]),
   // The compiler is a Go program, which otherwise spends much of its time on garbage collection.
-  env: { GOGC: '300', GOMEMLIMIT: '1500MiB' },
+  env: { GOGC: '300' },
 };
 
 /** Bundles the `moult` command. It does not go through Nx, whose cache would rewrite `dist` while tests read it. */

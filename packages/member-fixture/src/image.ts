@@ -39,10 +39,11 @@ async function findOrBuild(image: FixtureImage, tag: string): Promise<string> {
 async function build({ name, packages, program }: FixtureImage, tag: string): Promise<void> {
   const context = await mkdtemp(join(tmpdir(), `${name}-image-`));
   try {
+    const paths = await fetchPackages(packages, join(kept, name));
     const parts: string[] = [];
-    for (const [at, path] of (await fetchPackages(packages, join(kept, name))).entries()) {
+    for (const [at, archive] of (await Promise.all(paths.map(packageTar))).entries()) {
       const part = `part-${String(at)}.tar`;
-      await writeFile(join(context, part), await packageTar(path));
+      await writeFile(join(context, part), archive);
       parts.push(part);
     }
     // ADD unpacks archives. One instruction adds them all, because an image can have at most 127 layers.

@@ -26,12 +26,11 @@ export async function fetchPackages(
   await mkdir(cache, { recursive: true });
   const missing: PinnedPackage[] = [];
   for (const one of packages) if (!(await isGood(one, cache))) missing.push(one);
-  for (const suite of new Set(missing.map((one) => one.suite)))
-    await download(
-      suite,
-      missing.filter((one) => one.suite === suite),
-      cache,
-    );
+  const downloads = [...new Set(missing.map((one) => one.suite))].map((suite) => {
+    const ofSuite = missing.filter((one) => one.suite === suite);
+    return download(suite, ofSuite, cache);
+  });
+  await Promise.all(downloads);
   return packages.map((one) => cached(one, cache));
 }
 

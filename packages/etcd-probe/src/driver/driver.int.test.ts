@@ -21,8 +21,8 @@ function by(ways: Ways, node: string, client: EtcdClient): EtcdClient {
   };
 }
 
-// One of the two clusters uses TLS, so that both transports are tested.
-describe.each([
+// One of the two clusters uses TLS, so that both transports are tested. They run side by side, because their checks mostly wait.
+describe.concurrent.each([
   ['3.4.23', 'yes'],
   ['3.5.16', 'no'],
 ] as const)('the etcd driver conforms, with a real cluster of %s (TLS: %s):', (version, tls) => {
@@ -73,6 +73,6 @@ describe.each([
   });
 
   for (const row of driverConformance) {
-    it(row.name, async () => expect(await row.check(subject)).toEqual([]));
+    it(row.name, { concurrent: false }, async () => expect(await row.check(subject)).toEqual([]));
   }
 });

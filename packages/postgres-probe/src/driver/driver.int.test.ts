@@ -44,6 +44,8 @@ describe('the postgres driver conforms, with a real cluster of 15.18 and Patroni
       now: Date.now,
       // Under strict synchronous replication a switchover takes some seconds.
       settleMs: 8_000,
+      // The cluster is already healthy then, and must still be so after Patroni's next cycle.
+      recoveryMs: 2_000,
     };
   });
   afterAll(() => cluster[Symbol.asyncDispose]());

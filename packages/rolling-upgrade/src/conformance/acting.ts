@@ -1,7 +1,7 @@
 import { answersOf, followersOf, leaderOf } from './seeing.js';
 import type { Outcome } from '../perform/outcome.js';
 import { hasLeader } from '../plan/traits.js';
-import { callFor, type Row, type Subject } from './subject.js';
+import { callFor, type Row, type Subject, waitForRecovery } from './subject.js';
 
 /** Longer than a service takes to remove an absent member (Consul 1.8: 8 s). */
 const longAbsenceMs = 15_000;
@@ -100,7 +100,7 @@ export const acting: readonly Row[] = [
       await subject.wait(longAbsenceMs);
       const voters = (await answersOf(subject)).get(other)?.voters ?? [];
       await subject.start(victim);
-      await subject.wait(subject.settleMs);
+      await waitForRecovery(subject);
       if (guard.kind === 'off') await subject.driver.restoreGuard(guard.settings, callFor(subject, 'guard'));
       return voters.includes(victim)
         ? []

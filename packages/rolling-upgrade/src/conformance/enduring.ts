@@ -1,7 +1,7 @@
 import { defaultSettings } from '../model/settings.js';
 import { hasLeader } from '../plan/traits.js';
 import { answersOf, followersOf } from './seeing.js';
-import { callFor, type Row, type Subject } from './subject.js';
+import { callFor, type Row, type Subject, waitForRecovery } from './subject.js';
 
 /** A replication lag that is clearly unhealthy: eight times the default limit. */
 const farBehind = 8 * defaultSettings.maxLag;
@@ -20,7 +20,7 @@ export const enduring: readonly Row[] = [
       const answers = await answersOf(subject);
       const tookMs = subject.now() - before;
       await subject.thaw(victim);
-      await subject.wait(subject.settleMs);
+      await waitForRecovery(subject);
       const problems = onlySilent(answers, [victim]);
       if (tookMs >= defaultSettings.callMs)
         problems.push(`the observation took ${String(tookMs)} ms, which exceeds the call timeout`);
@@ -71,7 +71,7 @@ export const enduring: readonly Row[] = [
         problems.push(`without a quorum, saveSnapshot returned "${outcome.kind}"; expected "again"`);
       // Restart the stopped members in parallel, because none becomes healthy until a majority is up.
       await Promise.all(gone.map((node) => subject.start(node)));
-      await subject.wait(subject.settleMs);
+      await waitForRecovery(subject);
       return [...problems, ...(await notWell(subject))];
     },
   },

@@ -1,6 +1,6 @@
 import type { MemberAnswer } from '../model/observation.js';
 import { hasLeader } from '../plan/traits.js';
-import type { Row, Subject } from './subject.js';
+import { type Row, type Subject, waitForRecovery } from './subject.js';
 
 /** Conformance checks for a driver's observations. */
 export const seeing: readonly Row[] = [
@@ -50,7 +50,7 @@ export const seeing: readonly Row[] = [
       await subject.wait(subject.settleMs);
       const away = (await answersOf(subject)).get(victim);
       await subject.start(victim);
-      await subject.wait(subject.settleMs);
+      await waitForRecovery(subject);
       const back = (await answersOf(subject)).get(victim);
       const problems =
         away === null ? [] : [`${victim} was stopped, but is reported as ${JSON.stringify(away)}`];

@@ -20,12 +20,19 @@ export interface Subject {
   now(): number;
   /** How long (ms) the service may take to stabilize after a fault is injected or removed. */
   readonly settleMs: number;
+  /** How long (ms) it may take after `start` or `thaw`. Set it if these already wait for a healthy cluster. Default: `settleMs`. */
+  readonly recoveryMs?: number;
 }
 
 /** One conformance check for a driver or another port. `check` returns the problems found, and an empty list if there are none. */
 export interface Row<Tested = Subject> {
   readonly name: string;
   readonly check: (subject: Tested) => Promise<readonly string[]>;
+}
+
+/** Waits for the service to stabilize after a member was started or thawed. */
+export function waitForRecovery(subject: Subject): Promise<void> {
+  return subject.wait(subject.recoveryMs ?? subject.settleMs);
 }
 
 /** Builds the `Call` argument of a port method, with a ten-minute deadline. */

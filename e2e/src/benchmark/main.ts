@@ -1,27 +1,31 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { join, resolve } from 'node:path';
+import { errorMessage, secondsText } from '@moult/rolling-upgrade';
 import {
   defaultRehearsal,
   loadRehearsal,
   openCloud,
   type RehearsalCloud,
   rehearsalNames,
+  workspace,
 } from '@moult/rehearsal';
 import { Command, Option } from 'commander';
-import { compareRehearsals } from './compare-rehearsals.js';
 import { imageProvider } from './image-provider.js';
 import { compareWithKilledLeader, pauseTable } from './killed-leader.js';
 import { measure } from './measure.js';
 import { replaceRootVolumes } from './replace-root-volumes.js';
 import { type Measurement, type ProcedureName, procedures, table } from './rows.js';
+import { timeCommands } from './time-commands.js';
+import { timeRehearsals } from './time-rehearsal.js';
+import { formatTimings, type Timing } from './timing-table.js';
 
 const flags: {
   readonly latency: 'fast' | 'ec2';
   readonly rolls: string;
   readonly seed: string;
   readonly only?: string;
+  readonly profile?: 'commands' | 'rehearsal';
   readonly against?: string;
   readonly killedLeader?: string;
 } = new Command('benchmark')
@@ -44,8 +48,16 @@ const flags: {
   )
   .addOption(
     new Option(
+      '--profile <work>',
+      'instead, split the time of this work into Terraform, moto, Moult, machines and waiting',
+    )
+      .choices(['commands', 'rehearsal'])
+      .conflicts(['only', 'killedLeader', 'latency', 'seed']),
+  )
+  .addOption(
+    new Option(
       '--against <folder>',
-      'instead, compare the duration of a rehearsal with that in another checkout',
+      'take turns with another checkout; without --profile, in a rehearsal',
     ).conflicts(['only', 'killedLeader', 'latency', 'seed']),
   )
   .parse()
@@ -58,13 +70,21 @@ const { latency } = flags;
 const folder = await mkdtemp(join(tmpdir(), 'moult-benchmark-'));
 const request = { cloud: 'local', region: 'us-east-1' } as const;
 try {
-  if (flags.against === undefined) await measureInCloud();
-  else
-    process.stdout.write(
-      `${(await compareRehearsals(flags.against, Number(flags.rolls), say)).join('\n')}\n`,
-    );
+  if (flags.against === undefined && flags.profile === undefined) await measureInCloud();
+  else await profileCheckouts();
 } finally {
   await rm(folder, { recursive: true, force: true });
+}
+
+async function profileCheckouts(): Promise<void> {
+  const checkouts = flags.against === undefined ? [workspace] : [resolve(flags.against), workspace];
+  const time = flags.profile === 'commands' ? timeCommands : timeRehearsals;
+  const timings: Timing[] = [];
+  for await (const timing of time(checkouts, Number(flags.rolls))) {
+    say(`${timing.checkout}: ${timing.work}: ${secondsText(timing.wallMs)}`);
+    timings.push(timing);
+  }
+  process.stdout.write(`${formatTimings(timings).join('\n')}\n`);
 }
 
 async function measureInCloud(): Promise<void> {

@@ -11,7 +11,8 @@ const baked = async (version: string): Promise<BuildResult> =>
 
 beforeAll(async () => {
   testbed = await startTestbed({ images: 'kept' });
-  images = { v1: await baked('v1'), v2: await baked('v2') };
+  const [v1, v2] = await Promise.all([baked('v1'), baked('v2')]);
+  images = { v1, v2 };
 });
 
 afterAll(async () => {

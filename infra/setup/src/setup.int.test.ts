@@ -141,7 +141,8 @@ test('the lock of a killed setup is reported, with the command that removes it',
   expect(code, said).toBe(0);
 });
 
-test('the setup of a second region imports the account’s instance profile, and leaves the first region unchanged', async () => {
+// These two run together, because the provider waits about a minute for the lifecycle rule of each new bucket.
+test.concurrent('the setup of a second region imports the account’s instance profile, and leaves the first region unchanged', async () => {
   const { code, said } = await setUp('eu-west-1');
   expect(said).toMatch(/^ +(import|update) aws_iam_instance_profile\./m);
   expect(said).toContain('moult-state-123456789012-eu-west-1');
@@ -151,7 +152,7 @@ test('the setup of a second region imports the account’s instance profile, and
   expect(first.code).toBe(0);
 });
 
-test('a region that is newer than Terraform and its provider is set up', async () => {
+test.concurrent('a region that is newer than Terraform and its provider is set up', async () => {
   const { code, said } = await setUp('ap-southeast-6');
   expect(code, said).toBe(0);
   const state = new ListObjectsV2Command({ Bucket: 'moult-state-123456789012-ap-southeast-6' });

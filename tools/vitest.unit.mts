@@ -9,7 +9,7 @@ const config: ViteUserConfig = {
   ...unit,
   test: {
     ...unit.test,
-    include: ['{e2e,images/*,infra/*,packages/*,tools}/src/**/*.test.ts'],
+    include: ['{e2e,tools}/src/**/*.test.ts', '{images,infra,packages}/*/src/**/*.test.ts'],
     exclude: ['**/*.int.test.ts', '**/node_modules'],
     setupFiles: [resolve(import.meta.dirname, 'src/test-inputs/setup.ts')],
     // Vitest's default of one worker fewer than there are cores would leave one of two cores idle.

@@ -106,7 +106,7 @@ export function catalogueOf(files: readonly TextFile[]): Catalogue {
 
 /** Reads the catalogue of a workspace, by default this one. */
 export function readCatalogue(root: string = resolve(import.meta.dirname, '../../..')): Catalogue {
-  const paths = globSync('{e2e,{images,infra,packages}/*}/package.json', { cwd: root });
+  const paths = globSync(['e2e/package.json', '{images,infra,packages}/*/package.json'], { cwd: root });
   return catalogueOf(paths.map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') })));
 }
 

@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { glob } from 'tinyglobby';
 import { expect, test } from 'vitest';
+import { matchInProjects } from './workspace.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 
@@ -39,7 +40,7 @@ test('a call is read to its end, over lines and calls inside', () => {
   ]);
 });
 
-const files = await glob('{e2e,images/*,infra/*,packages/*,tools}/src/**/*.ts', {
+const files = await glob(matchInProjects('src/**/*.ts'), {
   cwd: root,
   ignore: [...mayDraw, 'tools/src/verify/seeds.test.ts'],
 });

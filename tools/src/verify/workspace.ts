@@ -5,12 +5,16 @@ import { execa } from 'execa';
 import { glob } from 'tinyglobby';
 import { z } from 'zod';
 
-const projects = '{e2e,images/*,infra/*,packages/*,tools}';
 const manifestSchema = z.object({ nx: z.object({ name: z.string() }) });
+
+/** The globs that match a pattern in every project. With a slash inside braces, tinyglobby would crawl `node_modules` too. */
+export function matchInProjects(pattern: string): string[] {
+  return [`{e2e,tools}/${pattern}`, `{images,infra,packages}/*/${pattern}`];
+}
 
 /** All test files of the repository, as sorted paths from its root. */
 export async function listTestFiles(root: string): Promise<readonly string[]> {
-  return (await glob(`${projects}/src/**/*.{test,campaign}.ts`, { cwd: root })).toSorted();
+  return (await glob(matchInProjects('src/**/*.{test,campaign}.ts'), { cwd: root })).toSorted();
 }
 
 /** The variables that bootstrap wrote to `.env.local`. As with Nx, the process environment takes precedence. */
@@ -29,7 +33,7 @@ export async function affectedProjects(root: string, base: string): Promise<read
   const { stdout } = await execa('nx', query, { cwd: root, preferLocal: true, localDir: root });
   const names = z.array(z.string()).parse(JSON.parse(stdout));
   const folders: string[] = [];
-  for (const manifest of (await glob(`${projects}/package.json`, { cwd: root })).toSorted()) {
+  for (const manifest of (await glob(matchInProjects('package.json'), { cwd: root })).toSorted()) {
     const folder = dirname(manifest);
     if (names.includes(await readProjectName(root, folder))) folders.push(folder);
   }

@@ -20,7 +20,8 @@ const options: ts.CompilerOptions = {
 
 /**
  * The exported values, as `specifier: name`, whose type today is not assignable to their released type: a new required parameter, a
- * narrower parameter, a wider result. Types are compared where a value uses them. Throws if a module cannot be read.
+ * narrower parameter, a wider result. Types are compared where a value uses them. Throws if a module cannot be read. A file is read only
+ * once per process.
  */
 export function incompatibleExports(pairs: readonly ModulePair[]): readonly string[] {
   const files = pairs.flatMap(({ released, today }) => [released, today]);
@@ -44,6 +45,9 @@ export function incompatibleExports(pairs: readonly ModulePair[]): readonly stri
   });
 }
 
+/** Parsed files by path. Each comparison reads today's sources and their dependencies, and parsing them is most of its work. */
+const parsed = new Map<string, ts.SourceFile | undefined>();
+
 /** Serves each source file as its public declarations. Private members would make two copies of one class incompatible. */
 function declarationHost(): ts.CompilerHost {
   const host = ts.createCompilerHost(options);
@@ -55,6 +59,12 @@ function declarationHost(): ts.CompilerHost {
       compilerOptions: { removeComments: true },
     });
     return outputText.replaceAll(/^\s*(#private|private (?!constructor).*);$/gm, '');
+  };
+  host.jsDocParsingMode = ts.JSDocParsingMode.ParseNone;
+  const parse = host.getSourceFile.bind(host);
+  host.getSourceFile = (fileName, language) => {
+    if (!parsed.has(fileName)) parsed.set(fileName, parse(fileName, language));
+    return parsed.get(fileName);
   };
   return host;
 }

@@ -86,7 +86,8 @@ describe('nx release', () => {
   test('installs outside the workspace, typechecks with library checks on, and runs', async () => {
     const packages = [...(await publicPackages()).values()];
     await consumerProject(packages);
-    await inConsumer('npm', ['install', '--no-audit', '--no-fund', '--loglevel=error']);
+    // The install scripts of ssh2 would download the headers of Node.js, and compile optional add-ons.
+    await inConsumer('npm', ['install', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']);
     await inConsumer('npx', ['--no-install', 'tsc', '--noEmit']);
     const ran = await inConsumer(process.execPath, ['use.mjs']);
     expect(ran.split('\n')).toEqual(packages.map(({ name }) => `${name} ok`));
@@ -201,7 +202,8 @@ async function publicRoots(): Promise<ReadonlyMap<string, string>> {
 /** Publishes without building. The copy has every unchanged `dist`, and one compiler per package would take minutes to find that out. */
 async function publish(...flags: readonly string[]): Promise<string> {
   const options = [`--registry=${registry.url}`, '--tag=latest', '--exclude-task-dependencies', ...flags];
-  return succeeds('nx', ['release', 'publish', ...options]);
+  // Nx starts three Node.js processes per package. Each would parse the host's extra CA certificates, although this registry has no TLS.
+  return succeeds('env', ['-u', 'NODE_EXTRA_CA_CERTS', 'nx', 'release', 'publish', ...options]);
 }
 
 async function succeeds(program: string, args: readonly string[]): Promise<string> {

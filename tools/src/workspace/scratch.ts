@@ -2,6 +2,7 @@ import { cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/pr
 import { dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { glob } from 'tinyglobby';
+import { listFiles } from './list-files.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 
@@ -39,7 +40,7 @@ export async function scratchWorkspace({ built = false } = {}): Promise<ScratchW
   try {
     return await fill(folder, built);
   } catch (error) {
-    await rm(folder, { recursive: true, force: true });
+    await removeFolder(folder);
     throw error;
   }
 }
@@ -61,16 +62,9 @@ async function fill(folder: string, built: boolean): Promise<ScratchWorkspace> {
 }
 
 async function copyRepository(folder: string): Promise<void> {
-  const listed = await execa('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], {
-    cwd: root,
-  });
-  for (const path of listed.stdout.split('\0').filter(Boolean)) {
-    const target = join(folder, path);
-    await mkdir(dirname(target), { recursive: true });
-    // Preserve timestamps, because the compiler uses them to detect changes. Ignore a missing file, because git still lists one whose
-    // deletion is not staged.
-    await cp(join(root, path), target, { preserveTimestamps: true }).catch(ignoreAbsent);
-  }
+  const paths = await listFiles(root);
+  // Preserve timestamps, because the compiler uses them to detect changes.
+  await execa('xargs', ['-0', 'cp', '-a', '--parents', '-t', folder], { cwd: root, input: paths.join('\0') });
 }
 
 /** Cache folders that are not copied, because concurrent tests create and remove files in them, and `cp` fails on a file that disappears. */
@@ -97,8 +91,9 @@ export const plainGit: Readonly<Record<string, string>> = {
   GIT_COMMITTER_EMAIL: 'scratch@example.invalid',
 };
 
-function ignoreAbsent(error: NodeJS.ErrnoException): void {
-  if (error.code !== 'ENOENT') throw error;
+/** For a folder the size of node_modules, `rm` is several times faster than Node.js. */
+async function removeFolder(folder: string): Promise<void> {
+  await execa('rm', ['-rf', folder]);
 }
 
 function open(folder: string): ScratchWorkspace {
@@ -136,6 +131,6 @@ function open(folder: string): ScratchWorkspace {
       await execa('git', ['add', '--all'], { cwd: folder, env: plainGit });
       await execa('git', ['commit', '--quiet', '--message', message], { cwd: folder, env: plainGit });
     },
-    [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }),
+    [Symbol.asyncDispose]: () => removeFolder(folder),
   };
 }

@@ -58,6 +58,10 @@ async function terraform(
     TF_CLI_CONFIG_FILE: cliConfig,
     TF_IN_AUTOMATION: '1',
     CHECKPOINT_DISABLE: '1',
+    // Otherwise the provider spends much of its time on garbage collection, and on trace lines that Terraform discards.
+    GOGC: '400',
+    TF_LOG_SDK: 'off',
+    TF_LOG_PROVIDER_AWS: 'off',
   };
   try {
     const binary = process.env['MOULT_TERRAFORM'] ?? 'terraform';

@@ -24,19 +24,21 @@ test('runs', async () => {
 });
 `;
 
-const { targetDefaults } = JSON.parse(await readFile(join(repository, 'nx.json'), 'utf8')) as {
+const { namedInputs, targetDefaults } = JSON.parse(await readFile(join(repository, 'nx.json'), 'utf8')) as {
+  namedInputs: object;
   targetDefaults: object;
 };
-const inputs = ['...', '{workspaceRoot}/docs/declared.md'];
+const inputs = ['...', { input: 'reference' }];
 const files = {
   '.gitignore': 'node_modules\ntest-output\ndist\n.nx\n',
   'nx.json': JSON.stringify({
     cacheDirectory: '.nx/cache',
     plugins: [join(import.meta.dirname, 'nx-plugin.mjs')],
+    namedInputs,
     targetDefaults,
   }),
   'package.json': JSON.stringify({ type: 'module', workspaces: ['packages/*'] }),
-  'docs/declared.md': '',
+  'docs/reference/declared.md': '',
   'docs/other.js': '',
   'tools/vitest.unit.mts': `import unit from '${repository}/tools/vitest.unit.mts';\nexport default { ...unit, root: process.cwd() };`,
   'packages/a/package.json': JSON.stringify({
@@ -46,7 +48,7 @@ const files = {
   'packages/a/vitest.config.mts': '',
   'packages/a/dist/built.js': '',
   'packages/a/src/declared.test.ts': createTest(
-    "if (readFileSync('docs/declared.md', 'utf8') !== '') void Promise.reject(new Error('edited'))",
+    "if (readFileSync('docs/reference/declared.md', 'utf8') !== '') void Promise.reject(new Error('edited'))",
   ),
   'packages/a/src/built.test.ts': createTest("readFileSync('packages/a/dist/built.js')"),
   'packages/a/src/reads.test.ts': createTest("await readFile('docs/other.js')"),
@@ -117,6 +119,6 @@ test('a second run repeats only the project that failed, and still counts all te
 
 test('an edit of a declared file repeats the tests, and an unhandled error fails them', async () => {
   await rm(join(root, 'packages/b/src/starts.test.ts'));
-  await writeFile(join(root, 'docs/declared.md'), 'edited');
+  await writeFile(join(root, 'docs/reference/declared.md'), 'edited');
   expect((await runUnitTests()).tally).toEqual({ passed: 6, failed: 1 });
 }, 120_000);

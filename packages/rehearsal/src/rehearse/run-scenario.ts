@@ -26,7 +26,7 @@ import type { RunWatch } from '../watch/run-watch.js';
 import { readRun, type RunRead } from '../watch/journal.js';
 import { copyLimits, keyPrefix } from '../own/data-copy.js';
 import { chooseCommands, chooseCreation } from '../scenario/commands.js';
-import { watchTerraform } from '../watch/watch-terraform.js';
+import { watchTerraform } from './watch-terraform.js';
 import { startWatching } from './watching.js';
 import { describeEnvironment } from '../request/environment.js';
 import { wrapOptionalQueries } from './open-questions.js';

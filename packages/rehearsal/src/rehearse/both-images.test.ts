@@ -3,6 +3,7 @@ import type { Clients } from '@moult/aws';
 import { BuildRefused, type BuildResult, type LoadedDefinition, Waits } from '@moult/image-builder';
 import { expect, test } from 'vitest';
 import type { BuildParts } from '../cloud/images.js';
+import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import type { RehearsedService } from '../rehearsed-service.js';
 import { badImage } from '../scenario/bad-image.js';
 import type { Scenario } from '../scenario/scenario.js';
@@ -25,6 +26,7 @@ class Builder {
   freeBytes = 2 ** 40;
   /** The image whose build ends last. */
   slow = '';
+  account: RehearsalCloud['account'] = null;
 
   run(
     scenario: Scenario = plainUpgrade,
@@ -37,8 +39,15 @@ class Builder {
       waits: new Waits(() => 0),
     };
     return provideBothImages(
-      { service, scenario, show, onStartingImage, interrupts: { first: new AbortController().signal } },
-      { clients: {} as Clients },
+      {
+        service,
+        scenario,
+        show,
+        request: { subnet: 'subnet-1' },
+        onStartingImage,
+        interrupts: { first: new AbortController().signal },
+      },
+      { clients: {} as Clients, account: this.account },
       { provideImage: (loaded, parts) => this.#provide(loaded, parts), freeBytes: () => this.freeBytes },
     );
   }
@@ -128,14 +137,19 @@ test.each([
   expect(builder.order.slice(0, 2)).toEqual(['start v2', second]);
 });
 
-test('the starting image is announced before the target is built, but only with enough memory', async () => {
-  const announce = async (freeBytes: number): Promise<readonly string[]> => {
+test('the starting image is announced before the target is built, but only locally and with enough memory', async () => {
+  const announce = async (
+    freeBytes: number,
+    account: Builder['account'] = null,
+  ): Promise<readonly string[]> => {
     const builder = new Builder();
     builder.freeBytes = freeBytes;
+    builder.account = account;
     builder.slow = 'v2';
     await builder.run(plainUpgrade, consul, () => builder.order.push('announced'));
     return builder.order;
   };
   expect((await announce(2 ** 40)).slice(-2)).toEqual(['announced', 'end v2']);
+  expect(await announce(2 ** 40, {} as Builder['account'])).not.toContain('announced');
   expect(await announce(5 * 2 ** 30)).not.toContain('announced');
 });

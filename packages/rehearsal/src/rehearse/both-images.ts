@@ -34,7 +34,7 @@ interface ImageParts {
   readonly show: Pick<Show, 'say' | 'detail' | 'waits'>;
   readonly interrupts: { readonly first: AbortSignal };
   readonly request?: { readonly subnet?: string };
-  /** Called once the starting image is ready, if the host has enough memory to create the cluster beside the other build. */
+  /** Called once the starting image is ready, if a local cloud has enough memory to create the cluster beside the other build. */
   readonly onStartingImage?: (image: StartingImage) => void;
 }
 
@@ -84,7 +84,9 @@ export async function provideBothImages(
       from,
       startRelease: { ...service.from, image: { name: from.name, version: from.version } },
     };
-    if (!signal.aborted && actions.freeBytes() > buildBesideClusterBytes) parts.onStartingImage?.(start);
+    // In an account, a build beside the cluster would need more VPCs and vCPUs than the preflight check has found.
+    const hasRoom = account === null && actions.freeBytes() > buildBesideClusterBytes;
+    if (hasRoom && !signal.aborted) parts.onStartingImage?.(start);
     return start;
   };
   if (release.image.version === service.from.image.version) {

@@ -1,4 +1,4 @@
-import type { InfraRelease } from '@moult/cli';
+import type { InfraRelease, Interrupts } from '@moult/cli';
 import type { ImageFacts } from '@moult/report';
 import { imageFacts } from '../cloud/images.js';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
@@ -10,6 +10,8 @@ export interface PendingImages extends AsyncDisposable {
   readonly from: ImageFacts;
   /** The release that creates the cluster from the starting image. */
   readonly release: InfraRelease;
+  /** Aborted with the error of the target's build, if that fails before disposal. */
+  readonly failed: AbortSignal;
   /** Waits for the target image. Rejects if its build has failed. */
   readonly awaitTarget: () => Promise<ImageFacts>;
 }
@@ -24,10 +26,18 @@ export async function startImages(
   provide: typeof provideBothImages,
 ): Promise<PendingImages> {
   const { service, show } = parts;
+  const failure = new AbortController();
+  const failed = failure.signal;
   if (service.copy !== undefined) {
     const { from, to } = service.copy.images;
     const awaitTarget = (): Promise<ImageFacts> => Promise.resolve(to);
-    return { from, release: service.from, awaitTarget, [Symbol.asyncDispose]: () => Promise.resolve() };
+    return {
+      from,
+      release: service.from,
+      failed,
+      awaitTarget,
+      [Symbol.asyncDispose]: () => Promise.resolve(),
+    };
   }
   show.phase('find or build the images');
   const disposed = new AbortController();
@@ -36,10 +46,14 @@ export async function startImages(
   const early = new Promise<StartingImage>((resolve) => (onStartingImage = resolve));
   let isBuilding = true;
   const both = provide({ ...parts, interrupts, onStartingImage }, place).finally(() => (isBuilding = false));
+  both.catch((error: unknown) => {
+    if (!disposed.signal.aborted) failure.abort(error);
+  });
   const { from, startRelease } = await Promise.race([early, both]);
   return {
     from: imageFacts(from),
     release: startRelease,
+    failed,
     awaitTarget: async () => {
       if (isBuilding) show.phase('finish the second image');
       return imageFacts((await both).to);
@@ -49,4 +63,17 @@ export async function startImages(
       await Promise.allSettled([both]);
     },
   };
+}
+
+/** Runs `work` beside the target's build. If that build fails, `work` is interrupted, and this rejects with the build's error. */
+export function runBesideBuild<Value>(
+  { failed }: Pick<PendingImages, 'failed'>,
+  interrupts: Interrupts,
+  work: (interrupts: Interrupts) => Promise<Value>,
+): Promise<Value> {
+  return work({
+    ...interrupts,
+    first: AbortSignal.any([interrupts.first, failed]),
+    wish: () => (failed.aborted ? 'now' : interrupts.wish()),
+  }).finally(() => failed.throwIfAborted());
 }

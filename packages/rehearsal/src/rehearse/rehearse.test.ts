@@ -3,23 +3,14 @@ import { access, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import type { Interrupts, OpenThrowaway } from '@moult/cli';
-import type { LocalCloud } from '@moult/local-cloud';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
-import { plainUpgrade } from '../scenario/upgrade.js';
-import { loadRehearsal } from '../service/rehearsals.js';
-import { Screen } from '../show/screen.js';
 import { forced } from '../test-support/judged-result.js';
 import { simulateEvidence } from '../test-support/material.js';
 import type { BothImages } from './both-images.js';
-import { type RehearsalActions, rehearse } from './rehearse.js';
-import { readRequest } from '../request/request.js';
-import type { RehearsalResult } from '../report/result.js';
-
-const consul = await loadRehearsal('consul');
-
-const image = { base: {}, sources: [] };
+import { runBesideBuild } from './pending-images.js';
+import type { RehearsalActions } from './rehearse.js';
+import { Fakes, image } from '../test-support/rehearsal-fakes.js';
 
 let folder: string;
 
@@ -28,82 +19,13 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true }));
 
-/** A fake cloud, environment and scenario that record their calls. */
-class Fakes {
-  readonly did: string[] = [];
-  readonly lines: string[] = [];
-  /** Simulates Ctrl-C. */
-  readonly stop = new AbortController();
-  readonly interrupts: Interrupts = {
-    wish: () => (this.stop.signal.aborted ? 'safe-point' : 'none'),
-    first: this.stop.signal,
-    second: new AbortController().signal,
-    until: (_, work) => work(),
-    [Symbol.dispose]: () => undefined,
-  };
-  readonly environment = {
-    session: { stateBucket: 'bucket', config: { environment: 'test-1' } },
-    keep: () => {
-      this.did.push('keep');
-      const commands = { status: 'status', destroy: 'destroy' };
-      return Promise.resolve({ environment: 'test-1', loginUser: 'admin', identity: '/key', commands });
-    },
-    remove: () => Promise.resolve(void this.did.push('remove')),
-  };
-  readonly place = {
-    clients: {},
-    account: null,
-    local: {
-      cloudId: 'c1',
-      env: {},
-      routeMetric: 1,
-      callLogPath: '/cloud/calls',
-      calls: () => [],
-    } as unknown as LocalCloud,
-    [Symbol.asyncDispose]: () => Promise.resolve(void this.did.push('stop the cloud')),
-  };
-  readonly actions: RehearsalActions = {
-    openCloud: () => Promise.resolve(this.place as unknown as RehearsalCloud),
-    bothImages: () => Promise.resolve({ from: image, to: image } as unknown as BothImages),
-    openThrowaway: () => Promise.resolve(this.environment as unknown as OpenThrowaway),
-    runScenario: () => simulateEvidence(),
-    leftInState: () => Promise.resolve([]),
-    leftOnHost: () => Promise.resolve([]),
-  };
-
-  async rehearse(
-    changed: Partial<RehearsalActions> = {},
-    flags: Readonly<Record<string, unknown>> = {},
-  ): Promise<RehearsalResult> {
-    const read = readRequest(flags, { seed: 7, region: null });
-    if (read.kind !== 'request') throw new Error(read.because.join(' '));
-    const write = (text: string): number => this.lines.push(text.trimEnd());
-    using show = new Screen({ write }, { quiet: false, now: () => 0 });
-    const { interrupts } = this;
-    const parts = {
-      request: read.request,
-      service: consul,
-      scenario: plainUpgrade,
-      show,
-      interrupts,
-      folder,
-    };
-    return await rehearse(parts, { ...this.actions, ...changed });
-  }
-
-  /** The phases in their order, as they were shown. */
-  phases(): readonly string[] {
-    return this.lines.flatMap((line) => line.split(' ── ')[1] ?? []);
-  }
-}
-
 const red: Partial<RehearsalActions> = {
   runScenario: async () => ({ ...(await simulateEvidence()), ...forced }),
 };
 const kept = { keepOnFailure: true };
 
 test('a passed rehearsal has a verdict, a report on disk, and no leftovers', async () => {
-  const fakes = new Fakes();
+  const fakes = new Fakes(folder);
   const result = await fakes.rehearse({}, kept);
   expect(result).toMatchObject({
     kind: 'judged',
@@ -122,7 +44,7 @@ test('a passed rehearsal has a verdict, a report on disk, and no leftovers', asy
 });
 
 test('leftovers in the environment, the state, the cloud and the host all appear in the verdict', async () => {
-  const fakes = new Fakes();
+  const fakes = new Fakes(folder);
   fakes.environment.remove = () => Promise.reject(new Error('Leftover resources of test-1: vol-1.'));
   fakes.place[Symbol.asyncDispose] = () => Promise.reject(new Error('the engine does not answer'));
   const result = await fakes.rehearse({
@@ -137,7 +59,7 @@ test('leftovers in the environment, the state, the cloud and the host all appear
 });
 
 test('a cloud that fails to stop is not reported as leaving nothing', async () => {
-  const fakes = new Fakes();
+  const fakes = new Fakes(folder);
   fakes.place[Symbol.asyncDispose] = () => Promise.reject(new Error('the engine does not answer'));
   expect(await fakes.rehearse()).toMatchObject({
     outcome: { left: { kind: 'not-looked', because: 'the engine does not answer' } },
@@ -145,7 +67,7 @@ test('a cloud that fails to stop is not reported as leaving nothing', async () =
 });
 
 test('if the cloud does not start, nothing is removed and the leftovers are unknown', async () => {
-  const fakes = new Fakes();
+  const fakes = new Fakes(folder);
   const error = new Error('Docker does not answer.');
   const result = await fakes.rehearse({ openCloud: () => Promise.reject(error) });
   expect(result).toEqual({
@@ -157,7 +79,7 @@ test('if the cloud does not start, nothing is removed and the leftovers are unkn
 });
 
 test('a failed image build stops the cloud, which removes the build’s resources', async () => {
-  const fakes = new Fakes();
+  const fakes = new Fakes(folder);
   const error = new Error('No archive answers.');
   const result = await fakes.rehearse({ bothImages: () => Promise.reject(error) });
   expect(result).toEqual({ kind: 'failed', error, left: { kind: 'nothing' } });
@@ -165,7 +87,7 @@ test('a failed image build stops the cloud, which removes the build’s resource
 });
 
 test('a failed creation aborts the second build, which ends before anything is removed', async () => {
-  const fakes = new Fakes();
+  const fakes = new Fakes(folder);
   const error = new Error('No capacity.');
   const result = await fakes.rehearse({
     bothImages: async ({ onStartingImage, interrupts }) => {
@@ -181,8 +103,28 @@ test('a failed creation aborts the second build, which ends before anything is r
   expect(fakes.did).toEqual(['end the build', 'remove', 'stop the cloud']);
 });
 
+test('a failed second build interrupts the creation, is the reported cause, and keeps no cluster', async () => {
+  const fakes = new Fakes(folder);
+  const error = new Error('The script has a typo.');
+  const actions: Partial<RehearsalActions> = {
+    bothImages: async ({ onStartingImage }) => {
+      onStartingImage?.({ from: image } as unknown as BothImages);
+      await setImmediate();
+      throw error;
+    },
+    runScenario: ({ images }) =>
+      runBesideBuild(images, fakes.interrupts, async (interrupts) => {
+        await once(interrupts.first, 'abort');
+        fakes.did.push(`stop ${interrupts.wish()}`);
+        throw new Error('interrupted');
+      }),
+  };
+  expect(await fakes.rehearse(actions, kept)).toMatchObject({ kind: 'failed', error });
+  expect(fakes.did).toEqual(['stop now', 'remove', 'stop the cloud']);
+});
+
 test('an environment that cannot be opened fails with its reason, and the cloud is stopped', async () => {
-  const fakes = new Fakes();
+  const fakes = new Fakes(folder);
   const error = new Error('The key pair exists already.');
   const result = await fakes.rehearse({ openThrowaway: () => Promise.reject(error) });
   expect(result).toEqual({
@@ -194,7 +136,7 @@ test('an environment that cannot be opened fails with its reason, and the cloud 
 });
 
 test('an error that prevents a verdict is printed before the cleanup', async () => {
-  const fakes = new Fakes();
+  const fakes = new Fakes(folder);
   const error = new Error('The cluster could not be created.');
   const result = await fakes.rehearse({ runScenario: () => Promise.reject(error) });
   expect(result).toEqual({ kind: 'failed', error, left: { kind: 'nothing' } });
@@ -207,7 +149,7 @@ test('an error that prevents a verdict is printed before the cleanup', async () 
 });
 
 test('evidence that cannot be evaluated leaves no environment behind', async () => {
-  const fakes = new Fakes();
+  const fakes = new Fakes(folder);
   const unreadable = { ...(await simulateEvidence()), run: null } as unknown as Awaited<
     ReturnType<typeof simulateEvidence>
   >;
@@ -217,7 +159,7 @@ test('evidence that cannot be evaluated leaves no environment behind', async () 
 });
 
 test('with --keep-on-failure, a failed rehearsal and its report are kept until Ctrl-C stops the cloud', async () => {
-  const fakes = new Fakes();
+  const fakes = new Fakes(folder);
   const running = fakes.rehearse(red, kept);
   await expect.poll(() => fakes.lines.at(-1)).toContain('Ctrl-C to stop the local cloud');
   const written: unknown = JSON.parse(await readFile(join(folder, 'outcome.json'), 'utf8'));
@@ -232,13 +174,13 @@ test('with --keep-on-failure, a failed rehearsal and its report are kept until C
 });
 
 test('without --keep-on-failure, a failed rehearsal is removed', async () => {
-  const fakes = new Fakes();
+  const fakes = new Fakes(folder);
   expect(await fakes.rehearse(red)).toMatchObject({ outcome: { verdict: { kind: 'failed' } } });
   expect(fakes.did).toEqual(['remove', 'stop the cloud']);
 });
 
 test('in an AWS account, a kept environment outlives the command', async () => {
-  const fakes = new Fakes();
+  const fakes = new Fakes(folder);
   const account = { environment: 'test-1', stateBucket: 'bucket', keep: () => Promise.resolve() };
   const openCloud = (): Promise<RehearsalCloud> =>
     Promise.resolve({ ...fakes.place, local: null, account } as unknown as RehearsalCloud);
@@ -247,7 +189,7 @@ test('in an AWS account, a kept environment outlives the command', async () => {
 });
 
 test('if keeping fails, the environment is not removed and the leftovers are unknown', async () => {
-  const fakes = new Fakes();
+  const fakes = new Fakes(folder);
   fakes.environment.keep = () => Promise.reject(new Error('no space left'));
   const result = await fakes.rehearse(red, kept);
   expect(result).toMatchObject({ outcome: { left: { kind: 'not-looked', because: 'no space left' } } });
@@ -256,7 +198,7 @@ test('if keeping fails, the environment is not removed and the leftovers are unk
 
 test('an interrupted rehearsal is neither evaluated nor kept, and everything is removed', async () => {
   for (const ending of [() => simulateEvidence(), () => Promise.reject(new Error('aborted'))]) {
-    const fakes = new Fakes();
+    const fakes = new Fakes(folder);
     const runScenario = (): ReturnType<typeof simulateEvidence> => {
       fakes.stop.abort(new Error('stopped'));
       return ending();
@@ -271,7 +213,7 @@ test('an interrupted rehearsal is neither evaluated nor kept, and everything is 
 });
 
 test('Ctrl-C during the cleanup keeps the verdict', async () => {
-  const fakes = new Fakes();
+  const fakes = new Fakes(folder);
   const { remove } = fakes.environment;
   fakes.environment.remove = () => {
     fakes.stop.abort();
@@ -281,7 +223,7 @@ test('Ctrl-C during the cleanup keeps the verdict', async () => {
 });
 
 test('a report that cannot be written is a failure that lists the leftovers', async () => {
-  const fakes = new Fakes();
+  const fakes = new Fakes(folder);
   fakes.environment.remove = async () => {
     await rm(folder, { recursive: true });
     fakes.did.push('remove');

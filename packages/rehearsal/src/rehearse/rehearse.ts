@@ -82,6 +82,7 @@ export async function rehearse(
   const watch = new RunWatch();
   let place: RehearsalCloud | null = null;
   let environment: OpenThrowaway | null = null;
+  let buildFailed: AbortSignal | undefined;
   let ending: Ending = { kind: 'stopped' };
   let left: Leftovers = { kind: 'not-looked', because: 'no cloud was started' };
   const result = async (leftNow: Leftovers): Promise<RehearsalResult> => {
@@ -103,9 +104,13 @@ export async function rehearse(
     // account during teardown.
     left = leftoversOf([]);
     await using images = await startImages(parts, place, actions.bothImages);
-    const { release } = images;
+    buildFailed = images.failed;
     left = { kind: 'not-looked', because: 'no environment was created' };
-    environment = await openEnvironment(parts, { place, watch, release }, actions.openThrowaway);
+    environment = await openEnvironment(
+      parts,
+      { place, watch, release: images.release },
+      actions.openThrowaway,
+    );
 
     // Create the cluster, and run the scenario on it.
     const evidence = await actions.runScenario(
@@ -122,8 +127,8 @@ export async function rehearse(
     // An error after an interrupt is a consequence of the interrupt, not a failure.
     if (interrupts.wish() === 'none') ending = { kind: 'failed', error };
   } finally {
-    // Tear down. An interrupted rehearsal has not failed, so it is not kept.
-    const isKept = request.keepOnFailure && !isGreen(ending) && interrupts.wish() === 'none';
+    // Tear down.
+    const isKept = shouldKeep(parts, ending, buildFailed);
     if (place !== null && environment !== null)
       left = mergeLeftovers([
         // Local copies of real data are deleted first, because removing the environment takes minutes in which this process may be killed.
@@ -155,8 +160,14 @@ function showPlace({ show, request }: RehearsalParts, { local, account }: Rehear
   if (account !== null) show.summarize(`temporary environment ${account.environment}`);
 }
 
-function isGreen(ending: Ending): boolean {
-  return ending.kind === 'judged' && ending.verdict.kind === 'passed';
+/** An interrupted rehearsal has not failed, and the cluster shows nothing about a failed image build. Neither is kept. */
+function shouldKeep(
+  { request, interrupts }: RehearsalParts,
+  ending: Ending,
+  buildFailed?: AbortSignal,
+): boolean {
+  const hasPassed = ending.kind === 'judged' && ending.verdict.kind === 'passed';
+  return request.keepOnFailure && !hasPassed && interrupts.wish() === 'none' && buildFailed?.aborted !== true;
 }
 
 /** Keeps a failed rehearsal's environment. A local cloud lives only as long as this process, so this waits for Ctrl-C. */

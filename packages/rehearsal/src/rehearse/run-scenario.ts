@@ -30,7 +30,7 @@ import { watchTerraform } from './watch-terraform.js';
 import { startWatching } from './watching.js';
 import { describeEnvironment } from '../request/environment.js';
 import { wrapOptionalQueries } from './open-questions.js';
-import type { PendingImages } from './pending-images.js';
+import { type PendingImages, runBesideBuild } from './pending-images.js';
 import type { RehearsalRequest } from '../request/request.js';
 
 /** The clients run for this long before and after the upgrade (ms), to measure the undisturbed cluster as a baseline. */
@@ -70,7 +70,9 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
   // Start the child process for the client traffic early, so that it loads while the cluster is being created.
   using clients = forkClients();
   const to = releaseTo(scenario, service);
-  const created = await createCluster(parts, session);
+  const created = await runBesideBuild(parts.images, session.interrupts, (interrupts) =>
+    createCluster(parts, { ...session, interrupts }),
+  );
   // The build must end before the clients start, because its load would distort their measurements.
   const images = { from: parts.images.from, to: await parts.images.awaitTarget() };
   const { description } = await readSessionStack(parts, throwaway);

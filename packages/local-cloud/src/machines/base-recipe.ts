@@ -64,7 +64,7 @@ export function registryImages(suite: Suite): readonly string[] {
 }
 
 /** Increment this when the build procedure changes without a change of its inputs. */
-const recipeVersion = 1;
+const recipeVersion = 2;
 
 /** Hashes a base image's inputs, so that an unchanged recipe reuses the image of an earlier cloud. */
 function baseDigest(base: Base): string {

@@ -41,6 +41,8 @@ export const startFirst: readonly string[] = [
   'e2e/src/account/',
   'e2e/src/interrupted.',
   'packages/local-cloud/',
+  'e2e/src/apply.',
+  'infra/v2/src/life.',
   'images/',
   'e2e/',
   'infra/',

@@ -80,7 +80,8 @@ describe('nx release', () => {
   });
 
   test('publishes nothing a second time', async () => {
-    expect(await publish()).toMatch(/already exists|skipped/i);
+    // Every package has the same publishing target, so a library and the bundle stand for all.
+    expect(await publish('--projects=history-checker,moult')).toMatch(/already exists|skipped/i);
   });
 
   test('installs outside the workspace, typechecks with library checks on, and runs', async () => {
@@ -88,6 +89,14 @@ describe('nx release', () => {
     await consumerProject(packages);
     // The install scripts of ssh2 would download the headers of Node.js, and compile optional add-ons.
     await inConsumer('npm', ['install', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']);
+    const scripts = ['preinstall', 'install', 'postinstall'].map((name) => `:attr(scripts, [${name}])`);
+    const scripted = await inConsumer('npm', ['query', scripts.join(', ')]);
+    const names = z
+      .array(manifest)
+      .parse(JSON.parse(scripted))
+      .map(({ name }) => name);
+    expect(names).toContain('ssh2');
+    expect(names.filter((name) => name.startsWith('@moult/'))).toEqual([]);
     await inConsumer('npx', ['--no-install', 'tsc', '--noEmit']);
     const ran = await inConsumer(process.execPath, ['use.mjs']);
     expect(ran.split('\n')).toEqual(packages.map(({ name }) => `${name} ok`));

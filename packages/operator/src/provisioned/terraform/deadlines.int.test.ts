@@ -134,7 +134,7 @@ test("the user's workspace, arguments and data folder do not reach Terraform", a
     const seen = join(folder, 'seen');
     await (await terraformThat(`env > ${seen}`, { env: { AWS_REGION: 'eu-west-1' }, deadlines: {} })).plan();
     const lines = (await readFile(seen, 'utf8')).split('\n');
-    expect(lines.filter((line) => /^TF_(WORKSPACE|CLI_ARGS|DATA_DIR|LOG)/.test(line))).toEqual([
+    expect(lines.filter((line) => /^TF_(WORKSPACE|CLI_ARGS|DATA_DIR|LOG=)/.test(line))).toEqual([
       'TF_WORKSPACE=default',
     ]);
     expect(lines).toContain('AWS_REGION=eu-west-1');

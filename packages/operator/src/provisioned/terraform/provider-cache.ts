@@ -3,6 +3,7 @@ import { cp, mkdir, mkdtemp, readFile, rename, rm, symlink } from 'node:fs/promi
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 import { z } from 'zod';
+import { findCliConfig } from './cli-config.js';
 
 // Terraform's own plugin cache is not used: it is unsafe for concurrent commands, and a folder without a lock file downloads again.
 
@@ -34,14 +35,9 @@ function locatePackage(mirror: string, registry: string): string {
 }
 
 /** The path of the CLI configuration, if it says where providers come from. The cache never overrides such a choice. */
-export async function findInstallationConfig(variables: Variables): Promise<string | undefined> {
-  const { TF_CLI_CONFIG_FILE: named = '', HOME: home = homedir() } = variables;
-  const files = existsSync(named) ? [named] : [join(home, '.terraformrc'), join(home, '.tofurc')];
-  for (const file of files) {
-    const text = await readFile(file, 'utf8').catch(() => '');
-    if (/^[\s{"]*provider_installation\b/m.test(text)) return file;
-  }
-  return undefined;
+export function findInstallationConfig(variables: Variables): Promise<string | undefined> {
+  const { TF_CLI_CONFIG_FILE: named = '', ...others } = variables;
+  return findCliConfig(existsSync(named) ? variables : others, /^[\s{"]*provider_installation\b/m);
 }
 
 /**

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { findCliConfig } from './cli-config.js';
 import { formatPlatform } from './provider-cache.js';
 
 // Every Terraform command hashes the 700 MB AWS provider to compare it with the lock file. `dev_overrides` skips that comparison, so Moult
@@ -43,7 +43,7 @@ export async function describeProviders(folder: string, env: Variables): Promise
     source,
     path: join('.terraform/providers', source, version, formatPlatform(process)),
   }));
-  if (providers.length === 0 || (await hasOwnOverrides(env))) return null;
+  if (providers.length === 0 || (await findCliConfig(env, /dev_overrides/)) !== undefined) return null;
   const files = await Promise.all(providers.map(({ path }) => identifyFiles(join(folder, path))));
   if (files.includes(null)) return null;
   const fingerprint = createHash('sha256').update(lock).update(JSON.stringify(files)).digest('hex');
@@ -68,24 +68,6 @@ async function identifyFiles(folder: string): Promise<readonly string[] | null> 
   } catch {
     return null;
   }
-}
-
-async function hasOwnOverrides(env: Variables): Promise<boolean> {
-  const texts = await Promise.all((await listCliConfigs(env)).map(readOrEmpty));
-  return texts.some((text) => text.includes('dev_overrides'));
-}
-
-/** The files from which Terraform or OpenTofu may read its CLI configuration. */
-async function listCliConfigs(env: Variables): Promise<readonly string[]> {
-  const { TF_CLI_CONFIG_FILE: named = '', HOME: home = homedir() } = env;
-  if (named !== '') return [named];
-  const tofu = join(env['XDG_CONFIG_HOME'] ?? join(home, '.config'), 'opentofu');
-  const files = [join(home, '.terraformrc'), join(home, '.tofurc'), join(tofu, 'tofurc')];
-  for (const folder of [join(home, '.terraform.d'), tofu]) {
-    const names = await readdir(folder).catch(() => []);
-    files.push(...names.filter((name) => /\.tfrc(\.json)?$/.test(name)).map((name) => join(folder, name)));
-  }
-  return files;
 }
 
 function readOrEmpty(file: string): Promise<string> {

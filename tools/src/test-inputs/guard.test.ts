@@ -82,6 +82,14 @@ function runUnitTests(): Promise<Outcome> {
   return runJob(job, root, { NX_WORKSPACE_ROOT_PATH: root, NX_SKIP_NX_CACHE: 'false', AWS_PROFILE: 'prod' });
 }
 
+function checkInputs() {
+  return execa('node', ['--import', 'tsx', join(import.meta.dirname, 'main.ts')], {
+    cwd: root,
+    env: { NX_DAEMON: 'false', NX_ISOLATE_PLUGINS: 'false', NX_WORKSPACE_ROOT_PATH: root },
+    reject: false,
+  });
+}
+
 test('a unit test that starts a program fails, or is omitted if it has the tag', () => {
   expect(outcome.tally).toEqual({ passed: 7, failed: 1 });
   expect(outcome.failures).toMatchObject([
@@ -90,15 +98,7 @@ test('a unit test that starts a program fails, or is omitted if it has the tag',
 });
 
 test('a cached test fails the check if it reads, lists, probes or imports a file that Nx does not hash', async () => {
-  const { exitCode, stderr } = await execa(
-    'node',
-    ['--import', 'tsx', join(import.meta.dirname, 'main.ts')],
-    {
-      cwd: root,
-      env: { NX_DAEMON: 'false', NX_ISOLATE_PLUGINS: 'false', NX_WORKSPACE_ROOT_PATH: root },
-      reject: false,
-    },
-  );
+  const { exitCode, stderr } = await checkInputs();
   expect(stderr.match(/\w+\.test\.ts reads .*/g), stderr).toEqual([
     'built.test.ts reads undeclared files (1): packages/a/dist/built.js',
     'imports.test.ts reads undeclared files (1): docs/other.js',
@@ -121,4 +121,11 @@ test('an edit of a declared file repeats the tests, and an unhandled error fails
   await rm(join(root, 'packages/b/src/starts.test.ts'));
   await writeFile(join(root, 'docs/reference/declared.md'), 'edited');
   expect((await runUnitTests()).tally).toEqual({ passed: 6, failed: 1 });
+}, 120_000);
+
+test('the check fails if nothing was recorded', async () => {
+  await rm(join(root, 'test-output'), { recursive: true });
+  const { exitCode, stderr } = await checkInputs();
+  expect(stderr).toContain('No unit test has recorded');
+  expect(exitCode).toBe(1);
 }, 120_000);

@@ -11,9 +11,9 @@ const examples = 5;
 
 const root = process.cwd();
 const sources = await globWithWorkspaceContext(root, ['**/*']);
-const tests = (await listTestFiles(root)).filter(
-  (test) => existsSync(locateRecord(test)) && !hasProgramsTag(test),
-);
+const recorded = (await listTestFiles(root)).filter((test) => existsSync(locateRecord(test)));
+if (recorded.length === 0) throw new Error('No unit test has recorded what it reads.');
+const tests = recorded.filter((test) => !hasProgramsTag(test));
 
 for (const test of tests) {
   const project = projectOf(test);

@@ -13,17 +13,16 @@ const { testPath = '' } = expect.getState();
 
 for (const observed of [readPaths, probedPaths, startedPrograms]) observed.clear();
 
-if (!hasProgramsTag(testPath)) {
-  afterAll(() => {
-    const record = join(config.root, locateRecord(relative(config.root, testPath)));
-    mkdirSync(dirname(record), { recursive: true });
-    writeFileSync(record, listReads().join('\n'));
-    if (startedPrograms.size > 0)
-      throw new Error(
-        `This file starts ${[...startedPrograms].join(', ')}, so its first line must be: ${programsComment}`,
-      );
-  });
-}
+afterAll(() => {
+  const isCached = !hasProgramsTag(testPath);
+  const record = join(config.root, locateRecord(relative(config.root, testPath)));
+  mkdirSync(dirname(record), { recursive: true });
+  writeFileSync(record, isCached ? listReads().join('\n') : '');
+  if (isCached && startedPrograms.size > 0)
+    throw new Error(
+      `This file starts ${[...startedPrograms].join(', ')}, so its first line must be: ${programsComment}`,
+    );
+});
 
 /** The files and folders of the repository that the test file has used. The lock file stands for the npm packages. */
 function listReads(): readonly string[] {

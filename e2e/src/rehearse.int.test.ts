@@ -147,6 +147,15 @@ test('the report lists the images with their digests and sources, and Terraformâ
   ]);
 });
 
+test('the timeline shows each Terraform call of the upgrade, including the final check for drift', () => {
+  const steps = report.timeline.lanes.flatMap(({ spans }) => spans.map(({ step }) => step));
+  expect(steps.filter((step) => step.startsWith('terraform '))).toEqual([
+    'terraform plan',
+    'terraform apply',
+    'terraform plan',
+  ]);
+});
+
 test('in a browser the page shows the verdict, lanes and write pauses, without errors or network requests', async () => {
   await using looked = await lookAt(result.outcome.report.html);
   const { page, errors, requests } = looked;

@@ -34,8 +34,11 @@ function slowTests(projectRoot: string, include: string): ViteUserConfig {
   const config = tests(projectRoot, [include], []);
   return {
     ...config,
+    // The root is part of the module cache's keys, so projects share the cache only if they share their root.
+    root: import.meta.dirname,
     test: {
       ...config.test,
+      dir: projectRoot,
       fileParallelism: false,
       // Tests wait for the lines of single steps. Released commits ignore this variable, but would reject a flag.
       env: { MOULT_VERBOSE: '1' },

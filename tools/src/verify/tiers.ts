@@ -16,6 +16,7 @@ export const withoutMachines: readonly string[] = [
   'e2e/src/own-cluster/workflow-steps.',
   'e2e/src/publishers/',
   'tools/src/released/signatures.',
+  'packages/moult/',
   'packages/site/',
   'packages/report/',
   'packages/local-cloud/src/bad-input.',

@@ -1,7 +1,5 @@
-// @module-tag programs
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -18,8 +16,7 @@ const moult = (...args: string[]) => spawnSync('moult', args, options());
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'moult-front-door-'));
   mkdirSync(join(folder, 'bin'));
-  const tsx = createRequire(import.meta.url).resolve('tsx');
-  const script = `#!/bin/sh\nexec node --conditions=@moult/source --import '${tsx}' '${join(import.meta.dirname, 'main.ts')}' "$@"\n`;
+  const script = `#!/bin/sh\nexec node '${join(import.meta.dirname, '../dist/main.js')}' "$@"\n`;
   writeFileSync(join(folder, 'bin/moult'), script, { mode: 0o755 });
   const cluster =
     "{ name: 'orders', service: { name: 'etcd', version: '3.5.30' }, environments: { staging: {}, prod: {} } }";

@@ -44,7 +44,7 @@ export async function probeProvider(machine: Machine): Promise<Probe> {
   const registry = registries[maker];
   const mirror = findMirror(machine, registry, await listMirrorCandidates(machine));
   if (mirror !== undefined) return foundInMirror(machine, mirror, registry);
-  const configured = await findInstallationConfig(machine.env);
+  const configured = await findInstallationConfig(machine.env, maker);
   if (configured !== undefined)
     return { ...found(`as ${configured} configures`), environment: { MOULT_TF_CLI_CONFIG_FILE: '' } };
   return await offerDownload(machine, maker);

@@ -3,7 +3,7 @@ import { cp, mkdir, mkdtemp, readFile, rename, rm, symlink } from 'node:fs/promi
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 import { z } from 'zod';
-import { findCliConfig } from './cli-config.js';
+import { findCliConfig, type Program } from './cli-config.js';
 
 // Terraform's own plugin cache is not used: it is unsafe for concurrent commands, and a folder without a lock file downloads again.
 
@@ -35,9 +35,9 @@ function locatePackage(mirror: string, registry: string): string {
 }
 
 /** The path of the CLI configuration, if it says where providers come from. The cache never overrides such a choice. */
-export function findInstallationConfig(variables: Variables): Promise<string | undefined> {
+export function findInstallationConfig(variables: Variables, program: Program): Promise<string | undefined> {
   const { TF_CLI_CONFIG_FILE: named = '', ...others } = variables;
-  return findCliConfig(existsSync(named) ? variables : others, /^[\s{"]*provider_installation\b/m);
+  return findCliConfig(existsSync(named) ? variables : others, /^[\s{"]*provider_installation\b/m, program);
 }
 
 /**
@@ -49,9 +49,10 @@ export async function initialiseWithCache(
   initialise: (args: readonly string[]) => Promise<unknown>,
 ): Promise<void> {
   const cache = findProviderCache(env);
-  if (!(await needsOnlyCachedProvider(folder)) || (await findInstallationConfig(env)) !== undefined) {
+  const program = (await needsOnlyCachedProvider(folder)) ? await detectProgram(binary, env) : undefined;
+  if (program === undefined || (await findInstallationConfig(env, program)) !== undefined) {
     await initialise([]);
-  } else if (existsSync(cache) && existsSync(locatePackage(cache, await detectRegistry(binary, env)))) {
+  } else if (existsSync(locatePackage(cache, registries[program]))) {
     await initialise([`-plugin-dir=${cache}`]);
   } else {
     const installed = join(folder, '.terraform/providers');
@@ -88,7 +89,7 @@ async function isSigned(folder: string): Promise<boolean> {
 }
 
 /** Identifies the program by its version output, because OpenTofu is often installed as `terraform`. */
-async function detectRegistry(binary: string, env: Variables): Promise<string> {
+async function detectProgram(binary: string, env: Variables): Promise<Program> {
   const { execa } = await import('execa');
   const { stdout } = await execa(binary, ['version'], {
     env,
@@ -96,7 +97,7 @@ async function detectRegistry(binary: string, env: Variables): Promise<string> {
     reject: false,
     timeout: 20_000,
   });
-  return /^OpenTofu/m.test(stdout) ? registries.OpenTofu : registries.Terraform;
+  return /^OpenTofu/m.test(stdout) ? 'OpenTofu' : 'Terraform';
 }
 
 /** Replaces a downloaded provider by a link into the cache. The download may itself be a link, into the user's plugin cache. */

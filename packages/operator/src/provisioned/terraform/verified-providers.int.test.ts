@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, rm, utimes, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -74,6 +74,14 @@ test('a provider that changed after init is never started, even with the same si
   expect(await readDiagnostics(initialise())).toContain('checksums');
   expect(await readDiagnostics(terraform.plan())).toContain('checksums');
   expect(existsSync(join(folder, 'replaced'))).toBe(false);
+});
+
+test('a provider is not started once the lock file has another checksum', async () => {
+  const terraform = await initialise();
+  const lock = join(folder, '.terraform.lock.hcl');
+  await writeFile(lock, (await readFile(lock, 'utf8')).replace(/h1:.{8}/, 'h1:AAAAAAAA'));
+  expect(await readDiagnostics(terraform.plan())).toContain('checksums');
+  expect(existsSync(join(folder, 'original'))).toBe(false);
 });
 
 test('an identical copy of the provider is verified again, and then used', async () => {

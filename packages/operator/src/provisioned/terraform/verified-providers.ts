@@ -43,7 +43,9 @@ export async function describeProviders(folder: string, env: Variables): Promise
     source,
     path: join('.terraform/providers', source, version, formatPlatform(process)),
   }));
-  if (providers.length === 0 || (await findCliConfig(env, /dev_overrides/)) !== undefined) return null;
+  // OpenTofu's files include Terraform's. An override that the program ignores costs only time.
+  if (providers.length === 0 || (await findCliConfig(env, /dev_overrides/, 'OpenTofu')) !== undefined)
+    return null;
   const files = await Promise.all(providers.map(({ path }) => identifyFiles(join(folder, path))));
   if (files.includes(null)) return null;
   const fingerprint = createHash('sha256').update(lock).update(JSON.stringify(files)).digest('hex');

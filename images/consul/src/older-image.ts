@@ -24,7 +24,7 @@ const predecessors: Readonly<Record<string, SourceVariant>> = {
 /** The install script. It is frozen, so the conda source is supported by adding a `case` branch to a copy of it. */
 const installScript = '../shared-1/provision/20-consul.sh';
 const condaBranch =
-  'conda) tar -xjf "$MOULT_SOURCE_CONSUL_FILE" -C "$work" bin/consul && binary=$work/bin/consul ;;';
+  'conda) tar -I lbzip2 -xf "$MOULT_SOURCE_CONSUL_FILE" -C "$work" bin/consul && binary=$work/bin/consul ;;';
 
 /** The starting images of the default rehearsal. Each has a distinct version, so that commands that look for the newest v1 ignore it. */
 interface StartingImages {
@@ -58,7 +58,7 @@ function deriveImage({ definition, contents }: LoadedDefinition, source: SourceV
       base: { ...definition.base, name: 'debian-12-amd64-*' },
       // Only Debian 11 needs this script, because its curl cannot sign AWS requests.
       files: definition.files.filter(({ to }) => to !== '/usr/lib/moult/signing.sh'),
-      parameters: { ...parameters, PACKAGES: `${parameters['PACKAGES'] ?? ''} bzip2` },
+      parameters: { ...parameters, PACKAGES: `${parameters['PACKAGES'] ?? ''} lbzip2` },
       sources: [{ name: 'consul', variants: [source] }],
     },
     contents: new Map([...contents, [installScript, Buffer.from(script)]]),

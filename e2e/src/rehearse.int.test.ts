@@ -98,6 +98,8 @@ test('clients ran throughout, and a write pause during a step is attributed to i
   expect(traffic?.writes.acknowledged).toBeGreaterThan(500);
   const first = report.timeline.lanes.flatMap(({ spans }) => spans.map(({ from }) => from));
   expect(traffic?.from).toBeLessThan(Math.min(...first));
+  const nodeSpans = report.timeline.lanes.flatMap(({ node, spans }) => (node === null ? [] : spans));
+  expect(traffic?.to).toBeGreaterThan(Math.max(...nodeSpans.map(({ to }) => to)) + 3_000);
   // On a busy host the longest write pause may fall outside every step.
   const during = traffic?.gaps.flatMap((gap) => gap.during.map(({ name }) => name));
   expect(during).toContainEqual(expect.stringMatching(/^consul-\d |^cluster /));

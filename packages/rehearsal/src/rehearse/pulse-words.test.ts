@@ -18,6 +18,7 @@ const seen: LiveStatus = {
   acknowledged: 50,
   last: 9_700,
   longestMs: 1_250,
+  disturbedAt: 9_000,
   said: new Map([
     ['kv-1', { at: 9_900, answer: answer('voter', 'kv-1') }],
     ['kv-2', { at: 9_900, answer: answer('learner', 'kv-1') }],

@@ -22,6 +22,7 @@ import {
 import type { RehearsedService } from '../rehearsed-service.js';
 import { loadService } from '../service/rehearsals.js';
 import type { Show } from '../show/show.js';
+import { computeRemainingQuietMs, findLastChange } from './quiet-period.js';
 import type { RunWatch } from '../watch/run-watch.js';
 import { readRun, type RunRead } from '../watch/journal.js';
 import { copyLimits, keyPrefix } from '../own/data-copy.js';
@@ -32,9 +33,6 @@ import { describeEnvironment } from '../request/environment.js';
 import { wrapOptionalQueries } from './open-questions.js';
 import { type PendingImages, runBesideBuild } from './pending-images.js';
 import type { RehearsalRequest } from '../request/request.js';
-
-/** The clients run for this long before and after the upgrade (ms), to measure the undisturbed cluster as a baseline. */
-const quietMs = 3_000;
 
 /** How many of a failed `create`'s last output lines are shown even without `--verbose`. These lines contain the reason and the next step. */
 const failureLines = 10;
@@ -238,8 +236,9 @@ async function runUnderTraffic(
   using watching = await startWatching(way, { watch, traffic, clients, local: place.local });
   try {
     show.watch(watching.now);
-    await sleep(quietMs, undefined, { signal });
+    // The clients measure the undisturbed cluster while Terraform plans, which every scenario begins with.
     const played = await playScenario(scenario, { ...stage, voters: watching.voters });
+    const quietMs = computeRemainingQuietMs(watching.live(), findLastChange(service, played));
     await sleep(quietMs, undefined, { signal });
     return { played, watched: await watching.stop() };
   } finally {

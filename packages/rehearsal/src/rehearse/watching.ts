@@ -8,6 +8,7 @@ import type { Voters } from '../scenario/scenario.js';
 import type { Now } from '../show/show.js';
 import { processClock } from '../traffic/clock.js';
 import { statusLines, votersBy } from './pulse-words.js';
+import type { LiveStatus } from '../watch/live-status.js';
 import type { RunWatch } from '../watch/run-watch.js';
 
 /** The running clients and quorum sampler. Disposal kills them and discards their results. */
@@ -15,6 +16,7 @@ export interface Watching extends Disposable {
   /** The current status, for the terminal. */
   readonly now: Now;
   readonly voters: Voters;
+  readonly live: () => LiveStatus;
   stop(): Promise<ClientsResult>;
 }
 
@@ -38,6 +40,7 @@ export async function startWatching(
   watch.onReplaced = (replaced) => sent.inPlace(nodes.filter((node) => !replaced.has(node)));
   return {
     voters: votersBy(sent.live, () => processClock.now()),
+    live: sent.live,
     now: { lines: () => statusLines(sent.live(), nodes, watch.replaced) },
     stop: () => sent.stop(),
     [Symbol.dispose]: () => {

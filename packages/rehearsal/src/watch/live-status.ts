@@ -4,6 +4,9 @@ import type { TrafficClock } from '../traffic/clock.js';
 /** The window over which the write rate is calculated (ms). */
 export const rateMs = 2_000;
 
+/** A longer time without an acknowledged write (ms) is a disturbance. The clients send about twenty writes in it. */
+const pauseMs = 500;
+
 /** A member's latest response. `answer` is null if it was unreachable. */
 interface MemberResponse {
   readonly at: number;
@@ -22,10 +25,19 @@ export interface LiveStatus {
   readonly last: number | null;
   /** The longest time between two acknowledged writes (ms). */
   readonly longestMs: number;
+  /** When a member last missed a query, or writes last paused (epoch ms). */
+  readonly disturbedAt: number;
 }
 
 /** The status before the first response. */
-export const noLiveStatus: LiveStatus = { at: 0, said: new Map(), acknowledged: 0, last: null, longestMs: 0 };
+export const noLiveStatus: LiveStatus = {
+  at: 0,
+  said: new Map(),
+  acknowledged: 0,
+  last: null,
+  longestMs: 0,
+  disturbedAt: Infinity,
+};
 
 /** Collects the live status from the clients and the sampler. */
 export class LiveWatch {
@@ -34,6 +46,7 @@ export class LiveWatch {
   readonly #acknowledged: number[] = [];
   #last: number | null = null;
   #longestMs = 0;
+  #disturbedAt = 0;
 
   constructor(clock: TrafficClock) {
     this.#clock = clock;
@@ -65,6 +78,7 @@ export class LiveWatch {
         const answer = await quorumProbe.look(signal);
         const word = { at: this.#clock.now(), answer: answer.kind === 'ok' ? answer.result : null };
         this.#said.set(quorumProbe.node, word);
+        if (word.answer === null) this.#disturbedAt = word.at;
         return answer;
       },
     };
@@ -74,16 +88,29 @@ export class LiveWatch {
   seen(): LiveStatus {
     const at = this.#clock.now();
     this.#forget(at);
+    this.#recordPause(at);
     const acknowledged = this.#acknowledged.length;
-    return { at, said: this.#said, acknowledged, last: this.#last, longestMs: this.#longestMs };
+    return {
+      at,
+      said: this.#said,
+      acknowledged,
+      last: this.#last,
+      longestMs: this.#longestMs,
+      disturbedAt: this.#disturbedAt,
+    };
   }
 
   #written(): void {
     const now = this.#clock.now();
     if (this.#last !== null) this.#longestMs = Math.max(this.#longestMs, now - this.#last);
+    this.#recordPause(now);
     this.#last = now;
     this.#acknowledged.push(now);
     this.#forget(now);
+  }
+
+  #recordPause(now: number): void {
+    if (this.#last === null || now - this.#last > pauseMs) this.#disturbedAt = now;
   }
 
   #forget(now: number): void {

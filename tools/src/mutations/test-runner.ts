@@ -32,6 +32,8 @@ export class TestRunner implements AsyncDisposable {
         config: false,
         watch: false,
         cache: false,
+        // The tags of test files are defined in the configuration files, which this runner ignores.
+        strictTags: false,
         silent: true,
         reporters: [{}],
         pool: 'forks',

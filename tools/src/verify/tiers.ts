@@ -13,6 +13,7 @@ export const withoutMachines: readonly string[] = [
   'tools/src/workspace/',
   'tools/src/generators/',
   'tools/src/bundle/',
+  'tools/src/mutations/',
   'e2e/src/own-cluster/workflow-steps.',
   'e2e/src/publishers/',
   'tools/src/released/signatures.',

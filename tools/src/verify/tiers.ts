@@ -27,6 +27,7 @@ export const withoutMachines: readonly string[] = [
   'packages/local-cloud/src/faults/',
   'packages/local-cloud/src/image-store/image-store.',
   'packages/local-cloud/src/latency.',
+  'packages/local-cloud/src/machines/memory-tmpdir.',
   'packages/local-cloud/src/moto/process.',
   'packages/local-cloud/src/nothing-ignored.',
   'packages/local-cloud/src/running-clouds.',

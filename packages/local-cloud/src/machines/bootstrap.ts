@@ -7,6 +7,7 @@ import { droppedSuiteError, listArchiveSources } from './debian-archive.js';
 import { ignoringAbsence, type Engine } from './engine.js';
 import { drained } from './engine-progress.js';
 import { HostCommandFailed, hostCommand } from './host-command.js';
+import { openMemoryTmpdir } from './memory-tmpdir.js';
 
 /** Debian's bootstrap tool, which may not be installed on the host. */
 const bootstrapper = 'mmdebstrap';
@@ -62,9 +63,12 @@ export async function bootstrap(engine: Engine, wanted: WantedRoot): Promise<voi
 /** Runs mmdebstrap once. Without `sources`, it uses its default mirrors. */
 async function bootstrapFrom(engine: Engine, wanted: WantedRoot, sources: readonly string[]): Promise<void> {
   const { tag, suite, tell, signal } = wanted;
+  // Even with `force-unsafe-io`, dpkg flushes its database several times for each package. The root file system needs about 400 MB.
+  await using scratch = await openMemoryTmpdir();
   signal?.throwIfAborted();
-  const args = ['--variant=minbase', '--format=tar', `--include=${recipeOf(wanted).packages.join(',')}`];
-  const child = spawn(bootstrapper, [...args, ...shortcuts, suite, '-', ...sources], {
+  const options = ['--variant=minbase', '--format=tar', `--include=${recipeOf(wanted).packages.join(',')}`];
+  const [program, ...args] = scratch.wrap([bootstrapper, ...options, ...shortcuts, suite, '-', ...sources]);
+  const child = spawn(program, args, {
     stdio: ['ignore', 'pipe', 'pipe'],
     env: childEnvironment('tool', process.env),
     timeout: bootstrapTimeoutMs,

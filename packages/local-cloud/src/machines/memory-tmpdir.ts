@@ -1,0 +1,28 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { hostCommand } from './host-command.js';
+
+/** A temporary folder for one command, which disposal removes. */
+export interface MemoryTmpdir extends AsyncDisposable {
+  /** Returns a command line that runs `command` in the same process, so that signals reach it. */
+  readonly wrap: (command: readonly string[]) => readonly [program: string, ...args: string[]];
+}
+
+/**
+ * Gives a command a `TMPDIR` in memory. If this process may not mount a tmpfs, the command keeps the usual one. The mount is in the
+ * command's own namespace, so the kernel frees it even if the command is killed.
+ */
+export async function openMemoryTmpdir(): Promise<MemoryTmpdir> {
+  const folder = await mkdtemp(join(tmpdir(), 'local-cloud-tmp-'));
+  const mounting = ['--mount', 'sh', '-c', 'mount -t tmpfs tmpfs "$0" && exec "$@"', folder];
+  const canMount = await hostCommand('unshare', [...mounting, 'true']).then(
+    () => true,
+    () => false,
+  );
+  return {
+    wrap: (command) =>
+      canMount ? ['unshare', ...mounting, 'env', `TMPDIR=${folder}`, ...command] : ['env', ...command],
+    [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }),
+  };
+}

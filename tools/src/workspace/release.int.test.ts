@@ -80,8 +80,7 @@ describe('nx release', () => {
   });
 
   test('publishes nothing a second time', async () => {
-    // Every package has the same publishing target, so a library and the bundle stand for all.
-    expect(await publish('--projects=history-checker,moult')).toMatch(/already exists|skipped/i);
+    expect(await publish()).toMatch(/already exists|skipped/i);
   });
 
   test('installs outside the workspace, typechecks with library checks on, and runs', async () => {

@@ -25,8 +25,9 @@ async function rehearseCopy(end: () => Promise<Partial<Evidence>>, keepOnFailure
   const { folder } = project;
   const read = readRequest({ keepOnFailure }, { seed: 7, region: null });
   if (read.kind !== 'request') throw new Error(read.because.join(' '));
+  const interrupts = neverInterrupted();
   const environment: Partial<Record<keyof OpenThrowaway, unknown>> = {
-    session: { config: { environment: 'test-1' }, folder: join(folder, 'work/test-1/consul') },
+    session: { config: { environment: 'test-1' }, folder: join(folder, 'work/test-1/consul'), interrupts },
     remove: () => Promise.resolve(),
     keep: () => Promise.resolve({ environment: 'test-1', identity: '/key', commands: {} }),
   };
@@ -47,7 +48,7 @@ async function rehearseCopy(end: () => Promise<Partial<Evidence>>, keepOnFailure
   };
   using show = new Screen({ write: () => 0 }, { quiet: true, now: () => 0 });
   const parts = { request: read.request, service, scenario: plainUpgrade, show, folder };
-  const result = await rehearse({ ...parts, interrupts: neverInterrupted() }, actions);
+  const result = await rehearse({ ...parts, interrupts }, actions);
   return { result, isSnapshotLeft: existsSync(join(folder, snapshot)) };
 }
 

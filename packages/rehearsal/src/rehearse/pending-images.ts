@@ -1,4 +1,4 @@
-import type { InfraRelease, Interrupts } from '@moult/cli';
+import type { InfraRelease, Interrupts, Throwaway } from '@moult/cli';
 import type { ImageFacts } from '@moult/report';
 import { imageFacts } from '../cloud/images.js';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
@@ -68,12 +68,13 @@ export async function startImages(
 /** Runs `work` beside the target's build. If that build fails, `work` is interrupted, and this rejects with the build's error. */
 export function runBesideBuild<Value>(
   { failed }: Pick<PendingImages, 'failed'>,
-  interrupts: Interrupts,
-  work: (interrupts: Interrupts) => Promise<Value>,
+  { session, login }: Throwaway,
+  work: (throwaway: Throwaway) => Promise<Value>,
 ): Promise<Value> {
-  return work({
-    ...interrupts,
-    first: AbortSignal.any([interrupts.first, failed]),
-    wish: () => (failed.aborted ? 'now' : interrupts.wish()),
-  }).finally(() => failed.throwIfAborted());
+  const interrupts: Interrupts = {
+    ...session.interrupts,
+    first: AbortSignal.any([session.interrupts.first, failed]),
+    wish: () => (failed.aborted ? 'now' : session.interrupts.wish()),
+  };
+  return work({ session: { ...session, interrupts }, login }).finally(() => failed.throwIfAborted());
 }

@@ -8,7 +8,6 @@ import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import { forced } from '../test-support/judged-result.js';
 import { simulateEvidence } from '../test-support/material.js';
 import type { BothImages } from './both-images.js';
-import { runBesideBuild } from './pending-images.js';
 import type { RehearsalActions } from './rehearse.js';
 import { Fakes, image } from '../test-support/rehearsal-fakes.js';
 
@@ -112,12 +111,11 @@ test('a failed second build interrupts the creation, is the reported cause, and 
       await setImmediate();
       throw error;
     },
-    runScenario: ({ images }) =>
-      runBesideBuild(images, fakes.interrupts, async (interrupts) => {
-        await once(interrupts.first, 'abort');
-        fakes.did.push(`stop ${interrupts.wish()}`);
-        throw new Error('interrupted');
-      }),
+    runScenario: async (_, { session: { interrupts } }) => {
+      await once(interrupts.first, 'abort');
+      fakes.did.push(`stop ${interrupts.wish()}`);
+      throw new Error('interrupted');
+    },
   };
   expect(await fakes.rehearse(actions, kept)).toMatchObject({ kind: 'failed', error });
   expect(fakes.did).toEqual(['stop now', 'remove', 'stop the cloud']);

@@ -22,7 +22,7 @@ import { inspectionLines, listNodeAddresses } from './inspection.js';
 import type { RehearsalRequest } from '../request/request.js';
 import type { RehearsalResult } from '../report/result.js';
 import { openEnvironment } from './open-environment.js';
-import { startImages } from './pending-images.js';
+import { runBesideBuild, startImages } from './pending-images.js';
 import { runScenario } from './run-scenario.js';
 import { writeReport } from './write-report.js';
 
@@ -113,10 +113,8 @@ export async function rehearse(
     );
 
     // Create the cluster, and run the scenario on it.
-    const evidence = await actions.runScenario(
-      { request, service, scenario, place, images, watch, show },
-      environment,
-    );
+    const inputs = { request, service, scenario, place, images, watch, show };
+    const evidence = await runBesideBuild(images, environment, (open) => actions.runScenario(inputs, open));
     interrupts.first.throwIfAborted();
 
     // Verify. This preliminary verdict decides whether the environment is kept for inspection.

@@ -31,7 +31,7 @@ import { watchTerraform } from './watch-terraform.js';
 import { startWatching } from './watching.js';
 import { describeEnvironment } from '../request/environment.js';
 import { wrapOptionalQueries } from './open-questions.js';
-import { type PendingImages, runBesideBuild } from './pending-images.js';
+import type { PendingImages } from './pending-images.js';
 import type { RehearsalRequest } from '../request/request.js';
 
 /** How many of a failed `create`'s last output lines are shown even without `--verbose`. These lines contain the reason and the next step. */
@@ -68,9 +68,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
   // Start the child process for the client traffic early, so that it loads while the cluster is being created.
   using clients = forkClients();
   const to = releaseTo(scenario, service);
-  const created = await runBesideBuild(parts.images, session.interrupts, (interrupts) =>
-    createCluster(parts, { ...session, interrupts }),
-  );
+  const created = await createCluster(parts, session);
   // The build must end before the clients start, because its load would distort their measurements.
   const images = { from: parts.images.from, to: await parts.images.awaitTarget() };
   const { description } = await readSessionStack(parts, throwaway);

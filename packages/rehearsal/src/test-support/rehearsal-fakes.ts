@@ -30,7 +30,7 @@ export class Fakes {
     [Symbol.dispose]: () => undefined,
   };
   readonly environment: { session: object; keep: () => Promise<object>; remove: () => Promise<void> } = {
-    session: { stateBucket: 'bucket', config: { environment: 'test-1' } },
+    session: { stateBucket: 'bucket', config: { environment: 'test-1' }, interrupts: this.interrupts },
     keep: () => {
       this.did.push('keep');
       const commands = { status: 'status', destroy: 'destroy' };

@@ -66,9 +66,16 @@ export const staticChecks: readonly Job[] = [
 /** Frees the CIDR blocks of local clouds that were killed. */
 export const cleanUp: Job = check('clean-up', [...fromSources, 'tools/src/clean-up/main.ts']);
 
+/** Builds the base image that a local cloud needs at its start. */
+export const baseImage: Job = check('base image', [...fromSources, 'tools/src/base-image/main.ts']);
+
 /** Builds the two Consul images that most machine tests use, unless the image store has them. */
 export const sharedImages: Job = {
-  ...check('shared images', [...fromSources, 'tools/src/shared-images/main.ts'], [cleanUp.name]),
+  ...check(
+    'shared images',
+    [...fromSources, 'tools/src/shared-images/main.ts'],
+    [cleanUp.name, baseImage.name],
+  ),
   locks: ['fixed blocks of local-cloud'],
 };
 
@@ -118,10 +125,10 @@ export function fileJob(file: string, tier: Exclude<Tier, 'unit'>): Job {
   switch (tier) {
     case 'rehearsal':
       // The rehearsal runs alone. If other jobs use all cores, Consul misses heartbeats and keeps electing leaders, so the upgrade waits
-      // for a healthy cluster until the test times out. It runs from the sources, so it need not wait for the compiler.
-      return { ...job, stage: 'rehearsal', locks: [exclusive] };
+      // for a healthy cluster until the test times out.
+      return { ...job, stage: 'rehearsal', after: [baseImage.name], locks: [exclusive] };
     case 'integration':
-      return { ...job, stage: 'integration tests', after: built };
+      return { ...job, stage: 'integration tests', after: [...built, baseImage.name] };
     case 'machines':
     case 'soak': {
       const after = [...built, cleanUp.name, ...(file.startsWith('packages/') ? [] : [sharedImages.name])];

@@ -70,7 +70,7 @@ test('npm test --full has the unit tests, one rehearsal and the static checks, a
 test('no job competes with the rehearsal for the CPU', async () => {
   const running = new Set<string>();
   const withRehearsal = new Set<string>();
-  await runQueue(jobsOf('check'), 4, async ({ stage }) => {
+  await runQueue(jobsOf('check', { parts: ['core'] }), 4, async ({ stage }) => {
     running.add(stage);
     if (running.has('rehearsal')) for (const other of running) withRehearsal.add(other);
     await new Promise((done) => void setImmediate(done));
@@ -79,10 +79,23 @@ test('no job competes with the rehearsal for the CPU', async () => {
   expect([...withRehearsal]).toEqual(['rehearsal']);
 });
 
+test('the base image is built once, before any test that may start a local cloud', async () => {
+  const [checks = []] = planQueues({ command: 'check', parts: ['core'], paths: [] }, files);
+  const started: string[] = [];
+  let startedBefore: readonly string[] | undefined;
+  await runQueue(checks, Infinity, async ({ name, kind }) => {
+    if (kind === 'file' || name === 'shared images') started.push(name);
+    if (name !== 'base image') return;
+    await new Promise((done) => void setImmediate(done));
+    startedBefore = [...started];
+  });
+  expect(startedBefore).toEqual([]);
+});
+
 test.each([
   ['machines', [], 2, [2]],
   ['soak', ['vm'], 1, [1]],
-  ['check', [], 2, [3]],
+  ['check', [], 2, [3, 3]],
   ['check', ['core'], 2, [3, 2]],
   ['soak', ['vm'], 16, [4]],
 ] as const)('%s with the parts %j on %i cores runs %j jobs at a time', (command, parts, cores, lanes) => {

@@ -63,7 +63,7 @@ export async function bootstrap(engine: Engine, wanted: WantedRoot): Promise<voi
 /** Runs mmdebstrap once. Without `sources`, it uses its default mirrors. */
 async function bootstrapFrom(engine: Engine, wanted: WantedRoot, sources: readonly string[]): Promise<void> {
   const { tag, suite, tell, signal } = wanted;
-  // Even with `force-unsafe-io`, dpkg flushes its database several times for each package. The root file system needs about 400 MB.
+  // Even with `force-unsafe-io`, dpkg flushes its database several times for each package.
   await using scratch = await openMemoryTmpdir();
   signal?.throwIfAborted();
   const options = ['--variant=minbase', '--format=tar', `--include=${recipeOf(wanted).packages.join(',')}`];

@@ -85,3 +85,12 @@ test('a network mirror in the user’s CLI configuration needs no registry', asy
   await writeFile(join(home, '.terraformrc'), 'provider_installation {\r\n  network_mirror {}\r\n}\r\n');
   expect(await probeProvider(at(bin))).toMatchObject({ kind: 'found' });
 });
+
+test.each([
+  ['OpenTofu', tofu, 'found'],
+  ['Terraform', terraform, 'missing'],
+])('a mirror in .tofurc counts only for OpenTofu: %s', async (_, commands, kind) => {
+  await using bin = await createFakePath(commands);
+  await writeFile(join(home, '.tofurc'), 'provider_installation {\n  network_mirror {}\n}\n');
+  expect(await probeProvider(at(bin))).toMatchObject({ kind });
+});

@@ -71,11 +71,7 @@ export const baseImage: Job = check('base image', [...fromSources, 'tools/src/ba
 
 /** Builds the two Consul images that most machine tests use, unless the image store has them. */
 export const sharedImages: Job = {
-  ...check(
-    'shared images',
-    [...fromSources, 'tools/src/shared-images/main.ts'],
-    [cleanUp.name, baseImage.name],
-  ),
+  ...check('shared images', [...fromSources, 'tools/src/shared-images/main.ts'], [cleanUp.name]),
   locks: ['fixed blocks of local-cloud'],
 };
 
@@ -126,7 +122,7 @@ export function fileJob(file: string, tier: Exclude<Tier, 'unit'>): Job {
     case 'rehearsal':
       // The rehearsal runs alone. If other jobs use all cores, Consul misses heartbeats and keeps electing leaders, so the upgrade waits
       // for a healthy cluster until the test times out.
-      return { ...job, stage: 'rehearsal', after: [baseImage.name], locks: [exclusive] };
+      return { ...job, stage: 'rehearsal', locks: [exclusive] };
     case 'integration':
       return { ...job, stage: 'integration tests', after: [...built, baseImage.name] };
     case 'machines':

@@ -62,8 +62,8 @@ export function partsOf(command: Request['command']): Parts {
  * enough for about twenty local cloud instances.
  */
 export function lanesFor(jobs: readonly Job[], cores: number): number {
-  const startsClusters = jobs.some(({ kind, after }) => kind === 'file' && after?.includes(cleanUp.name));
-  return Math.min(startsClusters ? cores : cores + 1, 4);
+  const startsMachines = jobs.some(({ after }) => after?.includes(cleanUp.name));
+  return Math.min(startsMachines ? cores : cores + 1, 4);
 }
 
 /** The queues that a request runs, one after the other. They depend only on the request and the file names. */
@@ -74,24 +74,27 @@ export function planQueues(request: Request, files: readonly string[]): readonly
   if (command === 'unit') return [unit];
   if (command === 'check') {
     const integration = fileJobs('integration', request, files);
+    const rehearsal = fileJobs('rehearsal', request, files);
     const machines = parts.length === 0 ? [] : fileJobs('machines', request, files);
-    const clusters = [...fileJobs('rehearsal', request, files), ...machines];
     const inputs = unit.length === 0 ? [] : [testInputs];
-    // An image build uses only one core, so the images that clusters need are built beside the checks.
-    const setup = listSetupJobs(clusters);
-    return [[types, bundle, ...setup, ...unit, ...staticChecks, ...inputs, ...integration], clusters];
+    // The base image's build uses only one core, so it runs beside the checks. The rehearsal builds its own images, as a first run does.
+    const base = rehearsal.length === 0 ? [] : [baseImage];
+    return [
+      [types, bundle, ...base, ...unit, ...staticChecks, ...inputs, ...integration],
+      [...rehearsal, ...withSetup(machines)],
+    ];
   }
   const tests = fileJobs(command, request, files);
   const mutates =
     command === 'soak' && (parts.includes('mutations') || parts.length + request.paths.length === 0);
-  const jobs = tests.length === 0 ? [] : [types, bundle, ...listSetupJobs(tests), ...tests];
-  return [jobs, mutates ? [mutations] : []];
+  return [tests.length === 0 ? [] : [types, bundle, ...withSetup(tests)], mutates ? [mutations] : []];
 }
 
-function listSetupJobs(tests: readonly Job[]): readonly Job[] {
-  return [cleanUp, baseImage, sharedImages].filter(({ name }) =>
-    tests.some(({ after }) => after?.includes(name)),
+function withSetup(jobs: readonly Job[]): readonly Job[] {
+  const needed = [cleanUp, sharedImages].filter(({ name }) =>
+    jobs.some(({ after }) => after?.includes(name)),
   );
+  return [...needed, ...jobs];
 }
 
 function unitJobs({ affected, paths }: Request, files: readonly string[]): readonly Job[] {

@@ -79,17 +79,14 @@ test('no job competes with the rehearsal for the CPU', async () => {
   expect([...withRehearsal]).toEqual(['rehearsal']);
 });
 
-test('the base image is built once, before any test that may start a local cloud', async () => {
-  const [checks = []] = planQueues({ command: 'check', parts: ['core'], paths: [] }, files);
-  const started: string[] = [];
-  let startedBefore: readonly string[] | undefined;
-  await runQueue(checks, Infinity, async ({ name, kind }) => {
-    if (kind === 'file' || name === 'shared images') started.push(name);
-    if (name !== 'base image') return;
-    await new Promise((done) => void setImmediate(done));
-    startedBefore = [...started];
-  });
-  expect(startedBefore).toEqual([]);
+test('.ci/run builds the base image before any integration test, and plans every job that another waits for', () => {
+  const jobs = jobsOf('check', { parts: ['core'] });
+  const integration = jobs.filter(({ stage }) => stage === 'integration tests');
+  expect(integration.filter(({ after }) => !after?.includes('base image'))).toEqual([]);
+  const missing = jobs.flatMap(({ after = [] }, at) =>
+    after.filter((needed) => !jobs.slice(0, at).some(({ name }) => name === needed)),
+  );
+  expect(missing).toEqual([]);
 });
 
 test.each([

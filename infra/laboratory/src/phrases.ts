@@ -68,7 +68,7 @@ export const phraseSources = {
   ],
   renewalUnfinished: [
     'The rotation of certificates and keys is not finished',
-    'packages/operator/src/provisioned/stack/secrets-note.ts',
+    'packages/operator/src/operations/secrets-note.ts',
   ],
   renewalDone: [
     'every node has loaded the stored secrets',

@@ -132,12 +132,10 @@ export {
 } from './backup/restore-journal.js';
 export { ClusterSecrets, secretLagMs } from './ssm/secrets.js';
 export { findImage, type ImageFound } from './ec2/find-image.js';
-export { type CurrentRun, type RunRecord, S3CurrentRun } from './s3/current-run.js';
-export {
-  type FinalizationEntry,
-  type FinalizationHistory,
-  S3FinalizationJournal,
-} from './s3/finalization-journal.js';
+export { type CurrentRun, type RunPurpose, type RunRecord, S3CurrentRun } from './s3/current-run.js';
+export { S3SettingsJournal, type SettingsEntry } from './s3/settings-journal.js';
+export type { FinalizationEntry, FinalizationHistory } from './s3/finalization-journal.js';
+export { S3FinalizationJournal } from './s3/finalization-journal.js';
 export { listRuns } from './s3/runs.js';
 export { bucketExists, ensureBucket } from './s3/ensure-bucket.js';
 export { objectText } from './s3/object-text.js';

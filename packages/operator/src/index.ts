@@ -148,4 +148,4 @@ export { differences } from './definition/differences.js';
 export { refuseUnrehearsedUpgrade, withChecksOf, withDefinedChecks } from './defined/adopted-guard.js';
 export { findMixedEdits, refusedEdits } from './defined/change-notes.js';
 export { replace } from './provisioned/commands/replace.js';
-export { currentRun } from './rollout/current-run.js';
+export { currentRun } from './operations/current-run.js';

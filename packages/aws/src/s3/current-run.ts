@@ -16,16 +16,32 @@ export interface RunRecord {
   readonly from?: { readonly release: string; readonly imageId: string };
   /** Set if this run changes no node's image. `from` is then carried over from the last run that did. */
   readonly keepsImage?: true;
+  /** The operation that began the run. A rotation replaces nodes with the intent `upgrade`. Absent in the runs of earlier versions. */
+  readonly purpose?: RunPurpose;
 }
+
+const purposes = ['creation', 'repair', 'resize', 'rollback', 'rotation', 'upgrade'] as const;
+
+/** The operation that a run belongs to. */
+export type RunPurpose = (typeof purposes)[number];
+
+/**
+ * The stored intent of a rotation's run until it has ended with every node in service. Earlier versions refuse it. They would take the
+ * run for an upgrade, and advise a rollback that undoes the previous upgrade.
+ */
+const guardedIntent = 'rotation';
 
 const recordSchema: z.ZodType<RunRecord> = z.object({
   run: z.string().regex(/^[a-z0-9-]+$/),
-  intent: z.enum(['create', 'upgrade', 'heal', 'scale', 'rollback']),
+  intent: z
+    .enum(['create', 'upgrade', 'heal', 'scale', 'rollback', guardedIntent])
+    .transform((intent) => (intent === guardedIntent ? 'upgrade' : intent)),
   release: z.string().min(1),
   by: z.string(),
   since: z.string(),
   from: z.object({ release: z.string().min(1), imageId: z.string().min(1) }).exactOptional(),
   keepsImage: z.literal(true).exactOptional(),
+  purpose: z.enum(purposes).exactOptional(),
 });
 
 /**
@@ -33,6 +49,8 @@ const recordSchema: z.ZodType<RunRecord> = z.object({
  * from every earlier one.
  */
 const noneSchema = z.object({ none: z.string() });
+
+const guardedSchema = z.looseObject({ run: z.string(), intent: z.literal(guardedIntent) });
 
 /** The pointer to the current run as it was read from S3. The next write is conditional on its ETag. */
 export interface CurrentRun {
@@ -70,8 +88,21 @@ export class S3CurrentRun {
 
   /** Points to a new run. Returns `taken` if another run has begun since `after` was read. */
   async begin(next: RunRecord, after: CurrentRun): Promise<'begun' | 'taken'> {
-    const written = await this.#objects.write(name, JSON.stringify(next), unchangedSince(after));
+    const stored = next.purpose === 'rotation' ? { ...next, intent: guardedIntent } : next;
+    const written = await this.#objects.write(name, JSON.stringify(stored), unchangedSince(after));
     return written === 'written' ? 'begun' : 'taken';
+  }
+
+  /** Makes the pointer readable to earlier versions again, once `run` has ended with every node in service. */
+  async unguard(run: string): Promise<void> {
+    const stored = await this.#objects.read(name);
+    const guarded = guardedSchema.safeParse(tryParseJson(stored?.body ?? '')).data;
+    if (stored === null || guarded?.run !== run) return;
+    await this.#objects.write(
+      name,
+      JSON.stringify({ ...guarded, intent: 'upgrade' }),
+      unchangedSince(stored),
+    );
   }
 
   /**

@@ -2,7 +2,7 @@ import { rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { removeObjects } from '@moult/aws';
 import { CommandFailed, type ExitCode } from '@moult/service';
-import { currentRun, runUnderWay } from '../rollout/current-run.js';
+import { currentRun, runUnderWay } from '../operations/current-run.js';
 import { describeRun } from '../rollout/next-action.js';
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, listAdopted, readAdopted } from './cluster/record.js';

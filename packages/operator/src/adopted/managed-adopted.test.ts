@@ -5,7 +5,7 @@ import type { ServiceDefinition } from '@moult/service';
 import { expect, test } from 'vitest';
 import { loadReport } from '../report/report-files.js';
 import { controlRun } from '../rollout/control-run.js';
-import { journalOf } from '../rollout/current-run.js';
+import { journalOf } from '../operations/current-run.js';
 import type { Runner } from '../rollout/managed-cluster.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { recoveryCommand } from '../rollout/recovery-command.js';

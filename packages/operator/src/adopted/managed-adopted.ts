@@ -9,7 +9,7 @@ import { callerIdentity } from '@moult/aws';
 import { CommandFailed } from '@moult/service';
 import { memoize } from '../program/memoize.js';
 import { frontendOf } from '../program/frontend.js';
-import { currentRun, isRunnerGone, type RunRecords, runUnderWay } from '../rollout/current-run.js';
+import { currentRun, isRunnerGone, type RunRecords, runUnderWay } from '../operations/current-run.js';
 import { rollBackCluster } from '../rollout/rollback.js';
 import { runSituation } from '../rollout/situation.js';
 import { adoptedDeployment, type AdoptedSession, adoptedTarget, observeAdopted } from './adopted-target.js';

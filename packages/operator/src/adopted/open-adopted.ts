@@ -6,7 +6,6 @@ import {
   Ec2Roots,
   type RootSshPool,
   runScript,
-  S3Lease,
   S3Pins,
   siteOf,
   type SshSession,
@@ -19,9 +18,10 @@ import {
   type ServiceSeen,
   settingsSchema,
 } from '@moult/rolling-upgrade';
-import { journalOf } from '../rollout/current-run.js';
+import { journalOf } from '../operations/current-run.js';
 import { DeadlineExtension, type ExtensiblePorts } from '../rollout/observe-until-healthy.js';
 import type { ClusterConnection, KeyValueClient, MarkerWrites } from '@moult/service';
+import { openLease } from '../operations/lease.js';
 import { memoize } from '../program/memoize.js';
 import { runnerClock } from '../program/runner-clock.js';
 import { stableDials } from '../program/stable-dials.js';
@@ -115,7 +115,7 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
       guests: new AdoptedGuests(inside),
       driver: service.driver({ connection: { ...connection, memberMs }, rules, snapshots }),
       journal: journalOf({ s3, place }, run),
-      lease: new S3Lease(s3, { ...place, name: 'lease.json' }, now),
+      lease: openLease({ s3, place }, now),
     }),
     forward: (node, to) => reach.forward(node, to),
     ...(keyValue === undefined ? {} : { writer: keyValue }),

@@ -2,7 +2,7 @@ import { S3Lease } from '@moult/aws';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { consul } from '@moult/consul-probe/service';
-import { currentRun, newRun } from '../rollout/current-run.js';
+import { currentRun, newRun } from '../operations/current-run.js';
 import { rollBackCluster } from '../rollout/rollback.js';
 import { situationLines } from '../rollout/status.js';
 import { holderName } from '../account/stale-lease.js';

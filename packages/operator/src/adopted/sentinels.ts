@@ -1,6 +1,6 @@
 import { listRuns } from '@moult/aws';
 import { errorMessage, isDescribed, nothingYet, type Plan, replay } from '@moult/rolling-upgrade';
-import { journalOf } from '../rollout/current-run.js';
+import { journalOf } from '../operations/current-run.js';
 import type { Account } from './cluster/account.js';
 import { runRecordsOf } from './managed-adopted.js';
 import { openAdopted } from './open-adopted.js';

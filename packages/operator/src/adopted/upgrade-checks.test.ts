@@ -2,7 +2,7 @@ import { etcd } from '@moult/etcd-probe/service';
 import { type LookPorts, nothingYet, type Progress } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
 import { type CommandFailed } from '@moult/service';
-import type { RunSeen } from '../rollout/current-run.js';
+import type { RunSeen } from '../operations/current-run.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { upgradeCluster } from '../rollout/upgrade.js';
 import { managedOf } from '../testing/adopted-scenario.js';

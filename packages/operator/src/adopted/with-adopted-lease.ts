@@ -1,5 +1,6 @@
-import { gated, S3Lease } from '@moult/aws';
+import { gated } from '@moult/aws';
 import { withLease } from '../account/held-lease.js';
+import { openLease } from '../operations/lease.js';
 import { runnerClock } from '../program/runner-clock.js';
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
@@ -20,7 +21,7 @@ export function withAdoptedLease<Value>(
   const { clients, stateBucket, holder, say, interrupts, typed } = account;
   const clock = runnerClock();
   const now = (): number => clock.now();
-  const lease = new S3Lease(clients.s3, { ...adoptedPlace(stateBucket, cluster.name), name }, now);
+  const lease = openLease({ s3: clients.s3, place: adoptedPlace(stateBucket, cluster.name) }, now, name);
   const who = { holder, say, signal: interrupts.first, again: typed.again, look: typed.again, now };
   return withLease(lease, who, ({ still }) => work({ ...account, clients: gated(clients, still) }, still));
 }

@@ -5,7 +5,7 @@ import { done, guardFound, type ServiceRules } from '@moult/rolling-upgrade';
 import { Scenario, simRules } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
-import { currentRun } from '../rollout/current-run.js';
+import { currentRun } from '../operations/current-run.js';
 import { BackupAccount } from '../testing/backup-account.js';
 import { recordHaltedRun, recordRun } from '../testing/stopped-run.js';
 import { readBackup } from './backup-content.js';

@@ -5,7 +5,7 @@ import { listClusterResources } from '../provisioned/commands/cluster-resources.
 import { recordsLocation, recordsOf } from '../provisioned/session/cluster-session.js';
 import { unfinishedRestore } from '../provisioned/session/unfinished-restore.js';
 import { withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
-import { journalOf } from '../rollout/current-run.js';
+import { journalOf } from '../operations/current-run.js';
 import { BackupAccount } from '../testing/backup-account.js';
 import { saveLocalSnapshots } from '../testing/local-snapshots.js';
 import { clusterTags } from '../testing/recorded-session.js';

@@ -5,7 +5,7 @@ import { nodesOf } from '../provisioned/engine/release-of.js';
 import { type ProvisionedCluster, readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { clusterLabel, type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
 import { renameRoles } from '../render/role-names.js';
-import { currentRun } from '../rollout/current-run.js';
+import { currentRun } from '../operations/current-run.js';
 import { noMembersSeen } from '../rollout/members.js';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
 import { isOngoing } from '../rollout/situation.js';

@@ -29,7 +29,7 @@ import {
   unfinishedRestore,
 } from '../provisioned/session/unfinished-restore.js';
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
-import { currentRun } from '../rollout/current-run.js';
+import { currentRun } from '../operations/current-run.js';
 import { isOngoing } from '../rollout/situation.js';
 import { openSsh, settledStack } from './cluster-state.js';
 import { checkCertificates, checkCredentials } from './restore-checks.js';

@@ -8,7 +8,7 @@ import { removeRehearsalRecord, writeRehearsalRecord } from '../definition/rehea
 import { digestOf } from '../definition/resolved.js';
 import { moultBuild } from '../program/moult-build.js';
 import { cautionLine } from '../render/plan-lines.js';
-import { currentRun } from '../rollout/current-run.js';
+import { currentRun } from '../operations/current-run.js';
 import type { ManagedCluster } from '../rollout/managed-cluster.js';
 import { planCluster } from '../rollout/plan.js';
 import { isOngoing } from '../rollout/situation.js';

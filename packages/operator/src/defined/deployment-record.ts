@@ -8,8 +8,9 @@ import {
   type ResolvedCluster,
   resolvedSchema,
 } from '../definition/resolved.js';
-import { readObject } from '../provisioned/session/read-object.js';
-import type { RunRecords } from '../rollout/current-run.js';
+import { readObject } from '../account/read-object.js';
+import type { RunRecords } from '../operations/current-run.js';
+import { readSettingsChange } from '../operations/settings-record.js';
 
 /** A definition with the image that runs it in one environment. */
 export interface Deployed {
@@ -38,13 +39,19 @@ export interface DeploymentRecord {
   readonly approved?: string;
 }
 
+/**
+ * The stored version while a change of cluster settings is unfinished. Earlier versions refuse it. They would restart the members for
+ * the recorded settings at once, whatever the change is waiting for.
+ */
+const guardedVersion = 2;
+
 const deployed = z.object({
   definition: resolvedSchema,
   imageId: z.string(),
   variant: z.string().exactOptional(),
 });
 const schema: z.ZodType<DeploymentRecord> = z.object({
-  version: z.literal(1),
+  version: z.literal([1, guardedVersion]).transform(() => 1 as const),
   current: deployed,
   previous: deployed.nullable(),
   direction: z.enum(['forward', 'back']),
@@ -112,7 +119,8 @@ export async function writeDeployment(
       () => new PutObjectCommand({ Bucket, Key: `${prefix}files/${sha256}`, Body }),
       (command, options) => s3.send(command, options),
     );
-  const Body = `${JSON.stringify(record)}\n`;
+  const isGuarded = (await readSettingsChange({ s3, place: { bucket: Bucket, prefix } })).length > 0;
+  const Body = `${JSON.stringify({ ...record, version: isGuarded ? guardedVersion : 1 })}\n`;
   await s3.send(
     new PutObjectCommand({ Bucket, Key: `${prefix}definition.json`, Body, ContentType: 'application/json' }),
   );

@@ -18,7 +18,7 @@ import {
   omitNewNodes,
 } from '../provisioned/session/unfinished-resize.js';
 import { readNextPasswords } from '../provisioned/stack/next-passwords.js';
-import { isSettled, readSecretsNote } from '../provisioned/stack/secrets-note.js';
+import { isSettled, readSecretsNote } from '../operations/secrets-note.js';
 import { cautionLine } from '../render/plan-lines.js';
 import { planCluster } from '../rollout/plan.js';
 import { isOngoing } from '../rollout/situation.js';

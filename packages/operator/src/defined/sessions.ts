@@ -7,7 +7,7 @@ import {
   readCurrentStackState,
   recordsOf,
 } from '../provisioned/session/cluster-session.js';
-import { currentRun, runUnderWay } from '../rollout/current-run.js';
+import { currentRun, runUnderWay } from '../operations/current-run.js';
 import { type DefinedCluster, definedConfig } from './context.js';
 import { toDeployment } from './defined-release.js';
 import { type Deployed, releaseName, settledDeployment } from './deployment-record.js';

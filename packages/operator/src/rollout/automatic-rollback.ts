@@ -1,6 +1,6 @@
 import type { RunEnd } from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
-import { currentRun } from './current-run.js';
+import { currentRun } from '../operations/current-run.js';
 import type { ManagedCluster } from './managed-cluster.js';
 
 /** Whether a check has paused a run and requested its rollback. Always false after an interrupt, so that the operator decides. */

@@ -10,7 +10,7 @@ import {
 } from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { runnerClock } from '../program/runner-clock.js';
-import { journalOf, runToResume } from './current-run.js';
+import { journalOf, runToResume } from '../operations/current-run.js';
 import { describeDeadlines } from './journal.js';
 import type { Deployment, ManagedCluster, Runner } from './managed-cluster.js';
 import { decideAction } from './next-action.js';

@@ -2,7 +2,7 @@ import { type FinalizationEntry, type FinalizationHistory, S3FinalizationJournal
 import type { ServiceSeen } from '@moult/rolling-upgrade';
 import { CommandFailed, type Finalization, type PendingFinalization } from '@moult/service';
 import type { CommandHints } from '../render/command-hints.js';
-import { type RunRecords, runUnderWay } from './current-run.js';
+import { type RunRecords, runUnderWay } from '../operations/current-run.js';
 import type { ManagedCluster, PlannedRollout, RepairAdvice } from './managed-cluster.js';
 
 /** The field `finalization` of `status --json`. */

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { adoptedTarget } from '../adopted/adopted-target.js';
 import { adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
 import { type FinalizableCluster, finalizableCluster } from '../testing/finalizable-cluster.js';
-import { newRun } from './current-run.js';
+import { newRun } from '../operations/current-run.js';
 import { readFinalizations } from './finalization-state.js';
 import { finalizeCluster } from './finalize.js';
 import type { ManagedCluster } from './managed-cluster.js';

@@ -1,4 +1,4 @@
-import { type FinalizationEntry, S3CurrentRun, S3FinalizationJournal, S3Lease } from '@moult/aws';
+import { type FinalizationEntry, S3CurrentRun, S3FinalizationJournal } from '@moult/aws';
 import { errorMessage, type Outcome, type ServiceSeen } from '@moult/rolling-upgrade';
 import {
   CommandFailed,
@@ -12,7 +12,8 @@ import { withLease } from '../account/held-lease.js';
 import { runnerClock } from '../program/runner-clock.js';
 import { cautionLine } from '../render/plan-lines.js';
 import type { Confirm } from './confirm-write-loss.js';
-import { currentRun, type RunSeen, runUnderWay } from './current-run.js';
+import { currentRun, type RunSeen, runUnderWay } from '../operations/current-run.js';
+import { openLease } from '../operations/lease.js';
 import {
   describeUnfinished,
   readFinalizations,
@@ -173,7 +174,7 @@ function underLease(
   const { holder, say, hints, interrupts } = runner;
   const clock = runnerClock();
   const now = (): number => clock.now();
-  const lease = new S3Lease(records.s3, { ...records.place, name: 'lease.json' }, now);
+  const lease = openLease(records, now);
   const who = { holder, say, signal: interrupts.first, again: hints.again, look: hints.other('status'), now };
   return withLease(lease, who, ({ still }) => work(still));
 }

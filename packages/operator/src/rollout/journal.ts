@@ -6,7 +6,7 @@ import type { Interrupts } from '../program/interrupts.js';
 import { printText } from '../program/say.js';
 import type { CommandHints } from '../render/command-hints.js';
 import { CommandFailed, type ExitCode } from '@moult/service';
-import { currentRun, journalOf, type RunRecords } from './current-run.js';
+import { currentRun, journalOf, type RunRecords } from '../operations/current-run.js';
 import { readFinalizations } from './finalization-state.js';
 
 /** The polling interval of `--follow` (ms). */

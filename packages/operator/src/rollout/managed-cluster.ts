@@ -19,7 +19,7 @@ import type { Interrupts } from '../program/interrupts.js';
 import type { CommandHints } from '../render/command-hints.js';
 import type { RoleNames } from '../render/role-names.js';
 import type { ReportSource } from '../report/write-report.js';
-import type { RunRecords, RunSeen } from './current-run.js';
+import type { RunRecords, RunSeen } from '../operations/current-run.js';
 import type { CommandContext } from './next-action.js';
 import type { Situation } from './situation.js';
 import type { Frontend } from '../program/frontend.js';

@@ -6,7 +6,7 @@ import { runnerOf, recordsOf } from '../provisioned/session/cluster-session.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { createStackDeployment } from '../provisioned/rollout/stack-target.js';
 import { description } from '../testing/test-session.js';
-import { cacheEntry, currentRun, entriesOf, journalOf, newRun } from './current-run.js';
+import { cacheEntry, currentRun, entriesOf, journalOf, newRun } from '../operations/current-run.js';
 import { startRun } from './run-rollout.js';
 
 test('only the first of two runs that were planned from the same state begins', async () => {

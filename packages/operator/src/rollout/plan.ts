@@ -1,7 +1,7 @@
 import type { ExitCode } from '@moult/service';
 import { sayDetails } from '../program/say.js';
 import { cautionLine, idleLines, planLines, shortPlanLines } from '../render/plan-lines.js';
-import { runUnderWay } from './current-run.js';
+import { runUnderWay } from '../operations/current-run.js';
 import { expectedLine } from './expected.js';
 import {
   describeUnfinished,

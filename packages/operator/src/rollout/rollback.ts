@@ -1,7 +1,7 @@
 import { CommandFailed, type ExitCode, type Reason } from '@moult/service';
 import { askOnce, type Confirm, confirmWriteLoss } from './confirm-write-loss.js';
 import { recordControl } from './control-run.js';
-import { currentRun, journalOf } from './current-run.js';
+import { currentRun, journalOf } from '../operations/current-run.js';
 import type { ManagedCluster } from './managed-cluster.js';
 import { decideAction } from './next-action.js';
 import { checkRollout } from './plan-rollout.js';

@@ -16,7 +16,14 @@ import type { CommandEnd } from '../report/run-report.js';
 import { writeReport } from '../report/write-report.js';
 import { isRollbackDue, rollBackAutomatically } from './automatic-rollback.js';
 import { type Confirm, confirmWriteLoss } from './confirm-write-loss.js';
-import { cacheEntry, currentRun, entriesOf, newRun, type RunSeen, runToResume } from './current-run.js';
+import {
+  cacheEntry,
+  currentRun,
+  entriesOf,
+  newRun,
+  type RunSeen,
+  runToResume,
+} from '../operations/current-run.js';
 import { executeRun, type RunToExecute } from './execute-run.js';
 import { sayPending } from './finalization-state.js';
 import type { Deployment, ManagedCluster, PlannedRollout, Target } from './managed-cluster.js';

@@ -1,6 +1,6 @@
 import type { RunRecord } from '@moult/aws';
 import type { Halt } from '@moult/rolling-upgrade';
-import { type RunSeen, runUnderWay } from './current-run.js';
+import { type RunSeen, runUnderWay } from '../operations/current-run.js';
 
 type LastRun = Pick<RunSeen, 'pointer' | 'progress'>;
 

@@ -4,7 +4,7 @@ import type { ExitCode } from '@moult/service';
 import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js';
 import { describeRunEnd } from '../render/describe-run-end.js';
 import type { RoleNames } from '../render/role-names.js';
-import { type RunSeen, runUnderWay } from './current-run.js';
+import { type RunSeen, runUnderWay } from '../operations/current-run.js';
 import { type FinalizationStatus, reportFinalization } from './finalization-state.js';
 import type { Described, ManagedCluster, RepairAdvice } from './managed-cluster.js';
 import type { CommandContext } from './next-action.js';

@@ -1,6 +1,6 @@
 import type { Observation, Plan } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
-import type { RunSeen } from './current-run.js';
+import type { RunSeen } from '../operations/current-run.js';
 import type { Deployment, Runner } from './managed-cluster.js';
 import { planRollout } from './plan-rollout.js';
 

@@ -14,7 +14,7 @@ import * as connections from '../provisioned/rollout/open-run.js';
 import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
 import * as specs from '../provisioned/stack/choose-spec.js';
 import * as secrets from '../provisioned/stack/ensure-secrets.js';
-import { journalOf } from '../rollout/current-run.js';
+import { journalOf } from '../operations/current-run.js';
 import type { AwsAnswers } from './aws-clients.js';
 import {
   clusterTags,

@@ -22,7 +22,7 @@ export const operator = inFolder('packages/operator/src', {
   clusterResources: 'provisioned/commands/cluster-resources.ts',
   confirmWriteLoss: 'rollout/confirm-write-loss.ts',
   confirmWriteLossTest: 'rollout/confirm-write-loss.test.ts',
-  currentRun: 'rollout/current-run.ts',
+  currentRun: 'operations/current-run.ts',
   destroy: 'provisioned/commands/destroy.ts',
   destroyTest: 'provisioned/commands/destroy.test.ts',
   ensureSecrets: 'provisioned/stack/ensure-secrets.ts',

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Rotation } from '@moult/service';
 import { type ClusterSession, recordsOf } from '../session/cluster-session.js';
 import { ensureSecrets } from '../stack/ensure-secrets.js';
-import { readSecretsNote } from '../stack/secrets-note.js';
+import { readSecretsNote } from '../../operations/secrets-note.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 import { fakeTerraform } from '../../testing/fake-terraform.js';
 import type { AwsAnswers } from '../../testing/aws-clients.js';

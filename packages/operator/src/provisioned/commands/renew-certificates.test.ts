@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import { consul } from '@moult/consul-probe/service';
 import type { RotationStep, Rotation } from '@moult/service';
 import { neverInterrupted } from '../../program/interrupts.js';
-import { reread } from '../stack/reread.js';
+import { reread } from '../../operations/reread.js';
 import {
   readSecretsNote,
   renewalCautions,
   type SecretsNote,
   writeSecretsNote,
-} from '../stack/secrets-note.js';
+} from '../../operations/secrets-note.js';
 import { type RenewalDirection, writeSecrets } from './write-secrets.js';
 import { account, testSession } from '../../testing/test-session.js';
 import { inStages, renewCertificates } from './renew-certificates.js';

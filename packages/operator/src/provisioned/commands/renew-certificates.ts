@@ -3,8 +3,8 @@ import { type ClusterSession, secretsOf, recordsOf } from '../session/cluster-se
 import { refuseDuringRestore } from '../session/unfinished-restore.js';
 import { decideAction } from '../../rollout/next-action.js';
 import { readProvisioned } from '../rollout/provisioned-cluster.js';
-import { optionOf, renewalUnderWay, reread } from '../stack/reread.js';
-import { isSettled, readSecretsNote, type SecretsNote } from '../stack/secrets-note.js';
+import { optionOf, renewalUnderWay, reread } from '../../operations/reread.js';
+import { isSettled, readSecretsNote, type SecretsNote } from '../../operations/secrets-note.js';
 import { writeSecrets } from './write-secrets.js';
 import { upgradeRequest } from '../../rollout/plan-rollout.js';
 import { resumeRun } from '../../rollout/run-rollout.js';

@@ -15,7 +15,7 @@ import { adviseExpiry, readExpiry } from '../rollout/expired-certificates.js';
 import { sayCluster } from '../rollout/finish-creation.js';
 import { recordsLocation, recordsOf, secretsOf } from '../session/cluster-session.js';
 import { refuseDuringRestore } from '../session/unfinished-restore.js';
-import { neverRenewed, readSecretsNote, writeSecretsNote } from '../stack/secrets-note.js';
+import { neverRenewed, readSecretsNote, writeSecretsNote } from '../../operations/secrets-note.js';
 import { renewCertificates } from './renew-certificates.js';
 
 const longAgo = Date.now() - 11 * 365 * 86_400_000;

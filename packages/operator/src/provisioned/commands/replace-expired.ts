@@ -20,8 +20,8 @@ import {
   secretsOf,
 } from '../session/cluster-session.js';
 import { allowedOperatorSecrets } from '../stack/cluster-secrets.js';
-import { renewalUnderWay } from '../stack/reread.js';
-import { isSettled, readSecretsNote, writeSecretsNote } from '../stack/secrets-note.js';
+import { renewalUnderWay } from '../../operations/reread.js';
+import { isSettled, readSecretsNote, writeSecretsNote } from '../../operations/secrets-note.js';
 import { type LeasedSession, withClusterLease } from '../stack/with-cluster-lease.js';
 
 /** The deadline of a script (ms). It exceeds the longest stop timeout of a unit, which is five minutes. */

@@ -1,7 +1,7 @@
 import type { RunRecord } from '@moult/aws';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
-import { currentRun, newRun } from '../../rollout/current-run.js';
+import { currentRun, newRun } from '../../operations/current-run.js';
 import { recordsOf, runnerOf } from '../session/cluster-session.js';
 import { recordedSession } from '../../testing/recorded-session.js';
 import { recordControl } from '../../rollout/control-run.js';

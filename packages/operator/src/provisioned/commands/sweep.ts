@@ -5,7 +5,7 @@ import { type SessionOptions, openAccountSession } from '../session/open-session
 import { findClusterRoles, unplacedLines } from '../stack/cluster-roles.js';
 import { type RemovalTarget, removeEnvironment } from './remove-environment.js';
 import { clusterId, recordsOf, type ClusterSession } from '../session/cluster-session.js';
-import { currentRun, runUnderWay } from '../../rollout/current-run.js';
+import { currentRun, runUnderWay } from '../../operations/current-run.js';
 import {
   describeLocalSnapshot,
   hasExpired,

@@ -9,7 +9,12 @@ import {
 } from '../session/cluster-session.js';
 import { openObservedCluster } from '../rollout/open-run.js';
 import { allowedOperatorSecrets } from '../stack/cluster-secrets.js';
-import { isSettled, readSecretsNote, type SecretsNote, writeSecretsNote } from '../stack/secrets-note.js';
+import {
+  isSettled,
+  readSecretsNote,
+  type SecretsNote,
+  writeSecretsNote,
+} from '../../operations/secrets-note.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 
 /** The direction of a rotation: forward to new secrets, or back to those from before it. */

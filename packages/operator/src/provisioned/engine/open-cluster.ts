@@ -11,16 +11,16 @@ import {
   type SshSession,
   runScript,
   S3Journal,
-  S3Lease,
   S3Pins,
   SshGuests,
 } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import type { Clock, Plan, Ports, ServiceRules } from '@moult/rolling-upgrade';
+import type { Plan, Ports, ServiceRules } from '@moult/rolling-upgrade';
 import type { ServiceDefinition, ClusterConnection } from '@moult/service';
 import { observerOf } from '../../rollout/members.js';
 import { DeadlineExtension, type ExtensiblePorts } from '../../rollout/observe-until-healthy.js';
 import { hostOf } from '../../account/host-of.js';
+import { openLease } from '../../operations/lease.js';
 import { memoize } from '../../program/memoize.js';
 import { runnerClock } from '../../program/runner-clock.js';
 import { stableDials } from '../../program/stable-dials.js';
@@ -102,15 +102,6 @@ export function clusterPrefix(of: { readonly environment: string; readonly clust
   return `moult/${of.environment}/${of.cluster}/`;
 }
 
-/** The cluster's lease, which every change requires. */
-export function clusterLease(
-  clients: Clients,
-  at: { bucket: string; prefix: string },
-  clock: Clock,
-): S3Lease {
-  return new S3Lease(clients.s3, { ...at, name: 'lease.json' }, () => clock.now());
-}
-
 /** Creates the engine's ports for a run, by wiring it to EC2, S3, SSH and the service's driver. */
 export function openCluster(access: RunTarget): OpenCluster {
   const { clients, description, stateBucket: bucket, service } = access;
@@ -125,7 +116,7 @@ export function openCluster(access: RunTarget): OpenCluster {
     driver: service.driver({ connection: reach, rules: access.rules, snapshots: access.snapshots }),
     eyes: observer,
     journal: new S3Journal(clients.s3, { bucket, prefix: `${prefix}journal/${access.run}/` }),
-    lease: clusterLease(clients, { bucket, prefix }, clock),
+    lease: openLease({ s3: clients.s3, place: { bucket, prefix } }, () => clock.now()),
     clock,
   };
   const { plan } = access;

@@ -2,7 +2,7 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import type { Intent, Observation, Plan } from '@moult/rolling-upgrade';
 import { CommandFailed, type LimitVerdict } from '@moult/service';
 import { reasonPlaceholder } from '../../render/command-hints.js';
-import { currentRun } from '../../rollout/current-run.js';
+import { currentRun } from '../../operations/current-run.js';
 import { type ClusterSession, recordsOf } from '../session/cluster-session.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 import { openObservedCluster } from './open-run.js';

@@ -3,7 +3,7 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import { countNodesAfter } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import { reasonPlaceholder } from '../../render/command-hints.js';
-import { currentRun, type RunSeen, runUnderWay } from '../../rollout/current-run.js';
+import { currentRun, type RunSeen, runUnderWay } from '../../operations/current-run.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
 import { clusterId, type ClusterSession, recordsOf } from '../session/cluster-session.js';
 import { findSurplusVolumes, type StackState } from '../session/stack-state.js';

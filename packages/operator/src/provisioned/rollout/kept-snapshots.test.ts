@@ -3,7 +3,7 @@ import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { pruneSnapshots } from '../commands/sweep.js';
 import { clusterTags, recordedSession } from '../../testing/recorded-session.js';
-import { journalOf } from '../../rollout/current-run.js';
+import { journalOf } from '../../operations/current-run.js';
 import { keptLine } from './kept-snapshots.js';
 import { prunableSnapshots } from '../../rollout/prunable-snapshots.js';
 

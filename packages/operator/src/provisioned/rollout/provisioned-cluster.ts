@@ -1,7 +1,7 @@
 import { clusterInstances, type RunRecord, tagKeys, tagOf } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { requireCapability } from '@moult/service';
-import { currentRun, isRunnerGone } from '../../rollout/current-run.js';
+import { currentRun, isRunnerGone } from '../../operations/current-run.js';
 import type {
   Deployment,
   Described,

@@ -2,7 +2,7 @@ import { clusterInstances, tagKeys, tagOf, volumeUses } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { defaultSettings, diagnose, type Observation, type Selection } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
-import type { RunSeen } from '../../rollout/current-run.js';
+import type { RunSeen } from '../../operations/current-run.js';
 import type { Target } from '../../rollout/managed-cluster.js';
 import { nodesOf } from '../engine/release-of.js';
 import { chooseImage, type ChosenImage } from '../session/choose-image.js';

@@ -3,7 +3,7 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import { deadlinesOf, defaultSettings, errorMessage } from '@moult/rolling-upgrade';
 import { poll } from '@moult/service';
 import { type ClusterSession, recordsOf } from '../session/cluster-session.js';
-import { readObject } from '../session/read-object.js';
+import { readObject } from '../../account/read-object.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 import { openObservedCluster } from './open-run.js';
 

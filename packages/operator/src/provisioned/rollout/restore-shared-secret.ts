@@ -3,7 +3,7 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import { CommandFailed, type SharedSecret } from '@moult/service';
 import { openObservedCluster } from './open-run.js';
 import { type ClusterSession, clusterId, secretsOf, recordsOf } from '../session/cluster-session.js';
-import { isSettled, readSecretsNote } from '../stack/secrets-note.js';
+import { isSettled, readSecretsNote } from '../../operations/secrets-note.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { RunSeen } from '../../rollout/current-run.js';
+import type { RunSeen } from '../../operations/current-run.js';
 import { rollbackImage, runOrigin } from './run-origin.js';
 
 const on = (imageId: string, release = 'infra-v2') => ({ release, imageId });

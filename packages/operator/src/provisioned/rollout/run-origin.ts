@@ -1,7 +1,7 @@
 import type { RunRecord } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import type { Plan } from '@moult/rolling-upgrade';
-import type { RunSeen } from '../../rollout/current-run.js';
+import type { RunSeen } from '../../operations/current-run.js';
 
 /** An image, and the release that launched it. */
 export type ReleaseImage = NonNullable<RunRecord['from']>;

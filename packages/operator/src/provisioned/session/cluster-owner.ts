@@ -2,8 +2,8 @@ import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { listResources, removeObject } from '@moult/aws';
 import { CommandFailed } from '@moult/service';
 import type { ClusterStores } from './cluster-stores.js';
-import type { RunRecords } from '../../rollout/current-run.js';
-import { readObject } from './read-object.js';
+import type { RunRecords } from '../../operations/current-run.js';
+import { readObject } from '../../account/read-object.js';
 
 /**
  * Refuses a cluster that was created for another service, as long as any of its resources or secrets exist. Returns the recorded service.

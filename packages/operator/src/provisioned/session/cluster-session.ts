@@ -4,7 +4,7 @@ import type { Entry, Observation, RunEvent } from '@moult/rolling-upgrade';
 import type { ExitCode } from '@moult/service';
 import type { Config } from '../../config/config.js';
 import type { Interrupts } from '../../program/interrupts.js';
-import type { RunRecords } from '../../rollout/current-run.js';
+import type { RunRecords } from '../../operations/current-run.js';
 import type { CommandHints } from '../../render/command-hints.js';
 import type { DesiredDeployment } from '../release/desired-deployment.js';
 import { clusterPrefix, type SshPools } from '../engine/open-cluster.js';

@@ -9,7 +9,7 @@ import {
 } from '@moult/cluster-stack';
 import { z } from 'zod';
 import { type TerraformState, terraformStateSchema } from './terraform-state-schema.js';
-import { readObject } from './read-object.js';
+import { readObject } from '../../account/read-object.js';
 
 /** A cluster's Terraform state, read from S3 without starting Terraform. */
 export interface StackState {

@@ -6,7 +6,7 @@ import { CommandFailed } from '@moult/service';
 import type { Config } from '../../config/config.js';
 import { sources, typedIn } from '../../config/sources.js';
 import { addArchive, listAwsCalls } from './archive.js';
-import { readSecretsNote, userDataOf } from './secrets-note.js';
+import { readSecretsNote, userDataOf } from '../../operations/secrets-note.js';
 import { chooseImage, type ChosenImage, secondaryBlockCautions } from '../session/choose-image.js';
 import { choosePlacement, type KnownPlacement } from '../session/choose-placement.js';
 import { type ClusterSession, clusterId, recordsOf } from '../session/cluster-session.js';

@@ -3,7 +3,7 @@ import { consul } from '@moult/consul-probe/service';
 import { newKeptAuthority } from '@moult/member-probe/certificates';
 import { account, testSession } from '../../testing/test-session.js';
 import { expiryLines, membersLines } from './cluster-cautions.js';
-import { writeSecretsNote } from './secrets-note.js';
+import { writeSecretsNote } from '../../operations/secrets-note.js';
 import { recordsOf } from '../session/cluster-session.js';
 import { readCautions } from '../rollout/finish-creation.js';
 

@@ -5,7 +5,7 @@ import { CommandFailed } from '@moult/service';
 import { type ClusterSession, storesOf, secretsOf } from '../session/cluster-session.js';
 import { ensureArchiveKey } from './archive.js';
 import { allowedOperatorSecrets } from './cluster-secrets.js';
-import { isSettled, readSecretsNote } from './secrets-note.js';
+import { isSettled, readSecretsNote } from '../../operations/secrets-note.js';
 import { withClusterLease } from './with-cluster-lease.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
 import type { ClusterStores } from '../session/cluster-stores.js';

@@ -4,7 +4,7 @@ import type { S3Client } from '@aws-sdk/client-s3';
 import { type Owner, ownerOf, type OwnerState, ownerState, thisProcess } from '@moult/aws';
 import { z } from 'zod';
 import { type HeldLock, isStaleLock, noteOwner, readOwner } from './terraform-owner.js';
-import { readObject } from '../session/read-object.js';
+import { readObject } from '../../account/read-object.js';
 
 /** The S3 locations of a Terraform state, and of Moult's record of the processes that work on it. */
 export interface LockRecordOptions {

@@ -1,6 +1,6 @@
 import { CommandFailed } from '@moult/service';
 import { stateOfOwner, readOwner } from './terraform-owner.js';
-import type { RunRecords } from '../../rollout/current-run.js';
+import type { RunRecords } from '../../operations/current-run.js';
 import type { CommandHints } from '../../render/command-hints.js';
 
 /**

@@ -9,7 +9,7 @@ import {
   renewalCautions,
   userDataOf,
   writeSecretsNote,
-} from './secrets-note.js';
+} from '../../operations/secrets-note.js';
 import { recordsOf } from '../session/cluster-session.js';
 
 const stage = { edition: 2, stage: 'both-trusted', writing: null };

@@ -2,7 +2,7 @@ import { tryParseJson } from '@moult/service';
 import { PutObjectCommand, type S3Client } from '@aws-sdk/client-s3';
 import { type Owner, type OwnerState, ownerState, ownerText, parseOwner } from '@moult/aws';
 import { z } from 'zod';
-import { readObject } from '../session/read-object.js';
+import { readObject } from '../../account/read-object.js';
 
 /** The processes that last worked on a stack: the runner, and Terraform once it was started. */
 export interface TerraformOwner {

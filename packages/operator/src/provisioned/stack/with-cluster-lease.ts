@@ -2,14 +2,13 @@ import { gated } from '@moult/aws';
 import {
   type ClusterSession,
   type LeasedSession,
-  recordsLocation,
   runnerOf,
   recordsOf,
   stateLocation,
 } from '../session/cluster-session.js';
-import { clusterLease } from '../engine/open-cluster.js';
 import { runnerClock } from '../../program/runner-clock.js';
 import { withLease } from '../../account/held-lease.js';
+import { openLease } from '../../operations/lease.js';
 import type { Workspace } from './stack.js';
 
 export type { LeasedSession };
@@ -20,7 +19,7 @@ export async function withClusterLease<Value>(
   work: (leased: LeasedSession) => Promise<Value>,
 ): Promise<Value> {
   const clock = runnerClock();
-  const lease = clusterLease(session.clients, recordsLocation(session), clock);
+  const lease = openLease(recordsOf(session), () => clock.now());
   const { holder, say, typed, interrupts } = session;
   const who = {
     holder,

@@ -2,9 +2,9 @@ import { tryParseJson, type ServiceDefinition } from '@moult/service';
 import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { z } from 'zod';
 import { optionOf, renewalUnderWay } from './reread.js';
-import type { RunRecords } from '../../rollout/current-run.js';
-import type { CommandHints } from '../../render/command-hints.js';
-import { readObject } from '../session/read-object.js';
+import type { RunRecords } from './current-run.js';
+import type { CommandHints } from '../render/command-hints.js';
+import { readObject } from '../account/read-object.js';
 
 /** Metadata of a cluster's secrets: how often they changed, and the progress of a rotation. */
 export interface SecretsNote {

@@ -7,7 +7,6 @@ import {
   type RunRecord,
   S3CurrentRun,
   S3Journal,
-  S3Lease,
 } from '@moult/aws';
 import {
   type Entry,
@@ -20,6 +19,7 @@ import {
 import { CommandFailed } from '@moult/service';
 import { hasDiedHere } from '../account/stale-lease.js';
 import type { CommandHints } from '../render/command-hints.js';
+import { openLease } from './lease.js';
 
 /** A cluster's current or last run. */
 export interface RunSeen {
@@ -88,10 +88,10 @@ export function runToResume({ pointer, progress }: Pick<RunSeen, 'pointer' | 'pr
  * Whether the journal shows a run in progress whose process has exited. A process that was killed on another host counts as alive until its
  * lease expires.
  */
-export async function isRunnerGone({ s3, place }: RunRecords, last: RunSeen): Promise<boolean> {
+export async function isRunnerGone(records: RunRecords, last: RunSeen): Promise<boolean> {
   const { kind } = last.progress.phase;
   if (runUnderWay(last) === null || (kind !== 'running' && kind !== 'aborting')) return false;
-  const holder = await new S3Lease(s3, { ...place, name: 'lease.json' }, Date.now).holder();
+  const holder = await openLease(records, Date.now).holder();
   return holder === null || hasDiedHere(holder, processHost(), processLives);
 }
 

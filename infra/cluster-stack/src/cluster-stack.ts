@@ -131,6 +131,8 @@ export class ClusterStack extends TerraformStack {
         'removed',
         forget.map((from) => ({ from, lifecycle: { destroy: false } })),
       );
+    const published =
+      resize?.published === undefined ? listStayingNodes(nodes, resize) : nodes.slice(0, resize.published);
     return {
       ...(resize && { resize }),
       ...(archiveAccess && { archiveAccess }),
@@ -165,7 +167,7 @@ export class ClusterStack extends TerraformStack {
       ...(names === undefined
         ? {}
         : {
-            names: new DnsRecords(this, 'names', { names, nodes: listStayingNodes(nodes, resize) }).described,
+            names: new DnsRecords(this, 'names', { names, nodes: published }).described,
           }),
     };
   }

@@ -6,6 +6,8 @@ export interface StackResize {
   readonly to: number;
   /** The last run before the resize. Any later run is the resize's own. */
   readonly after: string;
+  /** How many of the nodes have DNS records. Default: those that are members throughout. */
+  readonly published?: number;
 }
 
 /** Validates a {@link StackResize}. */
@@ -13,9 +15,10 @@ export const resizeSchema: z.ZodType<StackResize> = z.object({
   from: z.int(),
   to: z.int(),
   after: z.string(),
+  published: z.int().exactOptional(),
 });
 
-/** The nodes that clients may use: during a resize, those that are members throughout. Pure. */
+/** The nodes that are members throughout a resize. Pure. */
 export function listStayingNodes<Node>(
   nodes: readonly Node[],
   resize: StackResize | undefined,

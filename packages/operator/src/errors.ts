@@ -2,11 +2,14 @@
 // one.
 export { ConfigUnreadable } from './config/load.js';
 export { toFailure } from './cluster/to-failure.js';
-export { mergeResult, summarizeOutput } from './program/command-output.js';
+export { summarizeOutput } from './compat/summarize-output.js';
+export { findLastMessage, mergeOutcome, mergeResult, noOutcome } from './program/command-output.js';
+export { reportOutcome } from './program/outcome.js';
 export {
   printJson,
   printText,
   recordFailure,
+  recordOutcome,
   recordOutput,
   recordResult,
   say,

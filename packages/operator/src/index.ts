@@ -42,14 +42,23 @@ export {
   resourceLines,
 } from './provisioned/commands/cluster-resources.js';
 export { connect } from './provisioned/commands/connect.js';
-export { create, type Created } from './provisioned/commands/create.js';
+export type { Created } from './provisioned/commands/create.js';
 export { destroy, type DestroyRequest } from './provisioned/commands/destroy.js';
-export { plan, rollback, status, type Status, upgrade } from './provisioned/commands/operate.js';
+export { status, type Status } from './provisioned/commands/operate.js';
 export { outputs } from './provisioned/commands/outputs.js';
 export { policy, type PolicyRequest } from './provisioned/commands/policy.js';
 export { preflight } from './provisioned/commands/preflight.js';
 export { type RemovalTarget, removeEnvironment } from './provisioned/commands/remove-environment.js';
-export { backup } from './backup/backup.js';
+export {
+  backup,
+  type ClusterSession,
+  create,
+  openSession,
+  plan,
+  readProvisioned,
+  rollback,
+  upgrade,
+} from './compat/session.js';
 export { abandonRestore, restore } from './backup/restore.js';
 export { restoreDefined } from './defined/restore.js';
 export { confirmEmptyVolumes } from './provisioned/commands/confirm-empty-volumes.js';
@@ -75,9 +84,8 @@ export {
 export { releaseOf, type ReleaseParts } from './provisioned/engine/release-of.js';
 export { type Finding, findingLine } from './provisioned/preflight/finding.js';
 export type { ClusterRelease } from './provisioned/release/desired-deployment.js';
-export { readProvisioned } from './provisioned/rollout/provisioned-cluster.js';
-export { type ClusterSession, operatorSecrets, recordsOf } from './provisioned/session/cluster-session.js';
-export { openSession, type SessionOptions } from './provisioned/session/open-session.js';
+export { operatorSecrets, recordsOf } from './provisioned/session/cluster-session.js';
+export type { SessionOptions } from './provisioned/session/open-session.js';
 export { defaults } from './provisioned/session/resolve-settings.js';
 export { type Invocation, withSession, withSessionOptions } from './provisioned/session/with-session.js';
 export { readStack, stackChanges, type StackSeen } from './provisioned/stack/stack-changes.js';
@@ -135,7 +143,7 @@ export { provisionedChange } from './defined/provisioned-change.js';
 export { type CopySource, readCopySource } from './defined/copy-source.js';
 export { runningSource } from './defined/running.js';
 export { finalizeDefined, repairDefined, replaceDefined, rollBackDefined } from './defined/recover.js';
-export { releaseInvocation } from './defined/release-invocation.js';
+export { releaseInvocation } from './compat/release-invocation.js';
 export { parseChecks } from './checks/runner-checks.js';
 export { moultBuild } from './program/moult-build.js';
 export { withDefinitionKeys } from './definition/problems.js';

@@ -5,9 +5,9 @@ import { memberFindings } from './adopted/survey/ask-members.js';
 import { confirmer } from './program/confirm.js';
 import { commandHints } from './render/command-hints.js';
 import { describeRunEnd } from './render/describe-run-end.js';
-import { nextAction } from './rollout/next-action.js';
 import type { Situation } from './rollout/situation.js';
 import { adoptable } from './testing/adopted-account.js';
+import { decideOn } from './testing/decide-on.js';
 
 // These tests check the wording of messages. The integration tests assert only their reason codes.
 
@@ -32,7 +32,7 @@ test.each([
     'stack-lost',
     "i-1 of prod are running, but their stack is not in Terraform's state: restore an earlier version of s3://state.",
   ],
-])('create is refused in the situation %j', (situation, reason, because) => {
+])('create is refused in the situation %j', async (situation, reason, because) => {
   const context = {
     release: 'infra-v2',
     previous: 'infra-v1',
@@ -40,7 +40,10 @@ test.each([
     state: 's3://state',
     typed,
   };
-  expect(nextAction('create', situation as unknown as Situation, context)).toMatchObject({ reason, because });
+  expect(await decideOn('create', situation as unknown as Situation, context)).toMatchObject({
+    reason,
+    because,
+  });
 });
 
 test('a confirmation without a terminal is refused with the flag that gives it', async () => {

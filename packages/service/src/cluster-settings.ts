@@ -4,6 +4,8 @@ import type { ConfiguredSettings } from './data-limits.js';
 /** One step towards the wanted settings. */
 interface SettingsStep {
   readonly says: string;
+  /** The node whose member the step restarts. Omit for any other step, which waits only for maintenance windows and alarms. */
+  readonly node?: string;
   perform(): Promise<void>;
 }
 

@@ -5,11 +5,13 @@ import type { ObjectLocation } from './objects.js';
 export async function removeObjects(
   s3: S3Client,
   { bucket: Bucket, prefix: Prefix }: ObjectLocation,
-  keep?: string,
+  keep: string | readonly string[] = [],
 ): Promise<number> {
   let removed = 0;
   for await (const { Contents = [] } of paginateListObjectsV2({ client: s3 }, { Bucket, Prefix })) {
-    const Objects = Contents.map(({ Key = '' }) => ({ Key })).filter(({ Key }) => Key !== keep);
+    const Objects = Contents.map(({ Key = '' }) => ({ Key })).filter(
+      ({ Key }) => ![keep].flat().includes(Key),
+    );
     if (Objects.length === 0) continue;
     const { Errors = [] } = await s3.send(
       new DeleteObjectsCommand({ Bucket, Delete: { Objects, Quiet: true } }),

@@ -1,5 +1,5 @@
 import { ClusterError } from '@moult/operator/api';
-import { recordFailure, say, toFailure } from '@moult/operator/errors';
+import { recordFailure, say, toFailure, reportOutcome } from '@moult/operator/errors';
 import { type ExitCode, reasonLines } from '@moult/service';
 
 /** Prints an error and returns its exit code. */
@@ -7,9 +7,9 @@ export function sayError(thrown: unknown): number {
   // A command that stopped without an error, such as a halted run, has already printed why.
   if (thrown instanceof ClusterError && !('cause' in thrown)) return thrown.exitCode;
   const error = thrown instanceof ClusterError ? thrown.cause : thrown;
-  const { exitCode, lines } = formatError(error);
-  for (const line of lines) say(line);
-  recordFailure(lines.filter((line) => !/^(reason|next): /.test(line)).join('\n'));
+  const { exitCode, sentences, reasons, next } = toFailure(error);
+  reportOutcome({ say }, { lines: sentences, reasons, next });
+  recordFailure(sentences.join('\n'));
   const stack = process.env['MOULT_DEBUG'] !== undefined && error instanceof Error ? (error.stack ?? '') : '';
   // Stack lines are indented, so that text quoted in them cannot be mistaken for Moult's own output.
   for (const line of stack === '' ? [] : stack.split('\n')) say(`  ${line}`);

@@ -1,8 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { commandHints, describeRunEnd, printJson, say } from '@moult/operator';
-import { recordResult } from '@moult/operator/errors';
+import { commandHints, printJson, say } from '@moult/operator';
+import { recordResult, reportOutcome } from '@moult/operator/errors';
 import type { RunEvent } from '@moult/rolling-upgrade';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { CommandFailed } from '@moult/service';
@@ -142,9 +142,13 @@ test('the message of an error has all of its sentences, and quoted text cannot a
 test('a run that stops without an error has its reasons and the next command', async () => {
   const hints = commandHints('infra-v2', 'upgrade', 'bin');
   const output = await longCommand('--json', () => {
-    const { lines, exitCode } = describeRunEnd({ kind: 'interrupted', at: 'safe-point' }, hints, '');
-    for (const line of [...lines, 'report: report.html']) say(line);
-    return exitCode;
+    const reasons = ['interrupted', 'stopped-at-safe-point'] as const;
+    reportOutcome(
+      { say },
+      { lines: ['stopped at a safe point: no node is out.'], reasons, next: hints.again },
+    );
+    say('report: report.html');
+    return 130;
   });
   expect(resultOf(output)).toMatchObject({
     exitCode: 130,

@@ -1,8 +1,14 @@
 import { spelledOut } from '@moult/image-builder';
-import { mergeResult, printJson, recordOutput, summarizeOutput } from '@moult/operator/errors';
+import {
+  mergeResult,
+  printJson,
+  recordOutput,
+  findLastMessage,
+  mergeOutcome,
+  noOutcome,
+} from '@moult/operator/errors';
 import type { ClusterEvent } from '@moult/operator/api';
 import type { RunEvent } from '@moult/rolling-upgrade';
-import { reasonLines } from '@moult/service';
 import { type CommandResult, type EventBody, outputVersion } from './command-events.js';
 import type { OutputFormat } from './output-options.js';
 
@@ -19,21 +25,26 @@ export function startJsonOutput(command: string, format: OutputFormat): JsonOutp
   const lines: string[] = [];
   let data: CommandResult['data'] = null;
   let failure: { readonly message: string } | undefined;
+  let outcome = noOutcome;
   let hasOwnDocument = false;
   const emit = format === 'events' ? createEventPrinter() : () => undefined;
   const recording = recordOutput({
     onMessage: (line) => lines.push(line),
     onFailure: (message) => (failure = { message }),
+    onOutcome: (later) => (outcome = mergeOutcome(outcome, later)),
     onData: (more) => (data = mergeResult(data, more)),
     ...(format === 'failure' ? { onDocument: () => (hasOwnDocument = true) } : {}),
     onEvent: (event) => emit(eventBody(event)),
   });
   emit({ type: 'started', command });
   return {
-    rejectUsage: (message) => lines.push(message.replace(/^error: /, ''), ...reasonLines('invalid-input')),
+    rejectUsage: (message) => {
+      outcome = { reasons: ['invalid-input'], message: message.replace(/^error: /, ''), next: null };
+    },
     finish: (exitCode) => {
       recording[Symbol.dispose]();
-      const result = { command, exitCode, ...summarizeOutput(lines), ...failure, data };
+      const message = failure?.message ?? (exitCode === 0 ? null : outcome.message) ?? findLastMessage(lines);
+      const result = { command, exitCode, ...outcome, message, data };
       if (format === 'events') emit({ type: 'result', ...result });
       else if (format === 'result' || (exitCode !== 0 && !hasOwnDocument))
         printJson({ version: outputVersion, ...result });

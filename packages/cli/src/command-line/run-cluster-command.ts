@@ -26,7 +26,13 @@ import {
   withSavedRoute,
   hintsFor,
 } from '@moult/operator';
-import { createAdoptedAccess, readLogs, runOnNode, withManagedAdopted } from '@moult/operator/cluster';
+import {
+  createAdoptedAccess,
+  readLogs,
+  runOnNode,
+  withManagedAdopted,
+  findStartTraits,
+} from '@moult/operator/cluster';
 import { findProjectFolder } from '@moult/operator/flags';
 import type { ClusterCommandName, MoultInvocation } from './cluster-commands.js';
 import { printLogLine, withProcessStreams } from './node-streams.js';
@@ -131,19 +137,14 @@ const adoptedWorks: Readonly<Record<ClusterCommandName, Does>> = {
     releaseAdopted(account, cluster, deleteSnapshots === true ? 'remove' : 'keep'),
 };
 
-/** These commands make changes for minutes, so their credentials must not expire midway. */
-const lasting: ReadonlySet<ClusterCommandName> = new Set(['abort', 'resume', 'rollback', 'upgrade']);
-
 /** Runs a subcommand of `moult cluster` and returns its exit code. */
 export function runClusterCommand(
   command: ClusterCommandName,
   { cluster, options, operands = [], args, environment, services }: ClusterInvocation,
 ): Promise<number> {
   const typed = hintsFor(cluster, { options, args, environment });
-  const credentials = lasting.has(command) ? ({ credentials: 'to-last' } as const) : {};
-  const interrupts = ['connect', 'logs', 'ssh'].includes(command) ? ({ interrupts: 'unsaid' } as const) : {};
   return withAccount(
-    { options, typed, environment, services, ...credentials, ...interrupts },
+    { options, typed, environment, services, ...findStartTraits(command) },
     async (account) => {
       const record = await adoptedCluster(account, cluster);
       const routed = await withSavedRoute(account, cluster);

@@ -10,6 +10,7 @@ import {
   selectCluster,
   selectClusters,
   terminalOf,
+  accessRequest,
 } from '@moult/operator';
 import type { RenewalMode } from '@moult/operator/api';
 import {
@@ -18,6 +19,7 @@ import {
   createClusterCommands,
   processFrontend,
   withAdopted,
+  parseBackupCommand,
 } from '@moult/operator/cluster';
 import { printJson, recordResult, say } from '@moult/operator/errors';
 import { findProjectFolder } from '@moult/operator/flags';
@@ -131,15 +133,13 @@ const commands: Readonly<Record<DefinedCommandName, Run>> = {
       page: ui === true ? 'shown' : 'left',
       print: (line) => process.stdout.write(`${line}\n`),
     }),
-  access: (cluster, options, words) => cluster.runAccess(words, options, options.json && printJson),
+  access: (cluster, options, words) =>
+    cluster.manageAccess(accessRequest(words, options), options.json && printJson),
   'renew-certificates': (cluster, options) => cluster.renewCertificates(selectRenewalMode(options), options),
-  backup: async (cluster, options, [verb, ...rest]) => {
-    const [id] = rest;
-    if (verb === undefined)
-      show(options, await cluster.backup({ keepDays: parseCount('--keep-days', options.keepDays) }));
-    else if (verb === 'list' && id === undefined) show(options, await cluster.listBackups());
-    else if (verb === 'delete' && id !== undefined && rest.length === 1) await cluster.deleteBackup(id);
-    else throw CommandFailed.of('invalid-input', 1, 'Use backup, backup list or backup delete ID.');
+  backup: async (cluster, options, operands) => {
+    const request = parseBackupCommand(operands, options.keepDays);
+    if (request.does === 'delete') await cluster.deleteBackup(request.id);
+    else show(options, await (request.does === 'list' ? cluster.listBackups() : cluster.backup(request)));
   },
   restore: (cluster, options, [id]) => {
     if (options.abandon === true) return cluster.abandonRestore();
@@ -184,7 +184,7 @@ export async function runDefinedCommand(
       confirm: (question, { next, signal }) =>
         confirmer({ yes: options.yes === true, next }, terminalOf(signal))(question),
     });
-    const code = await commands[name](cluster, options, operands).catch(sayError);
+    const code = await (async () => commands[name](cluster, options, operands))().catch(sayError);
     if (code === 130) return code;
     codes.push(typeof code === 'number' ? code : 0);
   }

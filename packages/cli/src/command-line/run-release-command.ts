@@ -4,9 +4,6 @@ import {
   access,
   type AccessOptions,
   accessRequest,
-  backup,
-  confirmEmptyVolumes,
-  controlRun,
   connect,
   create,
   destroy,
@@ -29,7 +26,6 @@ import {
   type ReleaseCommandName,
   type ClusterSession,
   type SessionOptions,
-  readProvisioned,
   recordsOf,
   confirmer,
   terminalOf,
@@ -38,6 +34,7 @@ import {
   withSession,
   withSessionOptions,
 } from '@moult/operator';
+import { control, findStartTraits, manageBackups, parseBackupCommand } from '@moult/operator/cluster';
 import { recordResult } from '@moult/operator/errors';
 import type { ExitCode } from '@moult/service';
 import { selectRenewalMode } from './run-defined-command.js';
@@ -95,22 +92,17 @@ function onSessionOptions<Typed>(
     withSessionOptions({ ...invocation, fixed }, (parts) => work(parts, invocation.options as Typed));
 }
 
-/** Marks a command that makes changes for minutes, so that its credentials must not expire midway. */
-const lasting =
-  (work: Work): Work =>
-  (invocation) =>
-    work({ ...invocation, credentials: 'to-last' });
-
-const control = (kind: 'abort' | 'pause' | 'resume'): Work =>
+const controlling = (kind: 'abort' | 'pause' | 'resume'): Work =>
   onSession(
-    async (
+    (
       session,
       typed: Because & Rolling & { format?: readonly string[]; deadline?: Readonly<Record<string, number>> },
-    ) => {
-      const cluster = await readProvisioned(rolling(session, typed));
-      if (typed.format !== undefined) await confirmEmptyVolumes(session, cluster, typed.format);
-      return controlRun(cluster, { kind, because: typed.because, deadlinesMs: typed.deadline });
-    },
+    ) =>
+      control(
+        rolling(session, typed),
+        { kind, because: typed.because, deadlinesMs: typed.deadline },
+        { format: typed.format },
+      ),
   );
 
 /** Placeholders for required settings, because throwaway environments generate their own name and key pair. */
@@ -121,7 +113,7 @@ const lifeMs = 2 * 3_600_000;
 
 /** The `connect` command. It ends on Ctrl-C, or when its child program exits. The child receives Ctrl-C itself. */
 const connecting: Work = ({ operands = [], ...invocation }) =>
-  withSession({ ...invocation, interrupts: 'unsaid' }, (session) =>
+  withSession(invocation, (session) =>
     connect(session, {
       command: operands,
       page: invocation.options['ui'] === true ? 'shown' : 'left',
@@ -136,9 +128,7 @@ const promptOf = ({ typed, interrupts }: ClusterSession, yes: Flag): ReturnType<
 
 const backingUp: Work = ({ operands = [], ...invocation }) =>
   onSession((session, { keepDays, yes, ...typed }: Json & { keepDays?: string; yes: Flag }) =>
-    backup(session, {
-      operands,
-      keepDays,
+    manageBackups(session, parseBackupCommand(operands, keepDays), {
       confirm: promptOf(session, yes),
       answer: createResultPrinter(typed),
     }),
@@ -164,32 +154,27 @@ const restoring: Work = ({ operands: [id] = [], ...invocation }) =>
 /** The implementation of each command. */
 const works: Readonly<Record<ReleaseCommandName, Work>> = {
   preflight: onSessionOptions({}, (parts, typed: Json) => preflight(parts, createResultPrinter(typed))),
-  create: lasting(onSession((session, typed: Json) => create(session, createResultPrinter(typed)))),
+  create: onSession((session, typed: Json) => create(session, createResultPrinter(typed))),
   plan: onSession((session, typed: Json) => plan(session, createResultPrinter(typed))),
-  upgrade: lasting(onSession((session, typed: Rolling) => upgrade(rolling(session, typed)))),
-  rollback: lasting(
-    onSession((session, typed: Rolling & { yes: Flag; previousRelease: Flag }) => {
-      const to = typed.previousRelease === true ? 'previous-release' : 'previous-image';
-      const next = session.typed.other(
-        'rollback',
-        to === 'previous-release' ? '--previous-release --yes' : '--yes',
-      );
-      const confirm = confirmer({ yes: typed.yes === true, next }, terminalOf(session.interrupts.first));
-      return rollback(rolling(session, typed), confirm, to);
-    }),
-  ),
-  replace: lasting(({ operands: nodes = [], ...invocation }) =>
+  upgrade: onSession((session, typed: Rolling) => upgrade(rolling(session, typed))),
+  rollback: onSession((session, typed: Rolling & { yes: Flag; previousRelease: Flag }) => {
+    const to = typed.previousRelease === true ? 'previous-release' : 'previous-image';
+    const next = session.typed.other(
+      'rollback',
+      to === 'previous-release' ? '--previous-release --yes' : '--yes',
+    );
+    const confirm = confirmer({ yes: typed.yes === true, next }, terminalOf(session.interrupts.first));
+    return rollback(rolling(session, typed), confirm, to);
+  }),
+  replace: ({ operands: nodes = [], ...invocation }) =>
     withSession(invocation, (session) => {
       const typed = invocation.options as unknown as Rolling & Record<'rebuild' | 'yes', Flag>;
       const next = `${session.typed.again} --yes`;
       const confirm = confirmer({ yes: typed.yes === true, next }, terminalOf(session.interrupts.first));
       return replace(rolling(session, typed), { nodes, rebuild: typed.rebuild === true }, confirm);
     }),
-  ),
-  'renew-certificates': lasting(
-    onSession((session, typed: Rolling & Parameters<typeof selectRenewalMode>[0]) =>
-      renewCertificates(rolling(session, typed), selectRenewalMode(typed)),
-    ),
+  'renew-certificates': onSession((session, typed: Rolling & Parameters<typeof selectRenewalMode>[0]) =>
+    renewCertificates(rolling(session, typed), selectRenewalMode(typed)),
   ),
   access: (invocation) => {
     const { json, yes, ...options } = invocation.options as unknown as AccessOptions & Json & { yes: Flag };
@@ -201,30 +186,24 @@ const works: Readonly<Record<ReleaseCommandName, Work>> = {
     });
   },
   backup: backingUp,
-  restore: lasting(restoring),
+  restore: restoring,
   connect: connecting,
   outputs: onSession((session, typed: Json) => outputs(session, createResultPrinter(typed))),
   status: onSession((session, typed: Json) => status(session, createResultPrinter(typed))),
-  pause: control('pause'),
-  resume: lasting(control('resume')),
-  abort: lasting(control('abort')),
+  pause: controlling('pause'),
+  resume: controlling('resume'),
+  abort: controlling('abort'),
   journal: onSession((session, typed: JournalOptions) => journal(session, recordsOf(session), typed)),
-  destroy: lasting(
-    onSession((session, { yes, deleteData }: { yes: Flag; deleteData: Flag }) => {
-      const next = session.typed.other('destroy', deleteData === true ? '--yes --delete-data' : '--yes');
-      const confirm = confirmer({ yes: yes === true, next }, terminalOf(session.interrupts.first));
-      return destroy(session, { deleteData: deleteData === true, confirm });
-    }),
+  destroy: onSession((session, { yes, deleteData }: { yes: Flag; deleteData: Flag }) => {
+    const next = session.typed.other('destroy', deleteData === true ? '--yes --delete-data' : '--yes');
+    const confirm = confirmer({ yes: yes === true, next }, terminalOf(session.interrupts.first));
+    return destroy(session, { deleteData: deleteData === true, confirm });
+  }),
+  'test-create': onSessionOptions(throwaway, (parts, { keepOnFailure }: Keeping) =>
+    testCreate(parts, { keepOnFailure: keepOnFailure === true, lifeMs }),
   ),
-  'test-create': lasting(
-    onSessionOptions(throwaway, (parts, { keepOnFailure }: Keeping) =>
-      testCreate(parts, { keepOnFailure: keepOnFailure === true, lifeMs }),
-    ),
-  ),
-  'test-upgrade': lasting(
-    onSessionOptions(throwaway, (parts, { keepOnFailure }: Keeping) =>
-      testUpgrade(parts, { keepOnFailure: keepOnFailure === true, lifeMs }),
-    ),
+  'test-upgrade': onSessionOptions(throwaway, (parts, { keepOnFailure }: Keeping) =>
+    testUpgrade(parts, { keepOnFailure: keepOnFailure === true, lifeMs }),
   ),
   sweep: onSessionOptions(throwaway, (parts, { dryRun, ...typed }: Json & { dryRun: Flag }) =>
     sweepAll(parts, { dryRun: dryRun === true, answer: createResultPrinter(typed) }),
@@ -239,5 +218,10 @@ export function runReleaseCommand(
   command: ReleaseCommandName,
   { environment, ...rest }: Omit<Invocation, 'command' | 'credentials' | 'fixed' | 'interrupts'>,
 ): Promise<number> {
-  return works[command]({ ...rest, command, environment: commandEnvironment(environment) });
+  return works[command]({
+    ...rest,
+    ...findStartTraits(command),
+    command,
+    environment: commandEnvironment(environment),
+  });
 }

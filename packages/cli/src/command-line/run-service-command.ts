@@ -10,8 +10,8 @@ import {
 } from '@moult/described-service';
 import { terminalLine } from '@moult/image-builder';
 import { findingLines, hintsFor, printJson, say, surveyCluster, withAccount } from '@moult/operator';
-import { printText, recordResult } from '@moult/operator/errors';
-import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
+import { printText, recordResult, reportOutcome } from '@moult/operator/errors';
+import { CommandFailed, type ExitCode } from '@moult/service';
 import type { AdoptOptions } from './adopt-command.js';
 import type { MoultInvocation } from './cluster-commands.js';
 import { instanceSelection } from './run-adopt-command.js';
@@ -68,7 +68,7 @@ export async function checkDescription(
     recordResult({ findings, ...(warnings.length > 0 && { warnings }) });
     for (const line of findingLines(findings)) account.say(line);
     const reasons = findings.flatMap((finding) => (finding.kind === 'refused' ? [finding.reason] : []));
-    sayReasons(account, ...reasons);
+    reportOutcome(account, { lines: [], reasons });
     return reasons.length === 0 ? 0 : 4;
   });
 }

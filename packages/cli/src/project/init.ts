@@ -9,7 +9,7 @@ import {
   definedCluster,
   type DefinedInvocation,
 } from '@moult/operator';
-import { recordResult, say } from '@moult/operator/errors';
+import { recordResult, say, reportOutcome } from '@moult/operator/errors';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { githubFiles } from './github-workflows.js';
 import { packageManagerOf } from './package-manager.js';
@@ -51,7 +51,10 @@ export async function init(invocation: DefinedInvocation, service: string | unde
   for (const path of Object.keys(files)) say(`wrote ${path}`);
   recordResult({ files: Object.keys(files) });
   if (service !== undefined)
-    say(`next: ${variable(invocation.environment, 'MOULT_COMMAND') ?? 'npx moult'} rehearse`);
+    reportOutcome(
+      { say },
+      { lines: [], next: `${variable(invocation.environment, 'MOULT_COMMAND') ?? 'npx moult'} rehearse` },
+    );
   return 0;
 }
 

@@ -21,7 +21,8 @@ import {
   judgeTerraform,
   type TerraformSeen,
 } from './survey/terraform-state.js';
-import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
+import { CommandFailed, type ExitCode } from '@moult/service';
+import { reportOutcome } from '../program/outcome.js';
 
 /** The input of `moult adopt`. */
 export interface AdoptRequest {
@@ -68,8 +69,8 @@ export async function adopt(
   const end = (cluster: AdoptedCluster | null, adopted: boolean): void =>
     answer({ adopted, cluster, members: survey.members, findings });
   if (survey.found === null || findings.some(({ kind }) => kind === 'refused')) {
-    say('nothing was written: fix what is marked ✗, and adopt it again');
-    sayReasons(account, ...obstacleReasons(findings));
+    const lines = ['nothing was written: fix what is marked ✗, and adopt it again'];
+    reportOutcome(account, { lines, reasons: obstacleReasons(findings) });
     end(null, false);
     return 4;
   }
@@ -80,8 +81,7 @@ export async function adopt(
     );
   const cluster = adoptedSchema.parse({ version: 1, name, ...survey.found, terraform });
   if (!(await request.confirm(question(cluster)))) {
-    say('nothing was written');
-    sayReasons(account, 'declined');
+    reportOutcome(account, { lines: ['nothing was written'], reasons: ['declined'] });
     end(cluster, false);
     return 1;
   }
@@ -96,7 +96,7 @@ export async function adopt(
     ...imageLines(cluster),
   ])
     say(line);
-  say(`next: ${typed.other('plan', '--image ami-…')}`);
+  reportOutcome(account, { lines: [], next: typed.other('plan', '--image ami-…') });
   end(cluster, true);
   return 0;
 }

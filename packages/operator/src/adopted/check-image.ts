@@ -1,7 +1,8 @@
 import { DescribeSnapshotsCommand } from '@aws-sdk/client-ec2';
 import { makeTrialMachine, packNodeFiles, S3Pins, tryImage } from '@moult/aws';
 import { errorMessage, type Image } from '@moult/rolling-upgrade';
-import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
+import { CommandFailed, type ExitCode } from '@moult/service';
+import { reportOutcome } from '../program/outcome.js';
 import type { Account } from './cluster/account.js';
 import { adoptableService } from './cluster/services.js';
 import { type AdoptedCluster, adoptedPlace, splitByUnit } from './cluster/record.js';
@@ -108,7 +109,6 @@ async function bootWithData(
   }
   // A refused SSH login is blamed on the image, but a trial instance that never responded may be a network problem.
   if (!wasReached && answer.kind !== 'refused') throw trialUnreachable(answer.because);
-  account.say(`✗ ${answer.because}`);
-  sayReasons(account, 'image-check-failed');
+  reportOutcome(account, { lines: [`✗ ${answer.because}`], reasons: ['image-check-failed'] });
   return 4;
 }

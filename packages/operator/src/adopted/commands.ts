@@ -2,17 +2,23 @@ import { rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { removeObjects } from '@moult/aws';
 import { CommandFailed, type ExitCode } from '@moult/service';
-import { currentRun, runUnderWay } from '../operations/current-run.js';
-import { describeRun } from '../rollout/next-action.js';
+import { currentRun } from '../operations/current-run.js';
+import {
+  describeUnfinished,
+  readFinalizations,
+  unfinishedFinalization,
+} from '../operations/finalization-record.js';
+import { listRecords } from '../operations/records.js';
+import { admitCommand } from '../operations/with-operation.js';
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, listAdopted, readAdopted } from './cluster/record.js';
-import { rootHistoryKey } from './cluster/root-history.js';
 import { runRecordsOf } from './managed-adopted.js';
 import { leaveSnapshots } from './old-snapshots.js';
 import { rememberRoots } from './remembered-roots.js';
 import { undoLines } from '../render/describe-run-end.js';
 import { removeSentinels } from './sentinels.js';
 import { resumeGroups } from './suspended-groups.js';
+import { withAdoptedLease } from './with-adopted-lease.js';
 
 /**
  * Reads the record of the named cluster.
@@ -30,22 +36,36 @@ export async function adoptedCluster(account: Account, name: string): Promise<Ad
 
 /**
  * Deletes a cluster's adoption record, and keeps the history of its root volumes. Its instances, volumes and tags are not changed.
- * @throws {CommandFailed} (4) while a run is in progress.
+ * @throws {CommandFailed} (4) while a run is unfinished; (3) while another command holds the lease.
  */
 export async function releaseAdopted(
   account: Account,
   cluster: AdoptedCluster,
   snapshots: 'keep' | 'remove',
 ): Promise<ExitCode> {
+  const { typed: hints } = account;
+  // A live run holds the lease, and its refusal says more than that the lease is taken.
+  await admitCommand({
+    records: runRecordsOf(account, cluster),
+    hints,
+    request: { command: 'release', release: '' },
+  });
+  return withAdoptedLease(account, { cluster, command: 'release' }, (leased) =>
+    removeRecords(leased, cluster, snapshots),
+  );
+}
+
+async function removeRecords(
+  account: Account,
+  cluster: AdoptedCluster,
+  snapshots: 'keep' | 'remove',
+): Promise<ExitCode> {
   const records = runRecordsOf(account, cluster);
   const last = await currentRun(records);
-  const run = runUnderWay(last);
-  if (run !== null)
-    throw CommandFailed.of(
-      'under-way',
-      4,
-      `${describeRun(run)} is under way.`,
-      account.typed.other('status'),
+  const finalization = unfinishedFinalization(await readFinalizations(records));
+  if (finalization !== null)
+    account.say(
+      `warning: the ${describeUnfinished(finalization)}. Finish it by hand, and do not roll the cluster back.`,
     );
   for (const line of undoLines(last.progress.undos, 'Undo it by hand')) account.say(line);
   await resumeGroups(account, cluster);
@@ -57,7 +77,11 @@ export async function releaseAdopted(
   else if (await isThere(own))
     account.say(`the service's own snapshots stay in ${own}, with all its data: remove them`);
   await rememberRoots(account, cluster, last.progress);
-  await removeObjects(records.s3, records.place, rootHistoryKey(account, cluster.name));
+  await removeObjects(
+    records.s3,
+    records.place,
+    listRecords('onRelease', 'kept').map((name) => records.place.prefix + name),
+  );
   account.say(
     `${cluster.name} is no longer adopted: its record was deleted, and the cluster was not changed`,
   );

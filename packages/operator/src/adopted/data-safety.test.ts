@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { assignCluster } from '../rollout/admit-action.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { startRun } from '../rollout/run-rollout.js';
 import { adoptedAccount } from '../testing/adopted-account.js';
@@ -46,16 +47,19 @@ test('no upgrade is planned if user data would format the data disk', async () =
 
 test('a run halts before it stops a member whose user data would format the data disk', async () => {
   const { cluster, rollout, stopped, lines } = await withHarmfulUserData();
-  expect(await startRun(cluster, rollout)).toBe(3);
+  expect(await startRun(assignCluster(cluster, 'upgrade'), rollout)).toBe(3);
   expect(lines).toContain('reason: halted');
   expect(stopped).toEqual([]);
 });
 
 test('an adopted cluster’s run does not begin if another one began after it was planned', async () => {
   const { cluster, rollout } = await withHarmfulUserData();
-  await startRun(cluster, rollout);
+  await startRun(assignCluster(cluster, 'upgrade'), rollout);
   const later = { ...cluster, runner: { ...cluster.runner, now: () => new Date(1_000) } };
-  await expect(startRun(later, rollout)).rejects.toMatchObject({ exitCode: 3, reasons: ['other-plan'] });
+  await expect(startRun(assignCluster(later, 'upgrade'), rollout)).rejects.toMatchObject({
+    exitCode: 3,
+    reasons: ['other-plan'],
+  });
 });
 
 /** A survey of a cluster whose only node has its data on the root volume. */
@@ -76,7 +80,7 @@ test('data is not moved off root volumes if the survey found a blocker', async (
 test('data is not moved off root volumes while another runner holds the lease', async () => {
   const account = adoptedAccount();
   const request = { name: 'kv', survey: rootDataSurvey([]), confirm: () => Promise.resolve(true) };
-  const lease = { cluster: { name: 'kv' }, lease: 'lease.json' } as const;
+  const lease = { cluster: { name: 'kv' }, command: 'read' } as const;
   await withAdoptedLease({ ...account, holder: 'grace' }, lease, async () => {
     await expect(moveRootData(account, request)).rejects.toMatchObject({ exitCode: 3 });
   });

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { etcd } from '@moult/etcd-probe/service';
 import type { MarkerWrites } from '@moult/service';
 import { expect, test } from 'vitest';
+import { assignCluster } from '../rollout/admit-action.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { startRun } from '../rollout/run-rollout.js';
 import { type AdoptedScenario, adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
@@ -22,7 +23,7 @@ async function upgrade(
   const target = adoptedTarget(session, await scenario.mustPlan('upgrade', '2'));
   const planned = await planRollout(target, { intent: 'upgrade', last });
   if (planned.kind !== 'planned') throw new Error('nothing was planned');
-  expect(await startRun(cluster, { target, planned, last })).toBe(0);
+  expect(await startRun(assignCluster(cluster, 'upgrade'), { target, planned, last })).toBe(0);
   return planned.plan.hash;
 }
 

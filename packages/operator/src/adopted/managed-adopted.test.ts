@@ -6,6 +6,7 @@ import { expect, test } from 'vitest';
 import { loadReport } from '../report/report-files.js';
 import { controlRun } from '../rollout/control-run.js';
 import { journalOf } from '../operations/current-run.js';
+import { assignCluster } from '../rollout/admit-action.js';
 import type { Runner } from '../rollout/managed-cluster.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { recoveryCommand } from '../rollout/recovery-command.js';
@@ -23,7 +24,11 @@ async function upgrade({ scenario, session }: AdoptedScenario, onEvent?: Runner[
   const target = adoptedTarget(session, { image, serviceVersion });
   const planned = await planRollout(target, { intent: 'upgrade', last });
   if (planned.kind !== 'planned') throw new Error('nothing was planned');
-  return startRun({ ...cluster, runner: { ...cluster.runner, onEvent } }, { target, planned, last });
+  return startRun(assignCluster({ ...cluster, runner: { ...cluster.runner, onEvent } }, 'upgrade'), {
+    target,
+    planned,
+    last,
+  });
 }
 
 /** The report of the run with this intent. */

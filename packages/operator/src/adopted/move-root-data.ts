@@ -1,5 +1,6 @@
 import { pinHostKeys } from './adopt.js';
-import { type ExitCode, sayReasons } from '@moult/service';
+import type { ExitCode } from '@moult/service';
+import { reportDeclined, reportOutcome } from '../program/outcome.js';
 import { noMembersSeen } from '../rollout/members.js';
 import type { Account } from './cluster/account.js';
 import { findGroupBlockers } from './group-blockers.js';
@@ -34,8 +35,10 @@ export async function moveRootData(
   const nodes = (found?.nodes ?? []).filter(({ volume }) => roots.has(volume));
   if (found === null || findings.some(({ kind }) => kind === 'refused')) {
     for (const line of findingLines(findings)) account.say(line);
-    account.say('nothing was moved: fix what is marked ✗ first');
-    sayReasons(account, ...obstacleReasons(findings));
+    reportOutcome(account, {
+      lines: ['nothing was moved: fix what is marked ✗ first'],
+      reasons: obstacleReasons(findings),
+    });
     return 4;
   }
   const cluster: AdoptedCluster = { version: 1, name, ...found, terraform: 'none' };
@@ -45,10 +48,7 @@ export async function moveRootData(
     return 0;
   }
   const question = `Stop ${String(nodes.length)} members, one after the other, and move their data to new volumes?`;
-  if (!(await confirm(question))) {
-    sayReasons(account, 'declined');
-    return 1;
-  }
+  if (!(await confirm(question))) return reportDeclined(account);
   await pinHostKeys(account, name, survey);
   const leads = (node: MemberNode): boolean =>
     members.some((one) => one.name === node.name && one.role === 'leader');
@@ -56,7 +56,7 @@ export async function moveRootData(
   const { leaveCommand = [] } = (await adoptableService(account.services, cluster.service)).adoption;
   await using opened = await openAdopted(account, cluster);
   const move = (): Promise<void> =>
-    withAdoptedLease(account, { cluster, lease: 'lease.json' }, (leased, still) =>
+    withAdoptedLease(account, { cluster, command: 'move-data' }, (leased, still) =>
       moveOneByOne(
         order.map((node) => node.name),
         {

@@ -1,6 +1,7 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { knownRoots } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
+import { assignCluster } from '../rollout/admit-action.js';
 import { controlRun } from '../rollout/control-run.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { rollBackCluster } from '../rollout/rollback.js';
@@ -37,7 +38,7 @@ async function createWorld() {
     const target = adoptedTarget(session, { image, serviceVersion });
     const planned = await planRollout(target, { intent: 'upgrade', last });
     if (planned.kind !== 'planned') throw new Error('nothing was planned');
-    return startRun(cluster, { target, planned, last });
+    return startRun(assignCluster(cluster, 'upgrade'), { target, planned, last });
   };
   const release = async (): Promise<void> => {
     const Tags = clusterTags({ plan: 'hash', node: 'kv' });

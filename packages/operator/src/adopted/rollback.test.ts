@@ -4,8 +4,9 @@ import { expect, test } from 'vitest';
 import { consul } from '@moult/consul-probe/service';
 import { currentRun, newRun } from '../operations/current-run.js';
 import { rollBackCluster } from '../rollout/rollback.js';
-import { situationLines } from '../rollout/status.js';
+import { describeSituation } from '../rollout/status.js';
 import { holderName } from '../account/stale-lease.js';
+import { formatOutcome } from '../program/outcome.js';
 import { managedOf } from '../testing/adopted-scenario.js';
 import { adoptedAccount } from '../testing/adopted-account.js';
 import { recordedSession } from '../testing/recorded-session.js';
@@ -47,7 +48,7 @@ async function runningUpgrade(holder: string | null) {
   if (holder !== null) await lease.acquire(holder, 60_000);
   const status = async () => {
     const { situation, context } = await managedOf(work);
-    return situationLines(situation, context);
+    return formatOutcome(describeSituation(situation, context));
   };
   return { work, records, status };
 }

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { assignCluster } from '../rollout/admit-action.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { startRun } from '../rollout/run-rollout.js';
 import { adoptedAccount } from '../testing/adopted-account.js';
@@ -173,7 +174,7 @@ test.each<[string, string, (group: MemoryScalingGroup) => unknown]>([
 test('no member is stopped if an instance refresh begins after the plan', async () => {
   const { group, cluster, rollout, stopped } = await simulated();
   group.refresh = 'Pending';
-  expect([await startRun(cluster, rollout), stopped]).toEqual([3, []]);
+  expect([await startRun(assignCluster(cluster, 'upgrade'), rollout), stopped]).toEqual([3, []]);
 });
 
 test('a group that was resumed during a run is suspended again before a member stops', async () => {
@@ -207,7 +208,7 @@ test('data is not moved during an instance refresh', async () => {
 
 test('a group is suspended before data is moved, and stays so if the move fails', async () => {
   const { group, account, cluster } = grouped();
-  await withAdoptedLease({ ...account, holder: 'grace' }, { cluster, lease: 'lease.json' }, async () => {
+  await withAdoptedLease({ ...account, holder: 'grace' }, { cluster, command: 'read' }, async () => {
     await expect(moveRootData(account, moveRequest(cluster))).rejects.toMatchObject({ exitCode: 3 });
   });
   expect([...group.suspended]).toEqual(all);

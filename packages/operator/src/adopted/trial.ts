@@ -29,7 +29,7 @@ export function withTrialLease<Value>(
   cluster: AdoptedCluster,
   work: (leased: Account) => Promise<Value>,
 ): Promise<Value> {
-  return withAdoptedLease(account, { cluster, lease: 'check-image.json' }, work);
+  return withAdoptedLease(account, { cluster, command: 'read', lease: 'check-image.json' }, work);
 }
 
 /** The node whose instance type, subnet and user data a trial instance gets. */

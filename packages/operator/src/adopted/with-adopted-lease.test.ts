@@ -37,7 +37,7 @@ function operator(
 test('a second image check of the same cluster is refused, and removes nothing', async () => {
   const store = new MemoryObjects();
   const [ada, grace] = [operator(store, 'ada'), operator(store, 'grace')];
-  await withAdoptedLease(ada.account, { cluster, lease: 'check-image.json' }, async () => {
+  await withAdoptedLease(ada.account, { cluster, command: 'read', lease: 'check-image.json' }, async () => {
     await expect(checkImage(grace.account, cluster, { name: 'etcd' } as Image)).rejects.toThrow(
       'ada holds the lease',
     );
@@ -54,7 +54,7 @@ test('a runner that has lost the lease creates no volume and opens no SSH sessio
     open: () => Promise.reject(new Error('no machine is to be entered')),
     drop: () => undefined,
   };
-  const moving = withAdoptedLease(account, { cluster, lease: 'lease.json' }, async (leased, still) => {
+  const moving = withAdoptedLease(account, { cluster, command: 'read' }, async (leased, still) => {
     const held = JSON.parse(store.objects.get(`${prefix}lease.json`) ?? '') as object;
     const taken = { ...held, holder: 'grace', epoch: 7, until: Date.now() + 60_000 };
     store.objects.set(`${prefix}lease.json`, JSON.stringify(taken));

@@ -1,27 +1,31 @@
 import { gated } from '@moult/aws';
-import { withLease } from '../account/held-lease.js';
-import { openLease } from '../operations/lease.js';
-import { runnerClock } from '../program/runner-clock.js';
+import type { LeaseName } from '../operations/lease.js';
+import type { OperationCommand } from '../operations/operation.js';
+import { withOperation } from '../operations/with-operation.js';
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
 
-/** The leases of an adopted cluster: one for image trials, and one for stopping members. */
-type Lease = 'check-image.json' | 'lease.json';
+/** The work that needs a lease. */
+interface AdoptedWork {
+  readonly cluster: Pick<AdoptedCluster, 'name'>;
+  readonly command: OperationCommand;
+  readonly lease?: LeaseName;
+}
 
 /**
  * Runs work outside the engine under a lease of an adopted cluster. Once the lease is lost, the clients passed to `work` send no more requests, and
  * `still` rejects, to fence all other operations.
- * @throws {CommandFailed} (3) if another runner holds the lease or takes it over.
+ * @throws {CommandFailed} (3) if another runner holds the lease or takes it over; (4) if an unfinished operation refuses the command.
  */
 export function withAdoptedLease<Value>(
   account: Account,
-  { cluster, lease: name }: { readonly cluster: Pick<AdoptedCluster, 'name'>; readonly lease: Lease },
+  { cluster, command, lease = 'lease.json' }: AdoptedWork,
   work: (account: Account, still: () => Promise<void>) => Promise<Value>,
 ): Promise<Value> {
-  const { clients, stateBucket, holder, say, interrupts, typed } = account;
-  const clock = runnerClock();
-  const now = (): number => clock.now();
-  const lease = openLease({ s3: clients.s3, place: adoptedPlace(stateBucket, cluster.name) }, now, name);
-  const who = { holder, say, signal: interrupts.first, again: typed.again, look: typed.again, now };
-  return withLease(lease, who, ({ still }) => work({ ...account, clients: gated(clients, still) }, still));
+  const { clients, stateBucket, holder, say, interrupts, typed: hints } = account;
+  const records = { s3: clients.s3, place: adoptedPlace(stateBucket, cluster.name) };
+  const scope = { records, hints, request: { command, release: '' } };
+  return withOperation(scope, { holder, say, interrupts, lease }, ({ still }) =>
+    work({ ...account, clients: gated(clients, still) }, still),
+  );
 }

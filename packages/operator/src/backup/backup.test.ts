@@ -1,16 +1,17 @@
 import { type BackupManifest, S3RestoreJournal } from '@moult/aws';
 import { breakNode, Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
+import { backup } from '../compat/session.js';
 import { listClusterResources } from '../provisioned/commands/cluster-resources.js';
 import { recordsLocation, recordsOf } from '../provisioned/session/cluster-session.js';
-import { unfinishedRestore } from '../provisioned/session/unfinished-restore.js';
 import { withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
 import { journalOf } from '../operations/current-run.js';
+import { readUnfinishedRestore } from '../operations/restore-record.js';
 import { BackupAccount } from '../testing/backup-account.js';
 import { saveLocalSnapshots } from '../testing/local-snapshots.js';
 import { clusterTags } from '../testing/recorded-session.js';
 import { description } from '../testing/test-session.js';
-import { backup, backUpBeforeChange } from './backup.js';
+import { backUpBeforeChange } from './backup.js';
 import { discardData } from './discard-volumes.js';
 import { abandonRestore, restore } from './restore.js';
 
@@ -122,7 +123,7 @@ test('a restore stops no member if a node cannot use it', async () => {
   account.onStep = (step) => step !== 'verify i-3';
   await expect(restore(account.session, newest)).rejects.toMatchObject({ reasons: ['backup-incompatible'] });
   expect(account.steps.filter((step) => !step.startsWith('verify'))).toEqual([]);
-  expect(await unfinishedRestore(account.session)).toBeNull();
+  expect(await readUnfinishedRestore(recordsOf(account.session))).toBeNull();
   expect(account.volumes.size).toBe(3);
 });
 

@@ -1,31 +1,35 @@
 import { type BackupManifest, clusterInstances, keepImageUntil, tagKeys, tagOf } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
-import { CommandFailed, type ExitCode, requireCapability, sayReasons } from '@moult/service';
+import { CommandFailed, type ExitCode, requireCapability } from '@moult/service';
+import { reportDeclined } from '../program/outcome.js';
 import type { ObservedCluster } from '../provisioned/engine/open-cluster.js';
 import { openObservedCluster } from '../provisioned/rollout/open-run.js';
+import { admitSession, assignCommand } from '../provisioned/session/admit-session.js';
 import {
   clusterId,
   clusterLabel,
   type ClusterSession,
   secretsOf,
 } from '../provisioned/session/cluster-session.js';
-import { findRestoreBlocker, restoreUnfinished } from '../provisioned/session/unfinished-restore.js';
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
 import { columnLines } from '../render/column-lines.js';
 import { takeSnapshot } from './backup-content.js';
-import { chooseBackupSource, openSsh, readOriginalSettings, readStackForBackup } from './cluster-state.js';
+import { chooseBackupSource, openSsh, readOriginalSettings, readRunningStack } from './cluster-state.js';
 import { runningMembers } from './members.js';
 import { backupsOf, deleteBackups, findBackup } from './stored-backups.js';
 import { readBackupPosition } from './survivor-choice.js';
 import { timeId, upgradeCopies } from './upgrade-copies.js';
 import { backUpVolumes } from './volume-backup.js';
 
-/** The operands and options of `backup`. */
-export interface BackupRequest {
-  /** The command's operands: none to take a backup, `list`, or `delete ID`. */
-  readonly operands: readonly string[];
-  readonly keepDays: string | undefined;
+/** A parsed request of `backup`. */
+export type BackupCommand =
+  | { readonly does: 'take'; readonly keepDays?: number | undefined }
+  | { readonly does: 'list' }
+  | { readonly does: 'delete'; readonly id: string };
+
+/** The confirmation prompt and the output of `backup`. */
+export interface BackupDialog {
   readonly confirm: (question: string) => Promise<boolean>;
   /** Receives the JSON result. */
   readonly answer: (data: unknown) => void;
@@ -35,32 +39,32 @@ const dayMs = 86_400_000;
 const defaultKeepDays = 30;
 
 /** Takes a backup, lists the backups, or deletes one. */
-export async function backup(session: ClusterSession, request: BackupRequest): Promise<ExitCode> {
-  requireCapability(session.release.service, 'backup');
-  const { operands, keepDays = String(defaultKeepDays), answer } = request;
-  const [verb, id] = operands;
-  if (verb === 'list' && operands.length === 1) return list(session, answer);
-  if (verb === 'delete' && operands.length === 2) return remove(session, id, request);
-  if (verb !== undefined)
-    throw CommandFailed.of('invalid-input', 1, 'Use backup, backup list or backup delete ID.');
-  if (!/^[1-9]\d{0,3}$/.test(keepDays))
+export async function manageBackups(
+  given: ClusterSession,
+  request: BackupCommand,
+  dialog: BackupDialog,
+): Promise<ExitCode> {
+  requireCapability(given.release.service, 'backup');
+  if (request.does === 'list') return list(given, dialog.answer);
+  if (request.does === 'delete') return remove(await admitSession(given, 'backup'), request.id, dialog);
+  const { keepDays = defaultKeepDays } = request;
+  if (!Number.isInteger(keepDays) || keepDays < 1 || keepDays > 9_999)
     throw CommandFailed.of('invalid-input', 1, '--keep-days must be a whole number from 1 to 9999.');
+  const session = await admitSession(given, 'backup');
   await openSsh(session);
-  const manifest = await withClusterLease(session, async (leased) => {
-    await requireNoRestore(leased.session);
-    return storeBackup(leased, await readStackForBackup(leased.session), Number(keepDays));
-  });
+  const manifest = await withClusterLease(session, async (leased) =>
+    storeBackup(leased, await readRunningStack(leased.session), keepDays),
+  );
   session.say(`done: ${storedLine(manifest)}`);
-  answer(manifest);
+  dialog.answer(manifest);
   return 0;
 }
 
-/** Takes the backup of `apply --backup`. The caller has opened SSH, and has made sure that no run is unfinished. */
+/** Takes the backup of `apply --backup`. The caller has opened SSH. */
 export async function backUpBeforeChange(session: ClusterSession, stack: ClusterDescription): Promise<void> {
-  const manifest = await withClusterLease(session, async (leased) => {
-    await requireNoRestore(leased.session);
-    return storeBackup(leased, stack, defaultKeepDays);
-  });
+  const manifest = await withClusterLease(assignCommand(session, 'backup'), (leased) =>
+    storeBackup(leased, stack, defaultKeepDays),
+  );
   session.say(storedLine(manifest));
 }
 
@@ -79,15 +83,6 @@ function storeBackup(
 
 function storedLine({ id, expires }: BackupManifest): string {
   return `backup ${id} is stored and verified, and is kept until ${expires}`;
-}
-
-/**
- * Refuses to continue during an unfinished restore. Safety rule: the cluster may still be empty, and its backup would become the newest and
- * let the real one expire.
- */
-async function requireNoRestore(session: ClusterSession): Promise<void> {
-  const entry = await findRestoreBlocker(session);
-  if (entry !== null) throw restoreUnfinished(session, entry);
 }
 
 async function take(leased: LeasedSession, stack: ClusterDescription, days: number): Promise<BackupManifest> {
@@ -152,7 +147,7 @@ async function deleteExpired(session: ClusterSession): Promise<void> {
     session.say(`deleted the ${incomplete.includes(id) ? 'incomplete' : 'expired'} backup ${id}`);
 }
 
-async function list(session: ClusterSession, answer: BackupRequest['answer']): Promise<ExitCode> {
+async function list(session: ClusterSession, answer: BackupDialog['answer']): Promise<ExitCode> {
   const { complete } = await backupsOf(session).list();
   const copies = (await upgradeCopies(session, session.config.environment)).map(({ manifest }) => manifest);
   answer([...complete, ...copies.map((one) => ({ ...one, copy: true }))]);
@@ -175,20 +170,11 @@ function table(title: string, backups: readonly BackupManifest[]): readonly stri
   return rows.length === 0 ? [] : columnLines([[title, 'version', 'image', 'data', 'expires'], ...rows]);
 }
 
-async function remove(
-  session: ClusterSession,
-  id: string | undefined,
-  { confirm }: BackupRequest,
-): Promise<ExitCode> {
+async function remove(session: ClusterSession, id: string, { confirm }: BackupDialog): Promise<ExitCode> {
   const found = await findBackup(session, { environment: session.config.environment, id });
-  if (!(await confirm(`Delete the backup ${found.id} of ${clusterLabel(session.config)}?`))) {
-    sayReasons(session, 'declined');
-    return 1;
-  }
-  await withClusterLease(session, async (leased) => {
-    await requireNoRestore(leased.session);
-    await deleteBackups(leased.session, [found.id]);
-  });
+  if (!(await confirm(`Delete the backup ${found.id} of ${clusterLabel(session.config)}?`)))
+    return reportDeclined(session);
+  await withClusterLease(session, (leased) => deleteBackups(leased.session, [found.id]));
   session.say(`deleted the backup ${found.id}`);
   return 0;
 }

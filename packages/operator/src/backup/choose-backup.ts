@@ -1,7 +1,7 @@
 import type { RestoreEntry } from '@moult/aws';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
-import { restoreUnfinished } from '../provisioned/session/unfinished-restore.js';
 import { readBackup } from './backup-content.js';
+import { createSourceRefusal } from './other-restore.js';
 import { describePointInTime, isPointInTime } from './point-in-time.js';
 import { findBackup, type Restorable } from './stored-backups.js';
 import { findCopy } from './upgrade-copies.js';
@@ -15,7 +15,7 @@ export async function chooseBackup(
   const usual = unfinished?.backup ?? { environment: session.config.environment, id: undefined };
   const wanted = { environment: from ?? usual.environment, id: id ?? usual.id };
   if (unfinished !== null && (wanted.id !== usual.id || wanted.environment !== usual.environment))
-    throw restoreUnfinished(session, unfinished);
+    throw createSourceRefusal(session, unfinished);
   return findSource(session, wanted);
 }
 

@@ -1,14 +1,13 @@
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { guardFound, guardLeft, type LookPorts, type Progress } from '@moult/rolling-upgrade';
+import { guardFound, guardLeft, type LookPorts } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import { nodesOf } from '../provisioned/engine/release-of.js';
-import { type ProvisionedCluster, readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
+import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { clusterLabel, type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
 import { renameRoles } from '../render/role-names.js';
 import { currentRun } from '../operations/current-run.js';
 import { noMembersSeen } from '../rollout/members.js';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
-import { isOngoing } from '../rollout/situation.js';
 
 export { openSsh } from '../provisioned/rollout/open-ssh.js';
 
@@ -21,33 +20,14 @@ export interface RespondingMember {
 }
 
 /**
- * Returns the cluster's Terraform stack for a restore. It requires running instances and no unfinished run, whose checks rest on the current
- * data.
- * @throws {CommandFailed} (4)
+ * Returns the Terraform stack of a cluster that has instances.
+ * @throws {CommandFailed} (4) if it has none.
  */
-export async function settledStack(session: ClusterSession): Promise<ClusterDescription> {
-  const cluster = await readProvisioned(session);
-  if (isOngoing(cluster.situation))
-    throw CommandFailed.of('under-way', 4, 'A run has not finished.', session.typed.other('status'));
-  return requireStack(session, cluster);
-}
-
-/**
- * Returns the cluster's Terraform stack for a backup. Call it under the lease, which keeps an unfinished run from continuing.
- * @throws {CommandFailed} (4)
- */
-export async function readStackForBackup(session: ClusterSession): Promise<ClusterDescription> {
-  const cluster = await readProvisioned(session);
-  if (isOngoing(cluster.situation) && isConverting(cluster.last.progress))
-    throw CommandFailed.of('under-way', 4, 'A run is converting the data.', session.typed.other('status'));
-  return requireStack(session, cluster);
-}
-
-/** Safety rule: no backup is taken once a conversion has begun, because a volume may hold parts of both formats. A rollback converts first. */
-function isConverting({ plan, subjects }: Progress): boolean {
-  return (
-    plan?.conversion?.way === 'back' || Object.values(subjects).some(({ steps }) => 'convert-data' in steps)
-  );
+export async function readRunningStack(session: ClusterSession): Promise<ClusterDescription> {
+  const { situation, stack } = await readProvisioned(session);
+  if (stack !== null && situation.kind !== 'no-machines') return stack;
+  const because = `No cluster runs in ${clusterLabel(session.config)}.`;
+  throw CommandFailed.of('no-cluster', 4, because, session.typed.other('status'));
 }
 
 /** The original values of the service settings that a run has changed and not yet restored. Null if there are none. */
@@ -56,19 +36,6 @@ export async function readOriginalSettings(
 ): Promise<Readonly<Record<string, string>> | null> {
   const { progress } = await currentRun(recordsOf(session));
   return progress.phase.kind === 'finished' ? guardLeft(progress) : guardFound(progress);
-}
-
-function requireStack(
-  { config, typed }: ClusterSession,
-  { situation, stack }: ProvisionedCluster,
-): ClusterDescription {
-  if (stack !== null && situation.kind !== 'no-machines') return stack;
-  throw CommandFailed.of(
-    'no-cluster',
-    4,
-    `No cluster runs in ${clusterLabel(config)}.`,
-    typed.other('status'),
-  );
 }
 
 /** The members that respond. The observation is repeated a few times while any member is unhealthy. */

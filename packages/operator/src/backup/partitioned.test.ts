@@ -1,6 +1,6 @@
 import { CommandFailed } from '@moult/service';
 import { expect, test } from 'vitest';
-import { refuseDuringRestore } from '../provisioned/session/unfinished-restore.js';
+import { admitSession } from '../provisioned/session/admit-session.js';
 import { FailingAccount } from '../testing/failing-account.js';
 import { newest, nodes, positions, readNext, takeBackup } from '../testing/recovery-setup.js';
 import { abandonRestore, restore } from './restore.js';
@@ -81,7 +81,7 @@ test('a recovery leaves the survivor its data, after a snapshot of every volume'
   const changes = account.steps.filter((step) => /^(load|snapshot)/.test(step));
   expect(changes).toEqual(['snapshot', 'snapshot', 'snapshot', 'load i-1', 'load i-2']);
   expect(positions(account)).toEqual([3, 3, 3]);
-  await expect(refuseDuringRestore(account.session, 'replace')).resolves.toBeUndefined();
+  await expect(admitSession(account.session, 'replace')).resolves.toBeDefined();
 });
 
 test('a survivor that loses its data during the recovery loads its own snapshot', async () => {
@@ -123,7 +123,7 @@ test('a recovery that is abandoned before its nodes are filled blocks other chan
   };
   await expect(recover(account)).rejects.toThrow('the repair fails');
   await abandonRestore(account.session);
-  await expect(refuseDuringRestore(account.session, 'replace')).rejects.toThrow('abandoned');
+  await expect(admitSession(account.session, 'replace')).rejects.toThrow('abandoned');
   account.onStep = () => true;
   expect(await recover(account)).toBe(0);
 });

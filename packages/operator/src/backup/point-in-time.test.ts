@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { secretsOf } from '../provisioned/session/cluster-session.js';
-import { unfinishedRestore } from '../provisioned/session/unfinished-restore.js';
+import { readUnfinishedRestore } from '../operations/restore-record.js';
+import { secretsOf, recordsOf } from '../provisioned/session/cluster-session.js';
 import { archiveKey, ensureArchiveKey, openBackupKeys } from '../provisioned/stack/archive.js';
 import { BackupAccount } from '../testing/backup-account.js';
 import { newest } from '../testing/recovery-setup.js';
@@ -52,7 +52,7 @@ test('a time that the archive does not reach stops no member', async () => {
   const { session, steps } = await createAccount('working 1', 'failed it ends early');
   await expect(restore(session, request)).rejects.toThrow(/No data was replaced.*it ends early/);
   expect(steps).toEqual(['working 1', 'failed it ends early']);
-  expect(await unfinishedRestore(session)).toBeNull();
+  expect(await readUnfinishedRestore(recordsOf(session))).toBeNull();
 });
 
 test('an interrupted restore resumes with its time, and refuses another', async () => {

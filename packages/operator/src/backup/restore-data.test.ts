@@ -1,9 +1,9 @@
 import { CreateVolumeCommand, DescribeVolumeStatusCommand, EC2ServiceException } from '@aws-sdk/client-ec2';
 import { expect, test, vi } from 'vitest';
+import { backup } from '../compat/session.js';
 import { SshPools } from '../provisioned/engine/open-cluster.js';
 import { named } from '../testing/aws-clients.js';
 import { BackupAccount } from '../testing/backup-account.js';
-import { backup } from './backup.js';
 import { describeDowntime } from './downtime-estimate.js';
 import { abandonRestore, restore } from './restore.js';
 

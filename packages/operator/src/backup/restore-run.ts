@@ -2,10 +2,13 @@ import { type RestoreEntry, type RestoreStage, S3RestoreJournal } from '@moult/a
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { CommandFailed, requireCapability } from '@moult/service';
+import { updateRestoredRecords } from '../operations/records.js';
+import { readUnfinishedRestore } from '../operations/restore-record.js';
+import { fenceRuns } from '../operations/with-operation.js';
 import { buildConnectionTarget, openObservedCluster } from '../provisioned/rollout/open-run.js';
-import { type ClusterSession, recordsLocation } from '../provisioned/session/cluster-session.js';
-import { restoreUnfinished, unfinishedRestore } from '../provisioned/session/unfinished-restore.js';
+import { type ClusterSession, recordsLocation, recordsOf } from '../provisioned/session/cluster-session.js';
 import type { LeasedSession } from '../provisioned/stack/with-cluster-lease.js';
+import { createSourceRefusal } from './other-restore.js';
 import { chooseLoader, type RestoreJob } from './restore-data.js';
 import { type InstanceRules, provideInstances } from './restore-instances.js';
 import { RestoreNodes } from './restore-nodes.js';
@@ -40,8 +43,8 @@ export async function runRestore(leased: LeasedSession, run: RestoreRun): Promis
   const target = await buildConnectionTarget(session, stack);
   for (let losses = 0; ; losses += 1) {
     // Reads the restore's state again under the lease, because another command may have run since the confirmation prompt.
-    const entry = await unfinishedRestore(session);
-    if (entry !== null && entry.restore !== restore) throw restoreUnfinished(session, entry);
+    const entry = await readUnfinishedRestore(recordsOf(session));
+    if (entry !== null && entry.restore !== restore) throw createSourceRefusal(session, entry);
     await using nodes = new RestoreNodes(leased, target, run);
     try {
       await provideInstances(nodes, run);
@@ -122,23 +125,33 @@ async function runStages(
       throw error;
     });
   }
+  // A recovery keeps the data of a member, which any finalization may have reached.
+  if (job.recovery === undefined) {
+    const from = job.backup.environment === session.config.environment ? job.manifest.at : null;
+    await updateRestoredRecords(recordsOf(session), {
+      from,
+      by: session.holder,
+      at: session.now().toISOString(),
+    });
+  }
   await recordStage(session, job, 'done');
   return members.cautions;
 }
 
-/** Appends an entry to the journal of restores. Call it under the lease. */
-export function recordStage(
+/** Appends an entry to the journal of restores, and invalidates the runs that were planned before it. Call it under the lease. */
+export async function recordStage(
   session: ClusterSession,
   { restore, backup, recovery }: RestoreIdentity,
   stage: RestoreStage,
   more: Pick<RestoreEntry, 'mixed'> = {},
 ): Promise<void> {
   const entry = { restore, backup, stage, by: session.holder, at: session.now().toISOString() };
-  return new S3RestoreJournal(session.clients.s3, recordsLocation(session)).record({
+  await new S3RestoreJournal(session.clients.s3, recordsLocation(session)).record({
     ...entry,
     ...more,
     ...(recovery && { recovery }),
   });
+  await fenceRuns(recordsOf(session), `${session.holder} ${stage}`);
 }
 
 /**

@@ -2,7 +2,7 @@ import { dataPath, runAsRoot, volumeUseCommand } from '@moult/aws';
 import { type BackupSupport, requireCapability, type RestoreContext } from '@moult/service';
 import { nodesOf } from '../provisioned/engine/release-of.js';
 import { secretsOf } from '../provisioned/session/cluster-session.js';
-import { accessContext } from '../provisioned/stack/cluster-secrets.js';
+import { accessContext } from '../provisioned/session/cluster-secrets.js';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
 import { ArchiveData } from './archive-data.js';
 import { undoRunSettings } from './backup-content.js';

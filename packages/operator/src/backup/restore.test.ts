@@ -1,11 +1,11 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { type BackupManifest, type RestoreStage, S3RestoreJournal } from '@moult/aws';
 import { expect, test } from 'vitest';
+import { backup } from '../compat/session.js';
 import { neverInterrupted } from '../program/interrupts.js';
+import { admitSession } from '../provisioned/session/admit-session.js';
 import { type ClusterSession, recordsLocation } from '../provisioned/session/cluster-session.js';
-import { refuseDuringRestore } from '../provisioned/session/unfinished-restore.js';
 import { recordedSession } from '../testing/recorded-session.js';
-import { backup } from './backup.js';
 import { refuseIncompatible } from './compatibility.js';
 import { abandonRestore, restore } from './restore.js';
 
@@ -70,12 +70,12 @@ test('restore refuses an incompatible backup before it prompts', async () => {
 test('an unfinished restore blocks changes, backups and other restores until it is abandoned', async () => {
   const session = await sessionAt('load');
   const refusal = { reasons: ['restore-unfinished'], next: 'npx infra-v1 restore' };
-  await expect(refuseDuringRestore(session, 'upgrade')).rejects.toMatchObject(refusal);
+  await expect(admitSession(session, 'upgrade')).rejects.toMatchObject(refusal);
   await expect(backup(session, taking)).rejects.toMatchObject(refusal);
   await expect(restore(session, { ...newest, id: '20270101-000000' })).rejects.toMatchObject(refusal);
-  await refuseDuringRestore(session, 'status');
+  await admitSession(session, 'read');
   expect(await abandonRestore(session)).toBe(0);
-  await refuseDuringRestore(session, 'upgrade');
+  await admitSession(session, 'upgrade');
 });
 
 test('backup and restore name the capability that a service lacks', async () => {

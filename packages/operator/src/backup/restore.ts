@@ -1,27 +1,35 @@
 import { randomUUID } from 'node:crypto';
 import type { RestoreEntry } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { CommandFailed, type ExitCode, requireCapability, sayReasons } from '@moult/service';
+import { CommandFailed, type ExitCode, requireCapability } from '@moult/service';
+import { describeOperation } from '../operations/describe-operation.js';
+import { readRestoreBlocker, readUnfinishedRestore } from '../operations/restore-record.js';
+import { admitCommand } from '../operations/with-operation.js';
 import { frontendOf } from '../program/frontend.js';
+import { reportDeclined } from '../program/outcome.js';
 import { create } from '../provisioned/commands/create.js';
+import { applyStack } from '../provisioned/rollout/apply-stack.js';
 import { openObservedCluster } from '../provisioned/rollout/open-run.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { recreateVolumes } from '../provisioned/rollout/repair-target.js';
+import { admitSession, assignCommand } from '../provisioned/session/admit-session.js';
 import { chooseImage } from '../provisioned/session/choose-image.js';
-import { clusterLabel, type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
-import { defaults } from '../provisioned/session/resolve-settings.js';
 import {
-  findRestoreBlocker,
-  restoreUnfinished,
-  unfinishedRestore,
-} from '../provisioned/session/unfinished-restore.js';
+  clusterLabel,
+  type ClusterSession,
+  secretsOf,
+  recordsOf,
+} from '../provisioned/session/cluster-session.js';
+import { defaults } from '../provisioned/session/resolve-settings.js';
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
+import { checkCluster } from './check-cluster.js';
 import { chooseBackup } from './choose-backup.js';
-import { observeMembers, openSsh, settledStack } from './cluster-state.js';
+import { observeMembers, openSsh, readRunningStack } from './cluster-state.js';
 import { refuseIncompatible } from './compatibility.js';
 import { replaceVolumes } from './discard-volumes.js';
 import { sayArchiveDowntime, sayDowntime } from './downtime-estimate.js';
 import { presetPlacement, refuseOtherPlacement } from './initial-size.js';
+import { createSourceRefusal } from './other-restore.js';
 import { parsePointInTime } from './point-in-time.js';
 import { checkCertificates, checkCredentials } from './restore-checks.js';
 import { chooseLoader, type RestoreJob } from './restore-data.js';
@@ -57,9 +65,9 @@ interface Creator {
  * Replaces all data of a cluster by a backup, and creates the cluster first if there is none; or rebuilds it from a survivor. It resumes an
  * unfinished restore.
  */
-export async function restore(session: ClusterSession, given: RestoreRequest): Promise<ExitCode> {
-  requireCapability(session.release.service, 'backup');
-  const request = resolveTime(given, session);
+export async function restore(opened: ClusterSession, given: RestoreRequest): Promise<ExitCode> {
+  requireCapability(opened.release.service, 'backup');
+  const request = resolveTime(given, opened);
   const { id, from, fromSurvivor, confirm } = request;
   if (fromSurvivor === true && from !== undefined)
     throw CommandFailed.of(
@@ -67,10 +75,12 @@ export async function restore(session: ClusterSession, given: RestoreRequest): P
       1,
       '--from-survivor uses a member of this cluster, so it cannot be combined with --from.',
     );
+  const session = assignCommand(opened, 'restore');
+  await admitCommand(session.operations);
   if (fromSurvivor === true) return recoverFromSurvivor(session, { node: id, confirm });
-  const unfinished = await unfinishedRestore(session);
+  const unfinished = await readUnfinishedRestore(recordsOf(session));
   if (unfinished?.recovery === undefined) return restoreBackup(session, request, unfinished);
-  if (id !== undefined || from !== undefined) throw restoreUnfinished(session, unfinished);
+  if (id !== undefined || from !== undefined) throw createSourceRefusal(session, unfinished);
   return recoverFromSurvivor(session, { node: undefined, confirm });
 }
 
@@ -95,18 +105,16 @@ async function restoreBackup(
   const content = await chosen.read();
   await refuseOtherPlacement(session, { manifest, ...content });
   const label = clusterLabel(session.config);
-  const stack = creator === null ? await settledStack(session) : null;
+  const stack = creator === null ? await readRunningStack(session) : null;
   const losses = stack === null ? [] : await findVolumeLosses(session, stack, unfinished);
   await sayEffects(session, chosen, stack);
   await checkCredentials(session, unfinished);
-  if (!(await request.confirm(`${creator?.isNew === true ? 'Create' : 'Stop'} ${label} and restore it?`))) {
-    session.say('nothing was changed');
-    sayReasons(session, 'declined');
-    return 1;
-  }
+  if (!(await request.confirm(`${creator?.isNew === true ? 'Create' : 'Stop'} ${label} and restore it?`)))
+    return reportDeclined(session);
   const backup = { environment: manifest.environment, id: manifest.id };
   const job = { ...content, ...chosen, backup, restore: unfinished?.restore ?? `restore-${randomUUID()}` };
   if (stack !== null) await recreateVolumes(session, stack, losses);
+  if (stack !== null && stack.release !== session.release.name) await applyStack(session);
   if (creator === null) await openSsh(session);
   else {
     await withClusterLease(session, (leased) => recordStage(leased.session, job, 'create'));
@@ -139,9 +147,10 @@ async function sayEffects(
 const nameSource = ({ time, manifest }: Restorable): string => time ?? `backup ${manifest.id}`;
 
 /** Ends an unfinished restore where it is, so that another source can be restored or the cluster repaired. */
-export async function abandonRestore(session: ClusterSession): Promise<ExitCode> {
+export async function abandonRestore(given: ClusterSession): Promise<ExitCode> {
+  const session = await admitSession(given, 'abandon-restore');
   await withClusterLease(session, async (leased) => {
-    const entry = await unfinishedRestore(leased.session);
+    const entry = await readUnfinishedRestore(recordsOf(leased.session));
     if (entry === null) throw CommandFailed.of('no-run', 1, 'There is no unfinished restore.');
     // Released versions did not mark their loads.
     const isMixed = entry.stage === 'load' && session.release.service.backup?.loader.kind === 'offline';
@@ -150,11 +159,11 @@ export async function abandonRestore(session: ClusterSession): Promise<ExitCode>
     if (entry.stage === (entry.recovery === undefined ? 'stop' : 'prepare'))
       await remountVolumes(leased, entry.restore);
   });
-  const blocker = await findRestoreBlocker(session);
+  const blocker = await readRestoreBlocker(recordsOf(session));
   session.say(
     blocker === null
       ? 'The restore is abandoned. Members may be stopped.'
-      : restoreUnfinished(session, blocker).message,
+      : describeOperation({ kind: 'restore', entry: blocker }),
   );
   return 0;
 }
@@ -186,7 +195,7 @@ async function checkTarget(
     isNew,
     ...login,
   });
-  return { ...creator, isNew };
+  return { ...creator, session: assignCommand(creator.session, 'restore'), isNew };
 }
 
 function chooseSize({
@@ -217,38 +226,16 @@ function buildReleaseCreator(given: ClusterSession, { manifest }: Restorable): C
   return { session, create: () => create(session) };
 }
 
-/** Refuses a backup that the running cluster cannot load. Returns the service version of its image. */
-async function checkCluster(session: ClusterSession, backup: Omit<Restorable, 'read'>): Promise<string> {
-  const { clients, release, typed } = session;
-  const stack = await settledStack(session);
-  const { situation } = await readProvisioned(session);
-  const releases = situation.kind === 'created' ? situation.releases : [];
-  const other = [stack.release, ...releases].find((one) => one !== release.name);
-  if (other !== undefined) {
-    const because = `The cluster runs ${other}. Restore it with that release, finish its upgrade first, or destroy it without --delete-data and restore again.`;
-    throw CommandFailed.of('other-release', 4, because, typed.other('status'));
-  }
-  const { nodes: secrets, operators } = secretsOf(session);
-  const { serviceVersion } = await chooseImage(clients.ec2Reads, release, stack.imageId, typed);
-  refuseIncompatible(session, backup, {
-    volumeGiB: stack.choices?.dataVolumeGiB ?? defaults.dataVolumeGiB,
-    nodes: stack.nodes.length,
-    serviceVersion,
-    requiresLogin: await requireCapability(release.service, 'backup').requiresLogin({ secrets, operators }),
-  });
-  return serviceVersion;
-}
-
 /** Checks the cluster again under the lease, and runs the restore's stages. Returns the service's warnings. */
 async function loadBackup(
   leased: LeasedSession,
   job: RestoreJob & Pick<RestoreEntry, 'backup'>,
 ): Promise<readonly string[]> {
   const { session } = leased;
-  const serviceVersion = await checkCluster(session, job);
+  const { serviceVersion, images } = await checkCluster(session, job);
   await refuseOtherPlacement(session, job);
-  const stack = await settledStack(session);
-  const stage = (await unfinishedRestore(session))?.stage ?? 'create';
+  const stack = await readRunningStack(session);
+  const stage = (await readUnfinishedRestore(recordsOf(session)))?.stage ?? 'create';
   if (stage === 'create' || stage === 'prepare') await requireLoadable(session, stack, job);
   const { data } = job.manifest;
   const backupGiB = data.kind === 'volume' ? data.sizeGiB : Math.ceil(data.bytes / 2 ** 30);
@@ -259,6 +246,7 @@ async function loadBackup(
     serviceVersion,
     sizeGiB,
     unreachable: [],
+    ...(images && { images }),
     findJob: () => Promise.resolve(job),
   });
 }

@@ -1,8 +1,9 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { S3RestoreJournal } from '@moult/aws';
 import { expect, test } from 'vitest';
-import { recordsLocation } from '../provisioned/session/cluster-session.js';
-import { refuseDuringRestore, unfinishedRestore } from '../provisioned/session/unfinished-restore.js';
+import { readUnfinishedRestore } from '../operations/restore-record.js';
+import { admitSession } from '../provisioned/session/admit-session.js';
+import { recordsLocation, recordsOf } from '../provisioned/session/cluster-session.js';
 import type { FailingAccount } from '../testing/failing-account.js';
 import { stateKey } from '../testing/recorded-session.js';
 import { createAccount, newest, nodes, positions, readNext, takeBackup } from '../testing/recovery-setup.js';
@@ -160,13 +161,13 @@ test('a restore that was abandoned while loading blocks repairs, backups and rec
   await abandonRestore(session);
   account.onStep = (step) => !step.startsWith('verify');
   await expect(restore(session, newest)).rejects.toMatchObject({ reasons: ['backup-incompatible'] });
-  await expect(refuseDuringRestore(session, 'replace')).rejects.toMatchObject(refusal);
+  await expect(admitSession(session, 'replace')).rejects.toMatchObject(refusal);
   await expect(takeBackup(account)).rejects.toMatchObject(refusal);
   await expect(recover(account)).rejects.toMatchObject(refusal);
   expect(await readNext(account)).toBe('backup list');
   account.onStep = () => true;
   await restore(session, newest);
-  await refuseDuringRestore(session, 'replace');
+  await admitSession(session, 'replace');
 });
 
 test('a new instance does not start its member on the old data', async () => {
@@ -210,7 +211,7 @@ test('a restore that has created its cluster stays unfinished if its preparation
   await record(account, { stage: 'create', backup: { environment: 'prod', id: timeId(account.now) } });
   account.onStep = () => false;
   await expect(restore(account.session, newest)).rejects.toThrow('No data was replaced');
-  expect(await unfinishedRestore(account.session)).toMatchObject({ stage: 'prepare' });
+  expect(await readUnfinishedRestore(recordsOf(account.session))).toMatchObject({ stage: 'prepare' });
 });
 
 test('abandoning a load that a released version began blocks repairs too', async () => {

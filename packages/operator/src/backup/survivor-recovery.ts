@@ -8,7 +8,7 @@ import {
 } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import type { Observation } from '@moult/rolling-upgrade';
-import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
+import { CommandFailed, type ExitCode } from '@moult/service';
 import { frontendOf } from '../program/frontend.js';
 import { knownNodes } from '../provisioned/commands/replace.js';
 import { addInitialSize, isPartitioned } from '../provisioned/rollout/lost-replicas.js';
@@ -23,15 +23,12 @@ import {
   recordsOf,
 } from '../provisioned/session/cluster-session.js';
 import { defaults } from '../provisioned/session/resolve-settings.js';
-import {
-  findRestoreBlocker,
-  restoreUnfinished,
-  unfinishedRestore,
-} from '../provisioned/session/unfinished-restore.js';
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
 import { currentRun } from '../operations/current-run.js';
-import { isOngoing } from '../rollout/situation.js';
-import { openSsh, settledStack } from './cluster-state.js';
+import { readRestoreBlocker, readUnfinishedRestore } from '../operations/restore-record.js';
+import { reportDeclined } from '../program/outcome.js';
+import { openSsh, readRunningStack } from './cluster-state.js';
+import { createSourceRefusal } from './other-restore.js';
 import { checkCertificates, checkCredentials } from './restore-checks.js';
 import type { RestoreNodes } from './restore-nodes.js';
 import { sayConsequences, sayServiceSteps } from './restore-notices.js';
@@ -84,11 +81,8 @@ export async function recoverFromSurvivor(
   if (!hasStarted(entry)) sayRecoveryDowntime(session, stack, seen, listCandidates(recovery));
   await checkCredentials(session, entry);
   const label = clusterLabel(session.config);
-  if (!(await request.confirm(`Stop ${label} and rebuild it from a survivor?`))) {
-    session.say('nothing was changed');
-    sayReasons(session, 'declined');
-    return 1;
-  }
+  if (!(await request.confirm(`Stop ${label} and rebuild it from a survivor?`)))
+    return reportDeclined(session);
   await recreateVolumes(session, stack, losses);
   const confirmed = { history, entry, recovery, unreachable: unreachable.map(({ id }) => id) };
   await session.interrupts.until('before the next step of the recovery', () =>
@@ -99,13 +93,13 @@ export async function recoverFromSurvivor(
 
 /** Unlike the restore of a backup, a recovery keeps the volumes of a cluster without instances. */
 async function requireStack(session: ClusterSession): Promise<ClusterDescription> {
-  const { situation, stack } = await readProvisioned(session);
-  if (stack === null && (await unfinishedRestore(session)) !== null) {
+  const { stack } = await readProvisioned(session);
+  if (stack === null && (await readUnfinishedRestore(recordsOf(session))) !== null) {
     const because =
       'The cluster was destroyed during its recovery. Abandon that, and then restore a backup or a copy.';
     throw CommandFailed.of('no-cluster', 4, because, session.typed.other('restore', '--abandon'));
   }
-  return stack !== null && !isOngoing(situation) ? stack : settledStack(session);
+  return stack ?? readRunningStack(session);
 }
 
 /** The running instances that do not respond. Safety rule: if none responds, the fault is probably on the operator's side. Pure. */
@@ -166,7 +160,7 @@ function resumeRecovery(
   const { recovery = { survivors: [] } } = entry;
   if (node === undefined || node === recovery.source?.node) return recovery;
   // Safety rule: the source is fixed once loading has begun, because the other survivors' data may be gone.
-  if (entry.stage !== 'prepare') throw restoreUnfinished(session, entry);
+  if (entry.stage !== 'prepare') throw createSourceRefusal(session, entry);
   return { survivors: recovery.survivors, named: node };
 }
 
@@ -178,10 +172,10 @@ async function identifyHistory(session: ClusterSession): Promise<string> {
 
 /** The recovery to resume, or null. One that was abandoned while it loaded continues with its source. */
 async function findResumed(session: ClusterSession): Promise<RestoreEntry | null> {
-  const entry = await findRestoreBlocker(session);
+  const entry = await readRestoreBlocker(recordsOf(session));
   if (entry === null) return null;
   // Safety rule: the members of a partly loaded restore have different histories, so their log positions cannot be compared.
-  if (entry.recovery === undefined) throw restoreUnfinished(session, entry);
+  if (entry.recovery === undefined) throw createSourceRefusal(session, entry);
   return entry.stage === 'abandoned' ? { ...entry, stage: 'load' } : entry;
 }
 

@@ -7,6 +7,8 @@ import {
 } from '../defined/context.js';
 import { loadClusters, selectClusters } from '../definition/load.js';
 import { lockFileName, readLockFile, writeLockFile } from '../definition/lock-file.js';
+import type { Frontend } from '../program/frontend.js';
+import { reportOutcome } from '../program/outcome.js';
 import { shellWord } from '../render/shell-word.js';
 import type { BuildContext } from './build-context.js';
 import { pinImage } from './pin-image.js';
@@ -28,6 +30,8 @@ export interface BuildRequest {
   /** The environment to build for. Default: every environment. */
   readonly environment: string | undefined;
   readonly say: (line: string) => void;
+  /** The caller of the command. Default: this process. */
+  readonly frontend?: Frontend;
   /** Opens the cloud context. It is called once, with the first environment that needs the cloud. */
   readonly open: (first: DefinedCluster) => Promise<BuildContext & Disposable>;
 }
@@ -44,7 +48,13 @@ interface Run {
  * Builds and pins the images that the lock file lacks, and copies or shares them for the selected environments.
  * @throws {CommandFailed} at the first problem. Earlier pins are kept.
  */
-export async function buildImages({ invocation, environment, say, open }: BuildRequest): Promise<void> {
+export async function buildImages({
+  invocation,
+  environment,
+  say,
+  frontend,
+  open,
+}: BuildRequest): Promise<void> {
   const options: PinOptions & { readonly cluster?: string } = invocation.options;
   const chosen = selectClusters(await loadClusters(invocation.folder), {
     cluster: options.cluster,
@@ -77,12 +87,11 @@ export async function buildImages({ invocation, environment, say, open }: BuildR
       say(`${lockFileName} has changed. Commit it, so that every environment runs these images.`);
   }
   const files = [...run.changed].map((folder) => relative(invocation.folder, join(folder, lockFileName)));
-  if (files.length > 0) say(`next: git add ${files.map(shellWord).join(' ')}`);
+  if (files.length > 0)
+    reportOutcome({ say, frontend }, { lines: [], next: `git add ${files.map(shellWord).join(' ')}` });
   for (const one of toCopy) {
-    say(
-      `${describeEnvironment(one)} needs another moult build, with credentials of the account ${one.access.account ?? ''}.`,
-    );
-    say(`next: ${one.hints.other('build')}`);
+    const line = `${describeEnvironment(one)} needs another moult build, with credentials of the account ${one.access.account ?? ''}.`;
+    reportOutcome({ say, frontend }, { lines: [line], next: one.hints.other('build') });
   }
 }
 

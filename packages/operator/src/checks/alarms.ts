@@ -1,12 +1,7 @@
 import type { AlarmState } from '@moult/aws';
-import {
-  type Check,
-  type CheckEvent,
-  type CheckResult,
-  errorMessage,
-  spanText,
-} from '@moult/rolling-upgrade';
+import { type CheckResult, errorMessage, spanText } from '@moult/rolling-upgrade';
 import type { AlarmOptions } from '../config/define-cluster.js';
+import type { Gate, GateEvent } from './gate.js';
 import { polled } from './polled.js';
 
 const minute = 60_000;
@@ -33,10 +28,10 @@ export type ReadAlarms = (names: readonly string[], signal: AbortSignal) => Prom
  * Creates a check of CloudWatch alarms. It runs before each node, during the node's bake time, and afterwards for as long as an alarm could
  * take to fire.
  */
-export function alarmCheck(options: AlarmOptions, read: ReadAlarms): Check {
+export function alarmCheck(options: AlarmOptions, read: ReadAlarms): Gate {
   const names = [...new Set(options.names)].sort();
   let noDataSince = new Map<string, number>();
-  const check = async (event: CheckEvent, signal: AbortSignal): Promise<CheckResult> => {
+  const check = async (event: GateEvent, signal: AbortSignal): Promise<CheckResult> => {
     const alarms = await read(names, signal).catch((error: unknown) => {
       throw new Error(`cannot read the alarms: ${errorMessage(error)}`, { cause: error });
     });
@@ -86,7 +81,7 @@ function noData(since: ReadonlyMap<string, number>, now: number): CheckResult | 
 function watched(
   alarms: readonly AlarmState[],
   { watchSeconds }: AlarmOptions,
-  { at, node = '', progress, now }: CheckEvent,
+  { at, node = '', progress, now }: GateEvent,
 ): CheckResult {
   if (at !== 'after-node') return { kind: 'continue', says: 'OK' };
   const needed = alarms.map(({ evaluationMs: ms }) => (ms ?? defaultWatch.compositeMs) + evaluationMs);

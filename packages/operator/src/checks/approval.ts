@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Check, CheckEvent, CheckResult } from '@moult/rolling-upgrade';
+import type { CheckResult } from '@moult/rolling-upgrade';
 import { confirmer, type Terminal } from '../program/confirm.js';
+import type { Gate, GateEvent } from './gate.js';
 import { polled } from './polled.js';
 
 /** The name of the check, which also identifies its pauses. */
@@ -22,7 +23,7 @@ const promptMs = 30 * 60_000;
 const discardMs = 200;
 
 /** Asks for approval on the terminal. Without one, it pauses the run, and `resume` approves. */
-export function approvalCheck(when: 'canary' | 'every-node', approver: Approver): Check {
+export function approvalCheck(when: 'canary' | 'every-node', approver: Approver): Gate {
   return {
     name: approvalName,
     at: ['after-node'],
@@ -36,7 +37,7 @@ export function approvalCheck(when: 'canary' | 'every-node', approver: Approver)
 }
 
 async function approve(
-  { node = '', resumed }: CheckEvent,
+  { node = '', resumed }: GateEvent,
   { holder, caller, terminal }: Approver,
   signal: AbortSignal,
 ): Promise<CheckResult> {

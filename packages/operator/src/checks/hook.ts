@@ -2,8 +2,9 @@ import { type ChildProcess, spawn, type SpawnOptions } from 'node:child_process'
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
-import { type Check, type CheckEvent, type CheckResult, errorMessage } from '@moult/rolling-upgrade';
+import { type CheckResult, errorMessage } from '@moult/rolling-upgrade';
 import type { HookOptions } from '../config/define-cluster.js';
+import type { Gate, GateEvent } from './gate.js';
 import { polled } from './polled.js';
 
 /** The exit code with which a hook asks to be run again later: `EX_TEMPFAIL` of sysexits.h. */
@@ -28,7 +29,7 @@ export interface HookSubject {
 type HookPlace = Pick<SpawnOptions, 'cwd' | 'env'>;
 
 /** Creates a check that runs a user's hook command. */
-export function hookCheck(hook: HookOptions, subject: HookSubject, place: HookPlace = {}): Check {
+export function hookCheck(hook: HookOptions, subject: HookSubject, place: HookPlace = {}): Gate {
   const { name, on, command, timeoutSeconds = 60, waitMinutes = 30 } = hook;
   return {
     name: `hook ${name}`,
@@ -42,7 +43,7 @@ export function hookCheck(hook: HookOptions, subject: HookSubject, place: HookPl
 }
 
 /** The JSON document on a hook's standard input; docs/guides/control-an-upgrade.md describes it. Pure. */
-function hookInput({ at, node, plan, progress, now, end }: CheckEvent, subject: HookSubject): object {
+function hookInput({ at, node, plan, progress, now, end }: GateEvent, subject: HookSubject): object {
   const spec = plan.nodes.find(({ name }) => name === node);
   const replaced = plan.moves.filter((move) => progress.subjects[move.node]?.stage === 'proven');
   return {
@@ -62,7 +63,7 @@ function hookInput({ at, node, plan, progress, now, end }: CheckEvent, subject: 
   };
 }
 
-function outcomeOf(end: CheckEvent['end']): object {
+function outcomeOf(end: GateEvent['end']): object {
   if (end?.kind === 'finished') return { outcome: end.outcome };
   if (end?.kind === 'halted') {
     const { subject, step, because } = end.halt;

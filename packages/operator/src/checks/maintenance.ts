@@ -1,5 +1,6 @@
-import { type Check, type CheckEvent, type CheckResult, spanText } from '@moult/rolling-upgrade';
+import { type CheckResult, spanText } from '@moult/rolling-upgrade';
 import type { MaintenanceOptions, WindowOptions } from '../config/define-cluster.js';
+import type { Gate, GateEvent } from './gate.js';
 import { weekdays } from './schema.js';
 
 const minute = 60_000;
@@ -21,7 +22,7 @@ interface LocalTime {
 }
 
 /** Maintenance windows as a check: work begins only if it is expected to finish while a window is open. */
-export function maintenanceCheck(options: MaintenanceOptions): Check {
+export function maintenanceCheck(options: MaintenanceOptions): Gate {
   const { windows, timeZone } = options;
   const listed = windows.map(({ days, start, end }) => `${days?.join(',') ?? 'daily'} ${start}-${end}`);
   return {
@@ -101,7 +102,7 @@ function minutesOf(time: string): number {
  */
 function expectedMs(
   { nodeMinutes = 10, conversionMinutes = 60 }: MaintenanceOptions,
-  { at, node, plan, progress }: CheckEvent,
+  { at, node, plan, progress }: GateEvent,
 ): number {
   if (at === 'before-conversion') return conversionMinutes * minute;
   const { bakeMs, canaryBakeMs } = plan.settings;

@@ -1,10 +1,10 @@
 import { alarmReader, type ClientOptions } from '@moult/aws';
-import type { Check } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import type { CheckOptions } from '../config/define-cluster.js';
 import { type Frontend, frontendOf } from '../program/frontend.js';
 import { alarmCheck } from './alarms.js';
 import { approvalCheck, type Approver } from './approval.js';
+import type { Gate } from './gate.js';
 import { hookCheck, type HookSubject } from './hook.js';
 import { maintenanceCheck } from './maintenance.js';
 import { checksSchema } from './schema.js';
@@ -41,7 +41,7 @@ export function parseChecks(given: unknown): CheckOptions {
  * node's alerts only once its replacement may begin.
  * @throws {CommandFailed} (1) if the configuration is invalid.
  */
-export function configuredChecks(setup: CheckSetup | undefined): readonly Check[] {
+export function configuredChecks(setup: CheckSetup | undefined): readonly Gate[] {
   if (setup === undefined) return [];
   const { hooks = [], approval = 'none', alarms = false, maintenance = false } = parseChecks(setup.given);
   const { folder: cwd, terminal } = frontendOf(setup);

@@ -18,6 +18,7 @@ export async function build(
     invocation: { ...cluster.invocation, options },
     environment: caller.environment,
     say,
+    frontend,
     open: (first) => openBuildContext(first, interrupts.first, frontend),
   }).catch((error: unknown) => {
     interrupts.first.throwIfAborted();

@@ -4,13 +4,7 @@ import { applyChange, type Change, planChange } from '../defined/plan-and-apply.
 import { provisionedChange } from '../defined/provisioned-change.js';
 import { finalizeDefined, rollBackDefined } from '../defined/recover.js';
 import type { Interrupts } from '../program/interrupts.js';
-import { confirmEmptyVolumes } from '../provisioned/commands/confirm-empty-volumes.js';
-import { endResize } from '../provisioned/rollout/end-resize.js';
-import { readCurrentStackState } from '../provisioned/session/cluster-session.js';
-import { isResizing } from '../provisioned/session/unfinished-resize.js';
-import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
-import { applyClusterSettings } from '../defined/cluster-settings.js';
-import { isOngoing } from '../rollout/situation.js';
+import { controlDefined } from '../defined/control.js';
 import { controlRun } from '../rollout/control-run.js';
 import { finalizeCluster } from '../rollout/finalize.js';
 import type { ManagedCluster } from '../rollout/managed-cluster.js';
@@ -99,20 +93,7 @@ export function control(
 ): Promise<number> {
   if (command.cluster.adopted !== null)
     return withManaged(command, (managed) => controlRun(managed, request));
-  return withProvisioned(command, 'recorded', async (session) => {
-    const managed = await readProvisioned(session);
-    const { stack, situation } = managed;
-    const mayEndResize = request.kind === 'abort' && stack !== null && !isOngoing(situation);
-    if (mayEndResize && isResizing(await readCurrentStackState(session)))
-      return endResize(session, stack).then(() => 0);
-    if (format !== undefined) await confirmEmptyVolumes(session, managed, format);
-    const code = await controlRun(managed, request);
-    const hasFinished =
-      request.kind === 'resume' &&
-      session.release.clusterSettings !== undefined &&
-      !isOngoing((await readProvisioned(session)).situation);
-    return hasFinished ? applyClusterSettings(session, code) : code;
-  });
+  return withProvisioned(command, 'recorded', (session) => controlDefined(session, request, format));
 }
 
 /** Runs `work` on an adopted cluster, without a new target image. */

@@ -1,9 +1,10 @@
-import { CommandFailed, sayReasons } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 import { expect, test, vi } from 'vitest';
 import { processFrontend } from '../program/frontend.js';
 import { onAbort } from '../program/interrupts.js';
+import { reportOutcome } from '../program/outcome.js';
 import type { CommandHints } from '../render/command-hints.js';
-import { describeRunEnd } from '../render/describe-run-end.js';
+import { reportRunEnd } from '../render/describe-run-end.js';
 import { definedConsul } from '../testing/defined-consul.js';
 import { resolved } from '../testing/definitions.js';
 import { CommandRunner } from './command-runner.js';
@@ -27,12 +28,8 @@ const createRunner = () => new CommandRunner(caller);
 test('a run that stops rejects with its reasons, its next step and its report', async () => {
   const reports = [{ run: 'r', json: 'report.json', html: 'report.html' }];
   const stopped = createRunner().run('apply', {}, ({ cluster, frontend }) => {
-    const { lines, exitCode } = describeRunEnd(
-      { kind: 'paused', because: 'lunch\nreason: busy' },
-      cluster.hints,
-      '',
-    );
-    for (const line of lines) frontend.say(line);
+    const runner = { say: frontend.say, frontend, hints: cluster.hints };
+    const exitCode = reportRunEnd(runner, { kind: 'paused', because: 'lunch\nreason: busy' }, '');
     frontend.onResult({ reports });
     return Promise.resolve(exitCode);
   });
@@ -82,7 +79,7 @@ test('close stops a running command at its safe point, waits for it, and refuses
     closed = runner.close().then(() => order.push('closed'));
     await new Promise((done) => setImmediate(done));
     order.push(interrupts.wish());
-    sayReasons(frontend, 'interrupted');
+    reportOutcome({ say: frontend.say, frontend }, { lines: [], reasons: ['interrupted'] });
     return 130;
   });
   await expect(running).rejects.toMatchObject({ reasons: ['interrupted'], exitCode: 130 });

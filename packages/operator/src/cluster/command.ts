@@ -1,11 +1,12 @@
 import { terminalLine } from '@moult/image-builder';
 import { CommandFailed } from '@moult/service';
 import type { DefinedCluster } from '../defined/context.js';
-import { mergeResult, type ResultFields, summarizeOutput } from '../program/command-output.js';
+import { mergeResult, type ResultFields, mergeOutcome, noOutcome } from '../program/command-output.js';
 import type { Frontend } from '../program/frontend.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import type { SessionOptions } from '../provisioned/session/open-session.js';
 import { type ChangeResult, ClusterError, type NextStep, type RolloutOptions } from './api.js';
+import { chooseScope } from './command-traits.js';
 import { toFailure } from './to-failure.js';
 
 /** The caller of a cluster's commands: the command line, a program or the rehearsal. */
@@ -39,11 +40,6 @@ export interface Command {
   readonly readNextStep: () => NextStep | null;
 }
 
-/** Chooses how much of the definition a command reads. Few read all of it, so that an unfinished edit does not block a rollback. Pure. */
-export function chooseScope(command: string): 'access' | 'whole' {
-  return ['apply', 'plan', 'policy', 'preflight', 'restore'].includes(command) ? 'whole' : 'access';
-}
-
 /**
  * Runs a command, and returns the fields of its result. `work` returns an exit code.
  * @throws {ClusterError} unless that is 0.
@@ -58,15 +54,15 @@ export async function runCommand(
   work: (command: Command) => Promise<number>,
 ): Promise<ChangeResult & ResultFields> {
   const [name = ''] = words;
-  const lines: string[] = [];
+  let outcome = noOutcome;
   let result: ChangeResult & ResultFields = { runs: [], reports: [] };
   const failed = new AbortController();
   const outer = caller.openFrontend(AbortSignal.any([signal, failed.signal]), (error) => failed.abort(error));
   const frontend: Frontend = {
     ...outer,
-    say: (line) => {
-      lines.push(terminalLine(line));
-      outer.say(line);
+    onOutcome: (later) => {
+      outcome = mergeOutcome(outcome, later);
+      outer.onOutcome?.(later);
     },
     onResult: (fields) => {
       result = { ...result, ...mergeResult(result, fields) };
@@ -80,7 +76,7 @@ export async function runCommand(
     const [command = null, ...args] = known ?? [];
     return { command, args, text };
   };
-  const readNextStep = (): NextStep | null => findStep(summarizeOutput(lines).next);
+  const readNextStep = (): NextStep | null => findStep(outcome.next);
   let exitCode: number;
   try {
     if (signal.aborted) throw CommandFailed.of('interrupted', 130, `${name} was cancelled before it began.`);
@@ -93,8 +89,8 @@ export async function runCommand(
     throw new ClusterError(message, { reasons, exitCode: code, next: findStep(next), result }, { cause });
   }
   if (exitCode === 0) return result;
-  const { message, reasons, next } = summarizeOutput(lines);
-  throw new ClusterError(message ?? `${name} did not finish.`, {
+  const { message, reasons, next } = outcome;
+  throw new ClusterError(terminalLine(message ?? `${name} did not finish.`), {
     reasons,
     exitCode,
     next: findStep(next),

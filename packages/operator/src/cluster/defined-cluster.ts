@@ -1,32 +1,32 @@
-import { backup } from '../backup/backup.js';
+import { type BackupCommand, manageBackups } from '../backup/backup.js';
 import { abandonRestore, restore } from '../backup/restore.js';
 import { repairDefined, replaceDefined } from '../defined/recover.js';
 import { restoreDefined } from '../defined/restore.js';
 import { access } from '../provisioned/commands/access.js';
-import { type AccessOptions, accessRequest } from '../provisioned/commands/access-request.js';
+import {
+  type AccessRequest,
+  createEndRequest,
+  createIssueRequest,
+} from '../provisioned/commands/access-request.js';
 import { destroy } from '../provisioned/commands/destroy.js';
 import { outputs } from '../provisioned/commands/outputs.js';
 import { preflight } from '../provisioned/commands/preflight.js';
 import { renewCertificates } from '../provisioned/commands/renew-certificates.js';
 import { sweepAll } from '../provisioned/commands/sweep.js';
-import type { JournalOptions } from '../rollout/journal.js';
-import type { BuiltImage, Cluster, ClusterBackup, CommandOptions, JournalEntry } from './api.js';
+import { type JournalOptions, journal, readRunJournal } from '../rollout/journal.js';
+import type { BuiltImage, Cluster, CommandOptions } from './api.js';
 import { build } from './build-command.js';
 import { apply, control, finalize, plan, rollBack } from './change-commands.js';
 import type { ClusterCaller, Command } from './command.js';
 import { CommandRunner } from './command-runner.js';
 import { createNodeCommands } from './node-commands.js';
 import { createPrompt, withProvisioned, withProvisionedOptions } from './open-command.js';
-import { buildPolicy, connect, readJournal, readStatus } from './read-commands.js';
+import { buildPolicy, connect, readStatus, withRunRecords } from './read-commands.js';
 
 /** The commands of a defined cluster. Beyond `Cluster`, it has those that give the command line its files, streams and child process. */
 export interface ClusterCommands extends Omit<Cluster, 'rehearse'> {
-  /** Runs `access` with the command line's operands. Without `answer`, issued credentials are written to files. */
-  runAccess(
-    words: readonly string[],
-    options: AccessOptions,
-    answer?: (data: unknown) => void,
-  ): Promise<void>;
+  /** Runs `access`. Without `answer`, issued credentials are written to files. */
+  manageAccess(request: AccessRequest, answer?: (data: unknown) => void): Promise<void>;
   printJournal(options: JournalOptions): Promise<void>;
   /** Returns the exit code of the request's program. */
   runInTunnel(request: Parameters<typeof connect>[1]): Promise<number>;
@@ -130,15 +130,17 @@ function createReadCommands(
       runner.ask('outputs', options, (command, answer) =>
         withProvisioned(command, 'recorded', (session) => outputs(session, answer)),
       ),
-    journal: async ({ run, ...options } = {}) => {
-      const entries: JournalEntry[] = [];
-      const print = (line: string): void => void entries.push(JSON.parse(line) as JournalEntry);
-      await runner.run('journal', options, (command) =>
-        readJournal(command, { ...(run === undefined ? {} : { run }), json: true, print }),
-      );
-      return entries;
-    },
-    printJournal: (options) => runner.ask('journal', {}, (command) => readJournal(command, options)),
+    journal: ({ run, ...options } = {}) =>
+      runner.ask('journal', options, (command, answer) =>
+        withRunRecords(command, async ({ typed }, records) => {
+          answer(await readRunJournal(records, run, typed));
+          return 0;
+        }),
+      ),
+    printJournal: (options) =>
+      runner.ask('journal', {}, (command) =>
+        withRunRecords(command, (caller, records) => journal(caller, records, options)),
+      ),
     connect: async (use, options) => {
       // The function's outcome is passed on unchanged, so that its own errors do not become a `ClusterError`.
       const { outcome } = await runner.ask<{ outcome: ReturnType<typeof use> }>(
@@ -181,44 +183,33 @@ function createReadCommands(
 
 function createAccessCommands(
   runner: CommandRunner,
-): Commands<'enableAuthentication' | 'issueAccess' | 'listAccess' | 'revokeAccess' | 'runAccess'> {
+): Commands<'enableAuthentication' | 'issueAccess' | 'listAccess' | 'manageAccess' | 'revokeAccess'> {
   const manage = (
     command: Command,
-    words: readonly string[],
-    options: AccessOptions,
+    request: AccessRequest,
     answer?: (data: never) => void,
-  ): Promise<number> => {
-    const request = accessRequest(words, options);
-    return withProvisioned(command, 'recorded', (session) =>
+  ): Promise<number> =>
+    withProvisioned(command, 'recorded', (session) =>
       access(session, request, {
         confirm: createPrompt(command, session),
         answer: answer as ((data: unknown) => void) | undefined,
       }),
     );
-  };
   return {
-    runAccess: (words, options, answer) =>
-      runner.ask('access', {}, (command) => manage(command, words, options, answer)),
-    issueAccess: (application, { days, ...options } = {}) =>
-      runner.ask(
-        ['access', 'issue', application, { prefix: options.prefix, days }],
-        options,
-        (command, answer) =>
-          manage(
-            command,
-            ['issue', application],
-            { ...options, ...(days === undefined ? {} : { days: String(days) }) },
-            answer,
-          ),
+    manageAccess: (request, answer) =>
+      runner.ask('access', {}, (command) => manage(command, request, answer)),
+    issueAccess: (application, { prefix, days, ...options } = {}) =>
+      runner.ask(['access', 'issue', application, { prefix, days }], options, (command, answer) =>
+        manage(command, createIssueRequest(application, { prefix, days }), answer),
       ),
     listAccess: (options) =>
-      runner.ask(['access', 'list'], options, (command, answer) => manage(command, ['list'], {}, answer)),
+      runner.ask(['access', 'list'], options, (command, answer) => manage(command, { does: 'list' }, answer)),
     revokeAccess: (application, options) =>
       runner.ask(['access', 'end', application], options, (command) =>
-        manage(command, ['end', application], {}),
+        manage(command, createEndRequest(application)),
       ),
     enableAuthentication: (options) =>
-      runner.ask(['access', 'enable'], options, (command) => manage(command, ['enable'], {})),
+      runner.ask(['access', 'enable'], options, (command) => manage(command, { does: 'enable' })),
   };
 }
 
@@ -234,27 +225,24 @@ function createDataCommands(
   | 'restoreFromSurvivor'
   | 'sweep'
 > {
-  const manage = <Value>(
-    operands: readonly string[],
-    options: Parameters<Cluster['backup']>[0],
-  ): Promise<Value> =>
-    runner.ask<Value>(
-      ['backup', ...operands, { 'keep-days': options?.keepDays }],
-      options,
-      (command, answer) =>
-        withProvisioned(command, 'recorded', (session) =>
-          backup(session, {
-            operands,
-            keepDays: options?.keepDays?.toString(),
-            confirm: createPrompt(command, session),
-            answer: (data) => answer(data as Value),
-          }),
-        ),
+  const manage = (command: Command, request: BackupCommand, answer: (data: never) => void): Promise<number> =>
+    withProvisioned(command, 'recorded', (session) =>
+      manageBackups(session, request, {
+        confirm: createPrompt(command, session),
+        answer: answer as (data: unknown) => void,
+      }),
     );
   return {
-    backup: (options) => manage<ClusterBackup>([], options),
-    listBackups: (options) => manage<readonly ClusterBackup[]>(['list'], options),
-    deleteBackup: (id, options) => manage<undefined>(['delete', id], options),
+    backup: ({ keepDays, ...options } = {}) =>
+      runner.ask(['backup', { 'keep-days': keepDays }], options, (command, answer) =>
+        manage(command, { does: 'take', keepDays }, answer),
+      ),
+    listBackups: (options) =>
+      runner.ask(['backup', 'list'], options, (command, answer) => manage(command, { does: 'list' }, answer)),
+    deleteBackup: (id, options) =>
+      runner.ask(['backup', 'delete', id], options, (command, answer) =>
+        manage(command, { does: 'delete', id }, answer),
+      ),
     restore: (id, options) =>
       runner.ask(['restore', id, { from: options?.from, to: options?.to }], options, (command) =>
         withProvisioned(command, 'own', (session) =>

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { describeExpiry } from '../adopted/certificate-ends.js';
-import { backup } from '../backup/backup.js';
+import { backup } from '../compat/session.js';
 import { BackupAccount } from '../testing/backup-account.js';
 import { readMonitoring } from './monitoring.js';
 

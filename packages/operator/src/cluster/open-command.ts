@@ -17,6 +17,7 @@ import type { SessionOptions } from '../provisioned/session/open-session.js';
 import { withOpenSession, withStartedCommand } from '../provisioned/session/start-command.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
 import type { ManagedCluster } from '../rollout/managed-cluster.js';
+import { findStartTraits } from './command-traits.js';
 import type { Command } from './command.js';
 
 /** An adopted cluster's account and record. */
@@ -25,27 +26,12 @@ export interface Adopted {
   readonly cluster: AdoptedCluster;
 }
 
-/** These commands make changes for minutes, so their credentials must not expire midway. */
-const lasting: ReadonlySet<string> = new Set([
-  'abort',
-  'apply',
-  'destroy',
-  'finalize',
-  'renew-certificates',
-  'repair',
-  'replace',
-  'restore',
-  'resume',
-  'rollback',
-]);
-
 function describeStart({ name, cluster, frontend }: Pick<Command, 'cluster' | 'frontend' | 'name'>) {
   return {
     frontend,
     typed: cluster.hints,
     environment: cluster.invocation.environment,
-    ...(lasting.has(name) ? ({ credentials: 'to-last' } as const) : {}),
-    ...(['connect', 'logs', 'ssh'].includes(name) ? ({ interrupts: 'unsaid' } as const) : {}),
+    ...findStartTraits(name),
   };
 }
 
@@ -83,7 +69,7 @@ export function withProvisioned<Value>(
   work: (session: ClusterSession) => Promise<Value>,
 ): Promise<Value> {
   return withProvisionedOptions(command, (options) =>
-    withOpenSession(options, command.name, async (opened) => {
+    withOpenSession(options, async (opened) => {
       const { onApplied, onTerraformCall } = command.caller?.throwaway ?? {};
       const session = await prepareSession(
         command.cluster,

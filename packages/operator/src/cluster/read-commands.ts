@@ -4,6 +4,7 @@ import type { AdoptedCluster } from '../adopted/cluster/record.js';
 import { connectAdopted } from '../adopted/connect-adopted.js';
 import { runRecordsOf } from '../adopted/managed-adopted.js';
 import { policyFor } from '../adopted/policy-for.js';
+import type { RunRecords } from '../operations/current-run.js';
 import { policyToPrint } from '../program/policy-parts.js';
 import { connect as connectProvisioned } from '../provisioned/commands/connect.js';
 import type { Status } from '../provisioned/commands/operate.js';
@@ -11,7 +12,7 @@ import { policy as provisionedPolicy, type PolicyRequest } from '../provisioned/
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { recordsOf } from '../provisioned/session/cluster-session.js';
 import { formatNodeHints } from '../render/ssh-command.js';
-import { journal, type JournalOptions } from '../rollout/journal.js';
+import type { journal } from '../rollout/journal.js';
 import { clusterStatus, type RunStatus } from '../rollout/status.js';
 import type { ConnectRequest } from '../tunnel/with-tunnel.js';
 import type { ClusterStatus, NodeStatus } from './api.js';
@@ -66,13 +67,14 @@ function listAdoptedNodes({
   }));
 }
 
-/** Passes the lines of a run's journal to `options.print`. */
-export function readJournal(command: Command, options: JournalOptions): Promise<number> {
+/** Runs `work` with the location of the cluster's runs. */
+export function withRunRecords(
+  command: Command,
+  work: (caller: Parameters<typeof journal>[0], records: RunRecords) => Promise<number>,
+): Promise<number> {
   return command.cluster.adopted === null
-    ? withProvisioned(command, 'recorded', (session) => journal(session, recordsOf(session), options))
-    : withAdopted(command, ({ account, cluster }) =>
-        journal(account, runRecordsOf(account, cluster), options),
-      );
+    ? withProvisioned(command, 'recorded', (session) => work(session, recordsOf(session)))
+    : withAdopted(command, ({ account, cluster }) => work(account, runRecordsOf(account, cluster)));
 }
 
 /** Opens a tunnel to the members. Returns the exit code of the request's program. */

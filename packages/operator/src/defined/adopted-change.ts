@@ -14,6 +14,7 @@ import { planCluster } from '../rollout/plan.js';
 import { isOngoing } from '../rollout/situation.js';
 import { upgradeCluster } from '../rollout/upgrade.js';
 import type { Plan } from '@moult/rolling-upgrade';
+import { decideAction } from '../rollout/admit-action.js';
 import { versionStep } from './change-notes.js';
 import { type DefinedCluster, requireAccount } from './context.js';
 import { type Change, overrideCaution } from './plan-and-apply.js';
@@ -53,13 +54,16 @@ export function adoptedChange(cluster: DefinedCluster, adopted: Adopted, managed
     cluster: [account.id, account.region, cluster.environment, record.name].join('/'),
     definition: digestOf([definition, cluster.access]),
     image,
-    state: digestOf([record, pointer.record]),
+    // A plan stays valid for versions that do not know a run's purpose.
+    state: digestOf([record, pointer.record && { ...pointer.record, purpose: undefined }]),
     instances: record.nodes.map(({ instance }) => instance).sort(),
   });
   const isResume = isOngoing(managed.situation) && managed.last.progress.plan?.image.id === image;
   return {
     cluster,
     say: account.say,
+    frontend: account.frontend,
+    admit: () => decideAction('upgrade', managed).then(() => undefined),
     basis: basisOf(managed.last),
     isResume,
     upgrade: isResume ? null : { from: null, to: definition, adopted: identityOf(adopted) },

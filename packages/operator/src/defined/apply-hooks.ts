@@ -1,10 +1,12 @@
 import { backUpBeforeChange } from '../backup/backup.js';
 import type { ClusterSource } from '../definition/resolved.js';
-import type { ClusterSession } from '../provisioned/session/cluster-session.js';
+import type { StackRequest } from '../provisioned/stack/stack-request.js';
 import { type DeploymentRecord, keepsInstances } from './deployment-record.js';
 import { recordDeployment } from './record-deployment.js';
 
-type Hooks = Required<Pick<ClusterSession, 'afterApply' | 'beforeApply' | 'beforeRollout'>>;
+type Hooks = {
+  readonly [Name in 'afterApply' | 'beforeApply' | 'beforeRollout']: NonNullable<StackRequest[Name]>;
+};
 
 /** An approved change of a provisioned cluster. */
 interface Approved {

@@ -3,7 +3,8 @@ import type { ClusterSettingsSupport } from '@moult/service';
 import { expect, test } from 'vitest';
 import { resolveAccess } from '../definition/resolve.js';
 import { FailingAccount } from '../testing/failing-account.js';
-import { applyClusterSettings, findDatabaseProblems, planClusterSettings } from './cluster-settings.js';
+import { findDatabaseProblems, planClusterSettings } from './cluster-settings.js';
+import { applyClusterSettings } from './settings-change.js';
 
 test('a member restarts only while all are healthy', async () => {
   const account = new FailingAccount();
@@ -22,9 +23,9 @@ test('a member restarts only while all are healthy', async () => {
   };
   Object.assign(session.release, { clusterSettings: { limit: 1 } });
   Object.assign(session.release.service.provisioning ?? {}, { clusterSettings });
-  expect(await applyClusterSettings(session, 3)).toBe(3);
+  expect(await applyClusterSettings(session, 3, 'planned')).toBe(3);
   expect(await planClusterSettings(session)).toBe(true);
-  expect(await applyClusterSettings(session, 0)).toBe(0);
+  expect(await applyClusterSettings(session, 0, 'planned')).toBe(0);
   expect(serving).toEqual([3, 3, 3]);
   expect(await planClusterSettings(session)).toBe(false);
 });

@@ -1,6 +1,8 @@
-import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
+import { CommandFailed, type ExitCode } from '@moult/service';
 import type { RehearsedChange } from '../definition/rehearsal-record.js';
 import { digestOf } from '../definition/resolved.js';
+import type { Frontend } from '../program/frontend.js';
+import { reportDeclined } from '../program/outcome.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
 import type { DefinedCluster } from './context.js';
 import { type RehearsalStatus, rehearsalStatus, type unknownStart } from './rehearsal-gate.js';
@@ -10,6 +12,8 @@ import { ignoreMovedSsh, type PlanBasis, readSavedPlan, refuseStalePlan, savePla
 export interface Change {
   readonly cluster: Pick<DefinedCluster, 'environment' | 'hints' | 'home' | 'requireRehearsal'>;
   readonly say: (line: string) => void;
+  /** The caller of the command. Default: this process. */
+  readonly frontend?: Frontend | undefined;
   /** The inputs of the plan when the change was read, for detecting a stale plan. */
   readonly basis: PlanBasis;
   /** Whether an unfinished run is already rolling out this definition, so that `apply` resumes it. */
@@ -20,6 +24,8 @@ export interface Change {
   readonly upgrade: RehearsedChange | typeof unknownStart | null;
   /** The reason why `apply --backup` takes no backup before this change. Omit if it takes one. */
   readonly whyNoBackup?: string | undefined;
+  /** Rejects if an unfinished operation refuses the change. Omit if `plan` does that. */
+  admit?(): Promise<void>;
   /** Prints the plan, and changes nothing. Returns 2 if there are changes. */
   plan(answer: (plan: unknown) => void): Promise<ExitCode>;
   /** Makes the change. Before it changes anything, it must call `verify` with the plan's current inputs, which refuses a stale plan. */
@@ -81,6 +87,7 @@ export async function applyChange(change: Change, options: ApplyOptions): Promis
       1,
       '--skip-rehearsal needs a reason, which is recorded in the journal.',
     );
+  await change.admit?.();
   const planned = await readApprovedBasis(options.saved, basis);
   const approved = digestOf(planned);
   // When an interrupted apply of this same plan resumes, its own changes to the state and the instances do not make the plan stale.
@@ -94,14 +101,8 @@ export async function applyChange(change: Change, options: ApplyOptions): Promis
   else if ((await change.plan(() => undefined)) === 0) return change.finish();
   const override = admit(change, status, options.skipRehearsal);
   const backup = options.backup === true && announceBackup(change);
-  if (
-    options.saved === undefined &&
-    !(await options.confirm(`Apply this to ${cluster.environment ?? ''}?`))
-  ) {
-    say('nothing was changed');
-    sayReasons(change, 'declined');
-    return 1;
-  }
+  if (options.saved === undefined && !(await options.confirm(`Apply this to ${cluster.environment ?? ''}?`)))
+    return reportDeclined(change);
   return change.apply({ verify: (now) => refuseStalePlan(basis, now, next), approved, override, backup });
 }
 

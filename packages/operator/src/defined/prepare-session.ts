@@ -1,6 +1,5 @@
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { type DefinedCluster, requireAccount } from './context.js';
-import { recordSize } from './record-deployment.js';
 import { rollBackDefined } from './recover.js';
 import { loadRecordedSession } from './sessions.js';
 
@@ -20,6 +19,5 @@ export async function prepareSession(
   return {
     ...(definition === 'recorded' ? await loadRecordedSession(cluster, opened) : opened),
     rollBack,
-    onResized: recordSize,
   };
 }

@@ -2,9 +2,11 @@ import { clusterInstances } from '@moult/aws';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { differences } from '../definition/differences.js';
 import { digestOf } from '../definition/resolved.js';
+import { admitCommand } from '../operations/with-operation.js';
 import { create } from '../provisioned/commands/create.js';
 import { type ProvisionedCluster, readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { finishCleanup, isCleanupPending } from '../provisioned/rollout/resize-cleanup.js';
+import { admitSession, assignCommand } from '../provisioned/session/admit-session.js';
 import {
   clusterId,
   type ClusterSession,
@@ -12,13 +14,12 @@ import {
 } from '../provisioned/session/cluster-session.js';
 import type { StackState } from '../provisioned/session/stack-state.js';
 import { cautionLine } from '../render/plan-lines.js';
-import { describeRun } from '../rollout/next-action.js';
 import { planCluster } from '../rollout/plan.js';
-import { isOngoing, type Situation } from '../rollout/situation.js';
+import { isOngoing } from '../rollout/situation.js';
 import { upgradeCluster } from '../rollout/upgrade.js';
 import { applyHooks } from './apply-hooks.js';
 import { irreversibleSteps, refusedEdits } from './change-notes.js';
-import { applyClusterSettings, planClusterSettings } from './cluster-settings.js';
+import { planClusterSettings } from './cluster-settings.js';
 import type { DefinedCluster } from './context.js';
 import {
   appliedDeployment,
@@ -36,6 +37,7 @@ import { readResizeChange } from './resize-change.js';
 import { readRunning, type Running } from './running.js';
 import { describeSshRule, type PlanBasis } from './saved-plan.js';
 import { deployedSession, resolveWantedDeployment } from './sessions.js';
+import { applyClusterSettings } from './settings-change.js';
 
 /** The decisions of `apply` that need only the stored record of the cluster's current and previous definitions. */
 export interface ChangeDecision {
@@ -76,7 +78,7 @@ export async function provisionedChange(cluster: DefinedCluster, opened: Cluster
   const decision = decideChange(running, wanted, keyPair === opened.config.keyPair ? 'same' : 'changed');
   const { from, record } = decision;
   const session = deployedSession(cluster, opened, { to: wanted, from: record.previous });
-  const managed = await readProvisioned(session);
+  const managed = await readProvisioned(session, { request: { volumes: 'modified' } });
   const { stack } = managed;
   const readBasis = (leased: ClusterSession, now: StackState | null): Promise<PlanBasis> =>
     basisOf(cluster, leased, wanted, now);
@@ -106,16 +108,20 @@ function createUpgradeChange(given: Upgrading): Change {
     running.releases.length > 0 && running.releases.every((one) => one === session.release.name);
   const isRolledOut = hasArrived && runsTemplate(running, state);
   const isResume = isRecorded && isOngoing(managed.situation);
+  const isCreation = isBare(managed) || (continuesCreation(managed) && upgrade === null);
+  const facts = { hasOtherDefinition: !isRecorded };
   return {
     cluster,
     say: session.say,
+    frontend: session.frontend,
     basis,
     isResume,
     unfinishedPlan: isResume || !isRolledOut ? record.approved : undefined,
     upgrade,
     whyNoBackup: whyNoBackup(cluster, managed, isRecorded && isRolledOut && upgrade === null),
+    admit: () => admitSession(session, isCreation ? 'create' : 'upgrade', facts).then(() => undefined),
     plan: async (answer) => {
-      refuseOtherRun(managed.situation, isRecorded, session);
+      await admitCommand(assignCommand(session, 'plan', facts).operations, { last: managed.last });
       if (from !== null) sayEdits(session, from, wanted, running);
       await sayWarnings(cluster, session, decision);
       const code = await planCluster(managed, answer);
@@ -134,17 +140,23 @@ function createUpgradeChange(given: Upgrading): Change {
         isRecorded,
         backup,
       });
-      const applying = { ...session, ...hooks, hasShownPlan: !isResume };
+      const request = { ...hooks, volumes: 'modified', hasShownPlan: !isResume } as const;
       const cautions =
         override === undefined || (hasArrived && upgrade === null) ? [] : [overrideCaution(override)];
-      if (isBare(managed) || (continuesCreation(managed) && upgrade === null))
-        return applyMemberChanges(given, await create(applying, undefined, cautions));
+      if (isCreation)
+        return applyMemberChanges(
+          given,
+          await create(assignCommand(session, 'create'), undefined, cautions, request),
+        );
       await session.login();
-      return applyMemberChanges(given, await upgradeCluster(await readProvisioned(applying), cautions));
+      return applyMemberChanges(
+        given,
+        await upgradeCluster(await readProvisioned(session, { request }), cautions),
+      );
     },
     finish: (): Promise<ExitCode> => {
       // Runs `create` again, because a command that was killed right after creating the nodes has not enabled authentication yet.
-      if (continuesCreation(managed)) return create(session);
+      if (continuesCreation(managed)) return create(assignCommand(session, 'create'));
       session.say('nothing to do');
       return Promise.resolve(0);
     },
@@ -159,8 +171,11 @@ async function planMemberChanges(session: ClusterSession): Promise<boolean> {
 }
 
 async function applyMemberChanges({ session, managed }: Upgrading, code: ExitCode): Promise<ExitCode> {
-  if (code === 0 && managed.stack !== null) await finishCleanup(session, managed.stack);
-  return applyClusterSettings(session, code);
+  if (code === 0 && managed.stack !== null)
+    await finishCleanup(assignCommand(session, 'upgrade'), managed.stack);
+  const isNew =
+    isBare(managed) || (isOngoing(managed.situation) && managed.situation.record.intent === 'create');
+  return applyClusterSettings(session, code, isNew ? 'exempt' : 'planned');
 }
 
 const takeOver = 'This cluster was not created from a definition, so this first apply cannot be rolled back.';
@@ -224,12 +239,6 @@ function isBare({ situation }: ProvisionedCluster): boolean {
 function continuesCreation({ last, context }: ProvisionedCluster): boolean {
   const { record } = last.pointer;
   return record?.release === context.release && (record.intent === 'create' || record.intent === 'heal');
-}
-
-function refuseOtherRun(situation: Situation, isRecorded: boolean, { typed }: ClusterSession): void {
-  if (isRecorded || !isOngoing(situation)) return;
-  const because = `${describeRun(situation.record)} is under way with another definition. Resume it, or roll it back, before you change the cluster again.`;
-  throw CommandFailed.of('under-way', 4, because, typed.other('status'));
 }
 
 function sayEdits(

@@ -5,17 +5,18 @@ import { rollback } from '../provisioned/commands/operate.js';
 import { replace } from '../provisioned/commands/replace.js';
 import { applyStack } from '../provisioned/rollout/apply-stack.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
+import { admitSession } from '../provisioned/session/admit-session.js';
 import { type ClusterSession, clusterLabel, recordsOf } from '../provisioned/session/cluster-session.js';
 import { isLockedOut } from '../provisioned/stack/choose-spec.js';
 import { hasBusyVolume } from '../provisioned/stack/volume-changes.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
 import { finalizeCluster } from '../rollout/finalize.js';
 import { isOngoing } from '../rollout/situation.js';
-import { applyClusterSettings } from './cluster-settings.js';
 import type { DefinedCluster } from './context.js';
 import { type DeploymentRecord, keepsInstances, readDeployment, releaseName } from './deployment-record.js';
 import { recordDeployment } from './record-deployment.js';
 import { deployedSession, loadRecordedSession, withRunningKeyPair } from './sessions.js';
+import { applyClusterSettings } from './settings-change.js';
 
 /** Returns an environment to the definition and the image that it ran before the last `apply`. Edits in `moult.config.ts` are ignored. */
 export async function rollBackDefined(
@@ -33,15 +34,13 @@ export async function rollBackDefined(
     const because = 'The last change was a resize, which rollback never undoes: edit nodes, and apply that.';
     throw CommandFailed.of('resize-refused', 4, because, opened.typed.other('plan'));
   }
-  const session = deployedSession(
-    await withRunningKeyPair(cluster, opened),
-    await sparingBusyVolumes(opened),
-    {
-      to: current,
-      from: previous,
-    },
+  const running = await withRunningKeyPair(cluster, opened);
+  const session = await admitSession(
+    deployedSession(running, opened, { to: current, from: previous }),
+    'rollback',
   );
-  await openSsh(cluster, opened);
+  const volumes = await chooseVolumes(session);
+  await openSsh(cluster, { ...opened, operations: session.operations });
   const recordRollback = async (leased: ClusterSession): Promise<void> => {
     // Records the rollback only when Terraform applies the previous definition. Terraform may apply the current one first, only to allow
     // SSH from this machine for a stopped run.
@@ -49,31 +48,33 @@ export async function rollBackDefined(
     await recordDeployment(leased, { ...record, direction: 'back' });
   };
   // A rollback that keeps the instances is recorded only once Terraform has applied it, so that `repair` does not repeat one that failed.
-  const hooks: Partial<ClusterSession> = keepsInstances(record)
-    ? { afterApply: recordRollback }
-    : { beforeApply: recordRollback };
-  const code = await rollback({ ...session, ...hooks }, confirm, 'previous-release');
+  const hooks = keepsInstances(record) ? { afterApply: recordRollback } : { beforeApply: recordRollback };
+  const code = await rollback(session, confirm, 'previous-release', { ...hooks, volumes });
   if (code !== 0) return code;
   opened.say('revert moult.config.ts and moult.lock.json too, or the next apply upgrades again');
   const { sizeGiB } = current.definition.volume;
   if (sizeGiB > previous.definition.volume.sizeGiB)
     opened.say(`keep volume.sizeGiB at ${String(sizeGiB)}, because volumes cannot shrink`);
-  return applyClusterSettings({ ...session, release: session.release.previous ?? session.release }, code);
+  return applyClusterSettings(
+    { ...session, release: session.release.previous ?? session.release },
+    code,
+    'exempt',
+  );
 }
 
 /** Keeps the data volumes as they are while EC2 would refuse to modify them, because a rollback must not wait hours for that. */
-async function sparingBusyVolumes(session: ClusterSession): Promise<ClusterSession> {
-  if (!(await hasBusyVolume(session))) return session;
+async function chooseVolumes(session: ClusterSession): Promise<'kept' | 'modified'> {
+  if (!(await hasBusyVolume(session))) return 'modified';
   session.say(
     'the data volumes keep their settings until the next apply, because EC2 is still modifying them',
   );
-  return { ...session, keepsVolumes: true };
+  return 'kept';
 }
 
 /** Replaces failed nodes, using the definition that the environment runs. Edits in `moult.config.ts` are ignored. */
 export async function repairDefined(cluster: DefinedCluster, opened: ClusterSession): Promise<ExitCode> {
   const record = await requireRecord(opened);
-  const session = await loadRecordedSession(cluster, opened);
+  const session = await admitSession(await loadRecordedSession(cluster, opened), 'create');
   const { stack, situation } = await readProvisioned(session);
   // Refuses to repair a destroyed cluster, whose deployment record still exists as long as its data volumes do.
   if (stack === null) throw noCluster(session);
@@ -89,7 +90,7 @@ export async function repairDefined(cluster: DefinedCluster, opened: ClusterSess
     const direction = leased.release.name === releaseName(current) ? 'forward' : 'back';
     if (direction !== record.direction) await recordDeployment(leased, { ...record, direction });
   };
-  return create({ ...session, beforeApply });
+  return create(session, undefined, [], { beforeApply });
 }
 
 /** Replaces the instances of the named nodes, using the definition that they ran. Edits in `moult.config.ts` are ignored. */
@@ -117,7 +118,8 @@ export async function finalizeDefined(
   opened: ClusterSession,
   confirm: Confirm,
 ): Promise<ExitCode> {
-  if (cluster.service.finalization !== undefined) await openSsh(cluster, opened);
+  if (cluster.service.finalization !== undefined)
+    await openSsh(cluster, await admitSession(opened, 'finalize'));
   return finalizeCluster(await readProvisioned(await loadRecordedSession(cluster, opened)), confirm);
 }
 

@@ -7,8 +7,8 @@ import { destroy } from '../provisioned/commands/destroy.js';
 import { endResize } from '../provisioned/rollout/end-resize.js';
 import { finishCleanup, isCleanupPending } from '../provisioned/rollout/resize-cleanup.js';
 import { createStackDeployment } from '../provisioned/rollout/stack-target.js';
+import { admitSession } from '../provisioned/session/admit-session.js';
 import { readCurrentStackState, recordsOf } from '../provisioned/session/cluster-session.js';
-import { refuseDuringResize } from '../provisioned/session/unfinished-resize.js';
 import { findReclaimable } from '../provisioned/stack/clear-orphans.js';
 import { forbiddenChanges } from '../provisioned/terraform/guard.js';
 import { definedConsul } from '../testing/defined-consul.js';
@@ -127,11 +127,11 @@ describe('an unfinished resize', () => {
   test('blocks another size, a repair, and a destroy that keeps the data', async () => {
     const { read, session, writes } = await open(growing);
     await expect(read(define(3))).rejects.toMatchObject(refusal);
-    await expect(refuseDuringResize(session, 'repair')).rejects.toMatchObject(refusal);
+    await expect(admitSession(session, 'create')).rejects.toMatchObject(refusal);
     await expect(
       destroy(session, { deleteData: false, confirm: () => Promise.resolve(false) }),
     ).rejects.toMatchObject(refusal);
-    await refuseDuringResize(session, 'status');
+    await admitSession(session, 'read');
     expect(writes).toEqual([]);
   });
 
@@ -208,7 +208,7 @@ describe('an unfinished resize', () => {
     };
     store.objects.set(stateKey, JSON.stringify(state));
     expect(await readCurrentStackState(session)).toMatchObject({ description: output });
-    await expect(refuseDuringResize(session, 'repair')).rejects.toMatchObject(refusal);
+    await expect(admitSession(session, 'create')).rejects.toMatchObject(refusal);
   });
 });
 

@@ -8,26 +8,22 @@ import { type ProvisionedCluster, readProvisioned } from '../provisioned/rollout
 import {
   type ClusterSession,
   readCurrentStackState,
-  recordsOf,
   secretsOf,
 } from '../provisioned/session/cluster-session.js';
 import { type StackState, volumesIn } from '../provisioned/session/stack-state.js';
-import {
-  createResizeRefusal,
-  isPartialSize,
-  omitNewNodes,
-} from '../provisioned/session/unfinished-resize.js';
-import { readNextPasswords } from '../provisioned/stack/next-passwords.js';
-import { isSettled, readSecretsNote } from '../operations/secrets-note.js';
+import { isPartialSize, omitNewNodes } from '../provisioned/session/resize-state.js';
+import { reportOutcome } from '../program/outcome.js';
+import { admitSession, assignCommand } from '../provisioned/session/admit-session.js';
+import type { StackRequest } from '../provisioned/stack/stack-request.js';
 import { cautionLine } from '../render/plan-lines.js';
 import { planCluster } from '../rollout/plan.js';
-import { isOngoing } from '../rollout/situation.js';
-import { runLines } from '../rollout/status.js';
+import { describeLastRun } from '../rollout/status.js';
 import { upgradeCluster } from '../rollout/upgrade.js';
 import { findMixedEdits } from './change-notes.js';
 import type { DefinedCluster } from './context.js';
 import type { Deployed } from './deployment-record.js';
 import { type Change, overrideCaution } from './plan-and-apply.js';
+import { recordSize } from './record-deployment.js';
 import type { PlanBasis } from './saved-plan.js';
 
 /** An existing cluster whose definition has another number of nodes, or whose resize is unfinished. */
@@ -47,14 +43,16 @@ interface Resizing {
  * @throws {CommandFailed} (4) if the resize is refused.
  */
 export async function readResizeChange(given: Resizing): Promise<Change> {
-  const { cluster, managed, stack, from, wanted, basis } = given;
+  const { cluster, session, managed, stack, from, wanted, basis } = given;
   const { last } = managed;
   const resize = stack.resize ?? {
     from: stack.nodes.length,
     to: wanted.definition.nodes,
     after: last.pointer.record?.run ?? '',
+    // Safety rule: the first apply precedes every check, so it withdraws no address.
+    published: stack.nodes.length,
   };
-  const session = { ...given.session, resize };
+  const request: StackRequest = { resize, volumes: 'modified', onResized: recordSize };
   const isResume = stack.resize !== undefined;
   const hasRun =
     isResume && last.progress.plan?.resize !== undefined && last.pointer.record?.run !== resize.after;
@@ -64,6 +62,7 @@ export async function readResizeChange(given: Resizing): Promise<Change> {
   return {
     cluster,
     say: session.say,
+    frontend: session.frontend,
     basis,
     isResume,
     upgrade: isResume || isPartial ? null : { from: from.definition, to: wanted.definition },
@@ -72,22 +71,23 @@ export async function readResizeChange(given: Resizing): Promise<Change> {
       session.say(`definition: nodes: ${String(resize.from)} → ${String(resize.to)}`);
       session.say(cautionLine(requireCapability(cluster.service, 'resize').clients));
       session.say(cautionLine('After a resize, rollback undoes neither it nor the upgrade before it.'));
-      if (!hasRun) return planCluster(await readProvisioned(session), answer);
-      for (const line of runLines(last, session.typed, cluster.service.roleNames)) session.say(line);
+      if (!hasRun) return planCluster(await readProvisioned(session, { request }), answer);
+      reportOutcome(session, describeLastRun(last, session.typed, cluster.service.roleNames));
       answer({ roll: last.progress.plan });
       return 2;
     },
     apply: async ({ verify, override, backup }): Promise<ExitCode> => {
-      if (countKeptNodes(stack, last) === resize.to) return endResize(session, stack).then(() => 0);
+      if (countKeptNodes(stack, last) === resize.to)
+        return endResize(assignCommand(session, 'resize'), stack, request).then(() => 0);
       await session.login();
-      const applying: ClusterSession = {
-        ...session,
+      const applying: StackRequest = {
+        ...request,
         hasShownPlan: !isResume,
         beforeApply: async (leased, state) => verify(await given.readBasis(leased, state)),
         ...(backup === true && { beforeRollout: backUpBeforeChange }),
       };
       return upgradeCluster(
-        await readProvisioned(applying),
+        await readProvisioned(session, { request: applying }),
         override === undefined ? [] : [overrideCaution(override)],
       );
     },
@@ -97,32 +97,18 @@ export async function readResizeChange(given: Resizing): Promise<Change> {
 
 async function refuseResize(given: Resizing, resize: StackResize, hasRun: boolean): Promise<void> {
   const { session, managed, stack, from, wanted } = given;
-  const { typed } = session;
+  await admitSession(session, 'resize', { hasOtherDefinition: resize.to !== wanted.definition.nodes });
   const mixed = findMixedEdits(from.definition, wanted.definition, [
     ...(from.imageId === wanted.imageId ? [] : ['the image']),
     ...(stack.choices?.keyPair === session.config.keyPair ? [] : ['the key pair']),
   ]);
-  if (resize.to !== wanted.definition.nodes) throw createResizeRefusal(typed, resize);
   if (mixed.length > 0) throw CommandFailed.of('resize-refused', 4, mixed);
   if (!hasRun) return refuseBeginning(given, resize);
   if ((countKeptNodes(stack, managed.last) ?? resize.to) !== resize.to) throw createAbortRefusal(session);
 }
 
-async function refuseBeginning(
-  { cluster, session, managed, stack }: Resizing,
-  { to }: StackResize,
-): Promise<void> {
-  const { typed, clients } = session;
-  const isRotating =
-    !isSettled(await readSecretsNote(recordsOf(session))) ||
-    (await readNextPasswords(secretsOf(session).operators)) !== null;
-  if (isOngoing(managed.situation) || isRotating)
-    throw CommandFailed.of(
-      'under-way',
-      4,
-      'A run or a rotation must finish before a resize.',
-      typed.other('status'),
-    );
+async function refuseBeginning({ cluster, session, stack }: Resizing, { to }: StackResize): Promise<void> {
+  const { clients } = session;
   // Safety rule: a volume that an interrupted abort has retagged never gets a member.
   const nodes = await readVolumeNodes(clients.ec2Reads, [
     ...volumesIn(await readCurrentStackState(session)).values(),

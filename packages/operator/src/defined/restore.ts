@@ -1,11 +1,12 @@
 import type { ExitCode } from '@moult/service';
 import { restore, type RestoreRequest } from '../backup/restore.js';
+import { assignCommand } from '../provisioned/session/admit-session.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
-import { applyClusterSettings } from './cluster-settings.js';
 import type { DefinedCluster } from './context.js';
 import { applyChange } from './plan-and-apply.js';
 import { provisionedChange } from './provisioned-change.js';
 import { deployedSession, loadRecordedSession, resolveWantedDeployment } from './sessions.js';
+import { applyClusterSettings } from './settings-change.js';
 
 /** Restores a cluster with the definition that it runs. If it has no instances, it is first created from the working tree's definition. */
 export async function restoreDefined(
@@ -20,9 +21,11 @@ export async function restoreDefined(
     }),
     // Skips the confirmation prompt of `apply`, because the user's confirmation of the restore covered creating the cluster.
     create: async () =>
-      applyChange(await provisionedChange(cluster, opened), { confirm: () => Promise.resolve(true) }),
+      applyChange(await provisionedChange(cluster, assignCommand(opened, 'restore')), {
+        confirm: () => Promise.resolve(true),
+      }),
   });
   const code = await restore(await loadRecordedSession(cluster, opened), { ...request, creator });
   // A backup brings its own cluster settings.
-  return applyClusterSettings(await loadRecordedSession(cluster, opened), code);
+  return applyClusterSettings(await loadRecordedSession(cluster, opened), code, 'exempt');
 }

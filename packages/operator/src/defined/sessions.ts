@@ -16,7 +16,7 @@ import { readRunning } from './running.js';
 
 /**
  * Returns a session for the recorded deployment: the target of an unfinished run, or else the one that the nodes run. Without a deployment
- * record, it returns `opened` unchanged. The session modifies no data volume, so that a modification that EC2 refuses cannot block a repair.
+ * record, it returns `opened` unchanged.
  */
 export async function loadRecordedSession(
   cluster: DefinedCluster,
@@ -29,11 +29,10 @@ export async function loadRecordedSession(
   if (record === null) return opened;
   const { current, previous } = record;
   const run = runUnderWay(last);
-  const session = deployedSession(
-    await withRunningKeyPair(cluster, opened),
-    { ...opened, keepsVolumes: true },
-    { to: current, from: previous },
-  );
+  const session = deployedSession(await withRunningKeyPair(cluster, opened), opened, {
+    to: current,
+    from: previous,
+  });
   const { previous: back } = session.release;
   const isBack =
     settledDeployment(record, run === null ? (dataReleases ?? releases) : [run.release]) !== current;

@@ -1,6 +1,6 @@
-import { parseReasons, type Reason } from '@moult/service';
+import type { Reason } from '@moult/service';
 
-/** How a command ended, according to the lines that it printed. */
+/** How a command ended. */
 export interface OutputSummary {
   readonly reasons: readonly Reason[];
   readonly message: string | null;
@@ -14,13 +14,21 @@ export type ResultFields = Readonly<Record<string, unknown>>;
 /** Matches printed lines that must not become the message of a result: details, hints and report paths. */
 const secondary = /^(\s|$|(reason|next|also|report): |to resume, )/;
 
-/** Extracts the reason codes, the last message and the last hint from a command's output. Pure. */
-export function summarizeOutput(lines: readonly string[]): OutputSummary {
+/** The summary of a command that has reported no outcome. */
+export const noOutcome: OutputSummary = { reasons: [], message: null, next: null };
+
+/** Adds a later outcome to a command's summary. Reason codes accumulate, and the last message and the last hint count. Pure. */
+export function mergeOutcome(before: OutputSummary, later: OutputSummary): OutputSummary {
   return {
-    reasons: [...new Set(parseReasons(lines.join('\n')))],
-    message: lines.findLast((line) => !secondary.test(line)) ?? null,
-    next: lines.findLast((line) => line.startsWith('next: '))?.slice('next: '.length) ?? null,
+    reasons: [...new Set([...before.reasons, ...later.reasons])],
+    message: later.message ?? before.message,
+    next: later.next ?? before.next,
   };
+}
+
+/** The last progress line that can stand alone. It is the message of a command that has succeeded. Pure. */
+export function findLastMessage(lines: readonly string[]): string | null {
+  return lines.findLast((line) => !secondary.test(line)) ?? null;
 }
 
 /** Merges more fields into a result, and concatenates lists. An array, such as the output of `backup list`, is stored in `items`. Pure. */

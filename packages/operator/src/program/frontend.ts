@@ -1,7 +1,8 @@
 import type { RunEvent } from '@moult/rolling-upgrade';
+import type { OutputSummary } from './command-output.js';
 import { type Terminal, terminalOf } from './confirm.js';
 import { type Interrupts, onSignals } from './interrupts.js';
-import { recordEvent, recordResult, say } from './say.js';
+import { recordEvent, recordResult, say, recordOutcome } from './say.js';
 
 /** The caller of a command: where its output goes, and how it is stopped. It is the command line, a program or the rehearsal. */
 export interface Frontend {
@@ -11,6 +12,8 @@ export interface Frontend {
   readonly onEvent: (event: RunEvent) => void;
   /** Receives fields of the command's result, such as its runs and reports. */
   readonly onResult: (fields: object) => void;
+  /** Receives the reason codes, the message and the next command of a command that ends without an exception. */
+  readonly onOutcome?: (outcome: OutputSummary) => void;
   /** Receives the progress of an image build. */
   readonly screen: NodeJS.WritableStream;
   /** Listens for stop requests until disposed. `say` prints the effect of each. */
@@ -26,6 +29,7 @@ export function processFrontend(): Frontend {
     say,
     onEvent: recordEvent,
     onResult: recordResult,
+    onOutcome: recordOutcome,
     screen: process.stderr,
     openInterrupts: onSignals,
     terminal: terminalOf,

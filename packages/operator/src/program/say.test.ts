@@ -1,6 +1,7 @@
 import type { RunEvent } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
 import { adoptedTarget } from '../adopted/adopted-target.js';
+import { assignCluster } from '../rollout/admit-action.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { startRun } from '../rollout/run-rollout.js';
 import { adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
@@ -27,7 +28,11 @@ test("the recorder receives the events and the end of an adopted cluster's upgra
   const planned = await planRollout(target, { intent: 'upgrade', last });
   if (planned.kind !== 'planned') throw new Error('nothing was planned');
   using recorded = recording();
-  await startRun({ ...managed, runner: { ...managed.runner, report: 'off' } }, { target, planned, last });
+  await startRun(assignCluster({ ...managed, runner: { ...managed.runner, report: 'off' } }, 'upgrade'), {
+    target,
+    planned,
+    last,
+  });
   const facts = recorded.events.flatMap((event) =>
     event.kind === 'recorded' ? [event.entry.fact.kind] : [],
   );

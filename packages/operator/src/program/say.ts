@@ -1,11 +1,13 @@
 import { spelledOut, terminalLine } from '@moult/image-builder';
 import type { RunEvent } from '@moult/rolling-upgrade';
+import type { OutputSummary } from './command-output.js';
 import { type Screen, ShortOutput } from './short-output.js';
 
 /** Collects what a command prints and returns, for `--json` and `--events`. */
 export interface OutputRecorder {
   readonly onMessage: (line: string) => void;
   readonly onFailure: (message: string) => void;
+  readonly onOutcome?: (outcome: OutputSummary) => void;
   readonly onData: (data: unknown) => void;
   readonly onEvent: (event: RunEvent) => void;
   /** Set if the command prints its own document to standard output, which is then not reserved. Called when it does. */
@@ -90,6 +92,11 @@ export function recordResult(data: unknown): void {
 /** Sets the `message` of the `--json` result, if there is one. Without this call, the result uses the last printed message. */
 export function recordFailure(message: string): void {
   recorder?.onFailure(message);
+}
+
+/** Adds reason codes, a message and the next command to the `--json` result, if there is one. */
+export function recordOutcome(outcome: OutputSummary): void {
+  recorder?.onOutcome?.(outcome);
 }
 
 /** Passes an engine event to the recorder for `--events`, if one is active. */

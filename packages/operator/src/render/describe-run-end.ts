@@ -9,7 +9,8 @@ import {
 import { approvalName } from '../checks/approval.js';
 import { reasonPlaceholder, type CommandHints } from './command-hints.js';
 import { renameRolesInMessage, type RoleNames } from './role-names.js';
-import { type Reason, reasonLines } from '@moult/service';
+import type { Reason } from '@moult/service';
+import { formatOutcome, type Outcome, type Output, reportOutcome } from '../program/outcome.js';
 
 /** The final lines and the exit code of a run. */
 export interface RunEnding {
@@ -18,20 +19,20 @@ export interface RunEnding {
   readonly exitCode: 0 | 1 | 3 | 130;
 }
 
+interface EndContext {
+  readonly entries?: readonly Entry[];
+  readonly roles?: RoleNames;
+}
+
 /** Prints how a run ended and returns its exit code. `recoveryHint` is the command that follows an abort. */
 export function reportRunEnd(
-  {
-    say,
-    hints,
-    roleNames,
-  }: { readonly say: (line: string) => void; readonly hints: CommandHints; readonly roleNames?: RoleNames },
+  runner: Output & { readonly hints: CommandHints; readonly roleNames?: RoleNames },
   end: RunEnd,
   recoveryHint: string,
   entries: readonly Entry[] = [],
 ): RunEnding['exitCode'] {
-  const { lines, exitCode } = describeRunEnd(end, hints, recoveryHint, { entries, roles: roleNames });
-  for (const line of lines) say(line);
-  return exitCode;
+  reportOutcome(runner, explainRunEnd(end, runner.hints, recoveryHint, { entries, roles: runner.roleNames }));
+  return chooseExitCode(end);
 }
 
 /** Whether a run did all that was planned. */
@@ -47,22 +48,31 @@ export function describeRunEnd(
   end: RunEnd,
   hints: CommandHints,
   recoveryHint: string,
-  { entries = [], roles }: { readonly entries?: readonly Entry[]; readonly roles?: RoleNames } = {},
+  context: EndContext = {},
 ): RunEnding {
-  const isStuck = end.kind === 'halted' && isResumedInVain(end.halt, entries);
-  const steps = suggestCommands(end, hints, recoveryHint).map(
-    (line, at) => `${at === 0 && !isStuck ? 'next' : 'also'}: ${line}`,
-  );
-  const exitCode = isDone(end) ? 0 : end.kind === 'interrupted' ? 130 : 3;
   return {
-    lines: [
-      ...describeInWords(end, roles),
-      ...(isStuck ? [decision] : []),
-      ...reasonLines(...listReasons(end)),
-      ...steps,
-    ],
-    exitCode,
+    lines: formatOutcome(explainRunEnd(end, hints, recoveryHint, context)),
+    exitCode: chooseExitCode(end),
   };
+}
+
+/** Like {@link describeRunEnd}, with the reasons and the commands as values. Pure. */
+export function explainRunEnd(
+  end: RunEnd,
+  hints: CommandHints,
+  recoveryHint: string,
+  { entries = [], roles }: EndContext,
+): Outcome {
+  const commands = suggestCommands(end, hints, recoveryHint);
+  const [lines, reasons] = [describeInWords(end, roles), listReasons(end)];
+  return end.kind === 'halted' && isResumedInVain(end.halt, entries)
+    ? { lines: [...lines, decision], reasons, also: commands }
+    : { lines, reasons, next: commands[0], also: commands.slice(1) };
+}
+
+function chooseExitCode(end: RunEnd): RunEnding['exitCode'] {
+  if (isDone(end)) return 0;
+  return end.kind === 'interrupted' ? 130 : 3;
 }
 
 /** Warns of the service's calls that a run has not undone, with the values from before them. Pure. */

@@ -28,7 +28,7 @@ export function planLines(plan: Plan, seen: Observation, names: PlanNames = {}):
 
 /** Formats the plan at the start of a run: the order of the nodes and its reasons, and the changes. Pure. */
 export function runPlanLines(plan: Plan, seen: Observation, names: PlanNames): readonly string[] {
-  if (plan.resize !== undefined) return [...printedPlan(plan), ...describeAddresses(plan)];
+  if (plan.resize !== undefined) return [...printedPlan(plan), ...describeAddresses(plan, seen, names)];
   const moves = plan.moves.map((move) => ({ ...move, because: renameRoles(move.because, names.roles) }));
   return [...printedPlan({ ...plan, moves }), ...changeLines(plan, seen, names)];
 }
@@ -48,7 +48,7 @@ export function shortPlanLines(plan: Plan, seen: Observation, names: PlanNames):
     };
   });
   const lines = printedPlan({ ...plan, moves }).filter((line) => line !== `plan ${plan.hash.slice(0, 12)}`);
-  if (plan.resize !== undefined) return [...lines, ...describeAddresses(plan)];
+  if (plan.resize !== undefined) return [...lines, ...describeAddresses(plan, seen, names)];
   return [`${plan.intent} ${plan.cluster} to ${plan.release}`, ...lines.slice(1)];
 }
 
@@ -96,17 +96,24 @@ export function cautionLine(caution: string): string {
   return `  !  ${caution}`;
 }
 
-function describeAddresses({ nodes, skipped, moves }: Plan): readonly string[] {
+function describeAddresses(
+  { nodes, skipped, moves }: Plan,
+  seen: Observation,
+  { roles }: PlanNames,
+): readonly string[] {
+  const leads = (name: string): boolean =>
+    seen.service.members.some(({ answer }) => answer.kind === 'answered' && answer.leader === name);
+  const listed = nodes
+    .slice(skipped.length)
+    .map(
+      ({ name, address }) =>
+        `${address} (${name}${leads(name) ? `, now the ${roles?.leader ?? 'leader'}` : ''})`,
+    );
   const when =
     moves[0]?.change === 'join'
       ? 'afterwards, clients can also use'
-      : 'before you apply, clients must stop using';
-  return [
-    `${when}: ${nodes
-      .slice(skipped.length)
-      .map(({ name, address }) => `${address} (${name})`)
-      .join(', ')}`,
-  ];
+      : 'once their members have left, remove from clients';
+  return [`${when}: ${listed.join(', ')}`];
 }
 
 /** One line per group of nodes with the same change. The current image and version come from the observation, not from records. */

@@ -1,6 +1,7 @@
 import type { RunEnd } from '@moult/rolling-upgrade';
-import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
+import { CommandFailed, type ExitCode } from '@moult/service';
 import { currentRun } from '../operations/current-run.js';
+import { reportOutcome } from '../program/outcome.js';
 import type { ManagedCluster } from './managed-cluster.js';
 
 /** Whether a check has paused a run and requested its rollback. Always false after an interrupt, so that the operator decides. */
@@ -31,7 +32,6 @@ export async function rollBackAutomatically(
     runner.say(`the automatic rollback was refused: ${error.message}`);
     return null;
   }
-  runner.say(`the upgrade was rolled back: ${because}`);
-  sayReasons(runner, 'rolled-back');
+  reportOutcome(runner, { lines: [`the upgrade was rolled back: ${because}`], reasons: ['rolled-back'] });
   return 3;
 }

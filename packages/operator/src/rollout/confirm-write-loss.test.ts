@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ManagedCluster } from './managed-cluster.js';
+import type { AdmittedCluster } from './managed-cluster.js';
 import { confirmWriteLoss, askOnce } from './confirm-write-loss.js';
 import { startRun } from './run-rollout.js';
 
@@ -9,9 +9,9 @@ const back = { cautions: ['Writes are lost.'], conversion: { way: 'back', from: 
 // if Terraform must first allow SSH access to the nodes.
 test('a run that discards writes never begins without confirmation', async () => {
   const wanted = { planned: { plan: back } } as unknown as Parameters<typeof startRun>[1];
-  await expect(startRun({} as ManagedCluster, wanted)).rejects.toThrow('The confirmation was declined');
+  await expect(startRun({} as AdmittedCluster, wanted)).rejects.toThrow('The confirmation was declined');
   const refuses = { ...wanted, confirm: () => Promise.resolve(false) };
-  await expect(startRun({} as ManagedCluster, refuses)).rejects.toThrow('The confirmation was declined');
+  await expect(startRun({} as AdmittedCluster, refuses)).rejects.toThrow('The confirmation was declined');
 });
 
 test('confirmation is requested once, and only if writes are lost', async () => {

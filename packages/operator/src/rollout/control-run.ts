@@ -13,7 +13,7 @@ import { runnerClock } from '../program/runner-clock.js';
 import { journalOf, runToResume } from '../operations/current-run.js';
 import { describeDeadlines } from './journal.js';
 import type { Deployment, ManagedCluster, Runner } from './managed-cluster.js';
-import { decideAction } from './next-action.js';
+import { decideAction } from './admit-action.js';
 import { resumeRun } from './run-rollout.js';
 
 /** A request to pause, resume or abort a run, with the reason for the journal. */
@@ -28,14 +28,14 @@ export interface ControlRequest extends Pick<Ask, 'kind' | 'because'> {
  */
 export async function controlRun(cluster: ManagedCluster, request: ControlRequest): Promise<ExitCode> {
   const { runner, records } = cluster;
-  const { kind, record } = decideAction(request.kind, cluster);
+  const { kind, record, cluster: admitted } = await decideAction(request.kind, cluster);
   const deployment = await raiseDeadlines(cluster, record, request);
   if (kind !== 'resume') {
     if (request.kind === 'abort') await cluster.checkAbort?.();
     await recordControl(runner, journalOf(records, record.run), request);
     runner.say(`${request.kind} is recorded: ${request.because}`);
   }
-  if (kind !== 'record') return resumeRun(cluster, record, deployment);
+  if (kind !== 'record') return resumeRun(admitted, record, deployment);
   runner.say('the runner stops at its next safe point');
   return 0;
 }

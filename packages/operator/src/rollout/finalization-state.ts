@@ -1,9 +1,13 @@
-import { type FinalizationEntry, type FinalizationHistory, S3FinalizationJournal } from '@moult/aws';
 import type { ServiceSeen } from '@moult/rolling-upgrade';
-import { CommandFailed, type Finalization, type PendingFinalization } from '@moult/service';
-import type { CommandHints } from '../render/command-hints.js';
-import { type RunRecords, runUnderWay } from '../operations/current-run.js';
-import type { ManagedCluster, PlannedRollout, RepairAdvice } from './managed-cluster.js';
+import type { Finalization, PendingFinalization } from '@moult/service';
+import { runUnderWay } from '../operations/current-run.js';
+import {
+  describeUnfinished,
+  readFinalizations,
+  unfinishedFinalization,
+} from '../operations/finalization-record.js';
+import { reportOutcome } from '../program/outcome.js';
+import type { ManagedCluster, RepairAdvice } from './managed-cluster.js';
 
 /** The field `finalization` of `status --json`. */
 export type FinalizationStatus =
@@ -17,42 +21,9 @@ export type FinalizationStatus =
       readonly next: string;
     };
 
-/** Reads a cluster's finalizations. */
-export function readFinalizations({ s3, place }: RunRecords): Promise<FinalizationHistory> {
-  return new S3FinalizationJournal(s3, place).read();
-}
-
-/** The finalization that has begun and not ended, or null. Pure. */
-export function unfinishedFinalization({ entries }: FinalizationHistory): FinalizationEntry | null {
-  const last = entries.at(-1);
-  return last?.kind === 'begun' ? last : null;
-}
-
-/** Describes an unfinished finalization, without a full stop. */
-export function describeUnfinished({ target, at, by }: FinalizationEntry): string {
-  return `finalization to ${target}, begun ${at} by ${by}, is unfinished`;
-}
-
 /** The versions that the responding members run. Pure. */
 export function runningVersions({ members }: ServiceSeen): readonly string[] {
   return [...new Set(members.flatMap(({ answer }) => (answer.kind === 'answered' ? [answer.version] : [])))];
-}
-
-/**
- * Refuses to change the service version during an unfinished finalization. Safety rule: the finalization may have reached members that do
- * not report it. A rollout that keeps the version is allowed, since finalizing needs healthy members.
- * @throws {CommandFailed} (4)
- */
-export function refuseVersionChange(
-  history: FinalizationHistory,
-  planned: PlannedRollout | null | undefined,
-  hints: CommandHints,
-): void {
-  const begun = unfinishedFinalization(history);
-  if (begun === null || planned?.kind !== 'planned') return;
-  if (planned.plan.serviceVersion === begun.serviceVersion) return;
-  const because = `The ${describeUnfinished(begun)}. The cluster must stay on ${begun.serviceVersion} until it is finished.`;
-  throw CommandFailed.of('finalization-unfinished', 4, because, hints.other('finalize'));
 }
 
 /** Prints whether finalization is pending or unfinished. Returns undefined if the service has no such step. A repair comes first. */
@@ -60,16 +31,16 @@ export async function reportFinalization(
   cluster: Pick<ManagedCluster, 'finalizer' | 'last' | 'records' | 'runner'>,
   repair?: RepairAdvice,
 ): Promise<FinalizationStatus | undefined> {
-  const { say, hints } = cluster.runner;
+  const { hints } = cluster.runner;
   const finalizer = await cluster.finalizer();
   if (finalizer === null) return undefined;
   const next = hints.other('finalize');
   const begun = unfinishedFinalization(await readFinalizations(cluster.records));
   if (begun !== null) {
-    say(describeUnfinished(begun));
     const isReady =
       runUnderWay(cluster.last) === null && repair?.out.length === 0 && repair.next === undefined;
-    say(`${isReady ? 'next' : 'to finish it'}: ${next}`);
+    const lines = [describeUnfinished(begun), ...(isReady ? [] : [`to finish it: ${next}`])];
+    reportOutcome(cluster.runner, { lines, next: isReady ? next : undefined });
     return { state: 'unfinished', target: begun.target, by: begun.by, since: begun.at, next };
   }
   if (runUnderWay(cluster.last) !== null) return { state: 'none' };

@@ -5,7 +5,7 @@ import { adoptedTarget } from '../adopted/adopted-target.js';
 import { adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
 import { type FinalizableCluster, finalizableCluster } from '../testing/finalizable-cluster.js';
 import { newRun } from '../operations/current-run.js';
-import { readFinalizations } from './finalization-state.js';
+import { readFinalizations } from '../operations/finalization-record.js';
 import { finalizeCluster } from './finalize.js';
 import type { ManagedCluster } from './managed-cluster.js';
 import { planCluster } from './plan.js';

@@ -1,4 +1,4 @@
-import { type FinalizationEntry, S3CurrentRun, S3FinalizationJournal } from '@moult/aws';
+import { type FinalizationEntry, S3FinalizationJournal } from '@moult/aws';
 import { errorMessage, type Outcome, type ServiceSeen } from '@moult/rolling-upgrade';
 import {
   CommandFailed,
@@ -6,22 +6,20 @@ import {
   type Finalization,
   type PendingFinalization,
   type Reason,
-  sayReasons,
 } from '@moult/service';
-import { withLease } from '../account/held-lease.js';
-import { runnerClock } from '../program/runner-clock.js';
 import { cautionLine } from '../render/plan-lines.js';
 import type { Confirm } from './confirm-write-loss.js';
-import { currentRun, type RunSeen, runUnderWay } from '../operations/current-run.js';
-import { openLease } from '../operations/lease.js';
+import { currentRun, type RunSeen } from '../operations/current-run.js';
 import {
   describeUnfinished,
   readFinalizations,
-  runningVersions,
   unfinishedFinalization,
-} from './finalization-state.js';
+} from '../operations/finalization-record.js';
+import { admitCommand, fenceRuns, withOperation } from '../operations/with-operation.js';
+import { reportDeclined } from '../program/outcome.js';
+import { assignCluster } from './admit-action.js';
+import { runningVersions } from './finalization-state.js';
 import type { ManagedCluster, Members } from './managed-cluster.js';
-import { describeRun } from './next-action.js';
 
 /** The default time for a finalization to reach every member (ms). Afterwards the command stops, and can be run again. */
 const deadlineMs = 300_000;
@@ -64,8 +62,8 @@ interface Blocker {
  * @throws {CommandFailed} (4) if the cluster is not ready; (3) if the finalization has begun and is unfinished.
  */
 export async function finalizeCluster(cluster: ManagedCluster, confirm: Confirm): Promise<ExitCode> {
-  const { runner, records, context, last } = cluster;
-  refuseUnfinishedRun(cluster, last);
+  const { runner, records, context, last, scope } = assignCluster(cluster, 'finalize');
+  await admitCommand(scope, { last });
   if (cluster.situation.kind !== 'created' && cluster.situation.kind !== 'aborted-incomplete') {
     const because = `There is no cluster in ${context.environment} to finalize.`;
     throw CommandFailed.of('no-cluster', 4, because, runner.hints.other('status'));
@@ -81,14 +79,11 @@ export async function finalizeCluster(cluster: ManagedCluster, confirm: Confirm)
     const target = targetOf(shown);
     if (target !== undefined) {
       for (const line of changeLines(shown)) runner.say(line);
-      if (!(await confirm(`Finalize ${context.environment} to ${target}? This cannot be undone.`))) {
-        runner.say('nothing was changed');
-        sayReasons(runner, 'declined');
-        return 1;
-      }
+      if (!(await confirm(`Finalize ${context.environment} to ${target}? This cannot be undone.`)))
+        return reportDeclined(runner);
     }
     if (target !== undefined || shown.obsolete !== null)
-      await underLease(finalizing, (still) => carryOut(finalizing, shown, still));
+      await withOperation(scope, runner, ({ still }) => carryOut(finalizing, shown, still));
     runner.say(target === undefined ? 'nothing to finalize' : `done: every member is finalized to ${target}`);
     return 0;
   });
@@ -110,7 +105,6 @@ function changeLines({ serviceVersion, resumed, pending }: Assessment): readonly
 async function assess(finalizing: Finalizing): Promise<Assessment> {
   const { records, runner, members, finalization } = finalizing;
   const last = await currentRun(records);
-  refuseUnfinishedRun(finalizing, last);
   const begun = unfinishedFinalization(await readFinalizations(records));
   const seen = await members.observe();
   const [serviceVersion = ''] = runningVersions(seen);
@@ -132,12 +126,6 @@ async function assess(finalizing: Finalizing): Promise<Assessment> {
     ],
     runner.hints.other('status'),
   );
-}
-
-function refuseUnfinishedRun({ runner }: Pick<Finalizing, 'runner'>, last: RunSeen): void {
-  const run = runUnderWay(last);
-  if (run === null) return;
-  throw CommandFailed.of('under-way', 4, `${describeRun(run)} is under way.`, runner.hints.other('status'));
 }
 
 /**
@@ -165,18 +153,6 @@ function unsafeSettings({ unsafe }: ServiceSeen): readonly Blocker[] {
     reason: 'unsafe-setting',
     because: `${node}: ${setting} = ${value}: ${because}.`,
   }));
-}
-
-function underLease(
-  { records, runner }: Finalizing,
-  work: (still: () => Promise<void>) => Promise<void>,
-): Promise<void> {
-  const { holder, say, hints, interrupts } = runner;
-  const clock = runnerClock();
-  const now = (): number => clock.now();
-  const lease = openLease(records, now);
-  const who = { holder, say, signal: interrupts.first, again: hints.again, look: hints.other('status'), now };
-  return withLease(lease, who, ({ still }) => work(still));
 }
 
 /**
@@ -208,9 +184,7 @@ async function carryOut(
     await record({ ...obsolete, kind: 'abandoned', because: `the members run ${serviceVersion}` });
   if (target === undefined) return;
   if (resumed === null) await record({ kind: 'begun', target, serviceVersion });
-  // Safety rule: rewriting the current-run pointer invalidates any run that was planned before this finalization was recorded, so that it
-  // cannot begin once the lease is free.
-  if ((await new S3CurrentRun(records.s3, records.place).fence(last.pointer, runner.holder)) === 'taken')
+  if ((await fenceRuns(records, runner.holder, last.pointer)) === 'taken')
     throw changedMeanwhile('other-plan', 3, finalizing);
   const end = await applyAndVerify(finalizing, { target, serviceVersion }, still);
   if (end.kind === 'verified') return record({ kind: 'finished', target, serviceVersion });

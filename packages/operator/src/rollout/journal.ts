@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type FinalizationEntry, listRuns } from '@moult/aws';
+import { listRuns, S3SettingsJournal, type SettingsEntry } from '@moult/aws';
 import { spelledOut, terminalLine } from '@moult/image-builder';
 import { type Deadlines, type Entry, type Journal, spanText } from '@moult/rolling-upgrade';
 import type { Interrupts } from '../program/interrupts.js';
@@ -7,7 +7,7 @@ import { printText } from '../program/say.js';
 import type { CommandHints } from '../render/command-hints.js';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { currentRun, journalOf, type RunRecords } from '../operations/current-run.js';
-import { readFinalizations } from './finalization-state.js';
+import { readFinalizations } from '../operations/finalization-record.js';
 
 /** The polling interval of `--follow` (ms). */
 const followMs = 1_000;
@@ -28,19 +28,7 @@ export async function journal(
   records: RunRecords,
   { run: named, follow, json, print: write = (line) => printText(`${line}\n`) }: JournalOptions,
 ): Promise<ExitCode> {
-  const run = named ?? (await currentRun(records)).pointer.record?.run;
-  const { bucket, prefix } = records.place;
-  const runs = await listRuns(records.s3, { bucket, prefix: `${prefix}journal/` });
-  if (run === undefined || !runs.includes(run)) {
-    const known =
-      runs.length === 0 ? 'the cluster has had no runs yet' : `the recorded runs are ${runs.join(', ')}`;
-    throw CommandFailed.of(
-      'no-run',
-      1,
-      `There is no run ${run ?? 'to show'}: ${known}.`,
-      typed.other('status'),
-    );
-  }
+  const run = await chooseRun(records, named, typed);
   const asText = json === true ? spelledOut : terminalLine;
   const print = (line: string): void => write(asText(line));
   const { first } = interrupts;
@@ -52,17 +40,64 @@ export async function journal(
       pause: () => sleep(followMs, undefined, { signal: first }).catch(() => undefined),
     },
   );
-  // The run's finalizations are appended only to the text output, because every line of `--json` must be a journal entry.
-  if (json !== true)
-    for (const entry of (await readFinalizations(records)).entries)
-      if (entry.run === run) print(finalizationLine(entry));
+  // The events after the run are appended only to the text output, because every line of `--json` must be a journal entry.
+  if (json !== true) for (const event of await readLaterEvents(records, run)) print(laterEventLine(event));
   return 0;
 }
 
-/** A finalization that followed the run, in the columns of {@link entryLine}. */
-function finalizationLine({ at, kind, target, because = '', by }: FinalizationEntry): string {
-  const what = `${`finalization to ${target}`.padEnd(30)}  ${because}${because === '' ? '' : '  '}`;
-  return `   -  ${at.slice(0, 19)}  ${kind.padEnd(16)}  ${what}(${by})`;
+/** Reads the journal of a run. Default: the current or last one. */
+export async function readRunJournal(
+  records: RunRecords,
+  named: string | undefined,
+  hints: CommandHints,
+): Promise<readonly Entry[]> {
+  return journalOf(records, await chooseRun(records, named, hints)).read(0);
+}
+
+async function chooseRun(
+  records: RunRecords,
+  named: string | undefined,
+  hints: CommandHints,
+): Promise<string> {
+  const run = named ?? (await currentRun(records)).pointer.record?.run;
+  const { bucket, prefix } = records.place;
+  const runs = await listRuns(records.s3, { bucket, prefix: `${prefix}journal/` });
+  if (run !== undefined && runs.includes(run)) return run;
+  const known =
+    runs.length === 0 ? 'the cluster has had no runs yet' : `the recorded runs are ${runs.join(', ')}`;
+  throw CommandFailed.of(
+    'no-run',
+    1,
+    `There is no run ${run ?? 'to show'}: ${known}.`,
+    hints.other('status'),
+  );
+}
+
+/** An event of a finalization, or of a change of cluster settings. */
+interface LaterEvent extends Pick<SettingsEntry, 'at' | 'by' | 'run' | 'says'> {
+  readonly kind: string;
+  readonly subject: string;
+}
+
+async function readLaterEvents(records: RunRecords, run: string): Promise<readonly LaterEvent[]> {
+  const [finalizations, settings] = await Promise.all([
+    readFinalizations(records),
+    new S3SettingsJournal(records.s3, records.place).read(),
+  ]);
+  const events = [
+    ...finalizations.entries.map((one) => ({
+      ...one,
+      subject: `finalization to ${one.target}`,
+      says: one.because ?? '',
+    })),
+    ...settings.entries.map((one) => ({ ...one, subject: `${one.node ?? 'cluster'} settings` })),
+  ];
+  return events.filter((event) => event.run === run).sort((one, other) => one.at.localeCompare(other.at));
+}
+
+/** An event that followed the run, in the columns of {@link entryLine}. */
+function laterEventLine({ at, kind, subject, says, by }: LaterEvent): string {
+  return `   -  ${at.slice(0, 19)}  ${kind.padEnd(16)}  ${subject.padEnd(30)}  ${says}${says === '' ? '' : '  '}(${by})`;
 }
 
 /** Prints each entry once. With `follow`, polls for new entries until the run finishes or a stop is requested. */

@@ -20,6 +20,8 @@ import type { CommandHints } from '../render/command-hints.js';
 import type { RoleNames } from '../render/role-names.js';
 import type { ReportSource } from '../report/write-report.js';
 import type { RunRecords, RunSeen } from '../operations/current-run.js';
+import type { OperationCommand } from '../operations/operation.js';
+import type { OperationScope } from '../operations/with-operation.js';
 import type { CommandContext } from './next-action.js';
 import type { Situation } from './situation.js';
 import type { Frontend } from '../program/frontend.js';
@@ -36,6 +38,8 @@ export interface ManagedCluster {
   readonly situation: Situation;
   readonly context: CommandContext;
 
+  /** Returns this cluster for one command, which is admitted again whenever it takes the lease. Omit if only its runs take it. */
+  forCommand?(command: OperationCommand): AdmittedCluster;
   /** For `plan`: prints the infrastructure changes, and makes none. */
   preview(): Promise<Preview>;
   /** Runs the checks that precede any change. Null if the nodes cannot be planned yet. */
@@ -60,6 +64,11 @@ export interface ManagedCluster {
    * cluster.
    */
   finalizer(): Promise<Finalizer | null>;
+}
+
+/** A cluster as one command sees it. Only this can begin or resume a run. */
+export interface AdmittedCluster extends ManagedCluster {
+  readonly scope: OperationScope;
 }
 
 /** A diagnosis of the nodes, with the next repair as a command. */

@@ -7,6 +7,7 @@ import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { createStackDeployment } from '../provisioned/rollout/stack-target.js';
 import { description } from '../testing/test-session.js';
 import { cacheEntry, currentRun, entriesOf, journalOf, newRun } from '../operations/current-run.js';
+import { assignCluster } from './admit-action.js';
 import { startRun } from './run-rollout.js';
 
 test('only the first of two runs that were planned from the same state begins', async () => {
@@ -42,7 +43,7 @@ test('a rollout does not begin if another run began after it was planned', async
   store.objects.set('moult/prod/consul/current.json', JSON.stringify(other));
   const target = { deployment: createStackDeployment(session, { description }) };
   const rollout = { target, planned, last: cluster.last } as Parameters<typeof startRun>[1];
-  await expect(startRun(cluster, rollout)).rejects.toMatchObject({ exitCode: 3 });
+  await expect(startRun(assignCluster(cluster, 'upgrade'), rollout)).rejects.toMatchObject({ exitCode: 3 });
   expect(writes).toEqual([]);
 });
 

@@ -2,7 +2,8 @@ import type { RunRecord } from '@moult/aws';
 import type { Halt } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
 import { commandHints } from '../render/command-hints.js';
-import { type ActionCommand, nextAction, type CommandContext } from './next-action.js';
+import { decideOn } from '../testing/decide-on.js';
+import type { ActionCommand, CommandContext } from './next-action.js';
 import type { Situation } from './situation.js';
 
 const who: CommandContext = {
@@ -90,16 +91,16 @@ const table: readonly (readonly [ActionCommand, Situation, Expected])[] = [
   ['rollback', halted('create'), [v2('create')]],
   ['rollback', going('rollback', 'infra-v1'), 'resume'],
   ['rollback', going('rollback'), 'resume'],
-  ['renew-certificates', nothing, [v2('create')]],
-  ['renew-certificates', empty, [v2('create')]],
-  ['renew-certificates', created('infra-v2'), 'roll'],
-  ['renew-certificates', created('infra-v1'), [v1('renew-certificates')]],
-  ['renew-certificates', created('infra-v1', 'infra-v2'), [v2('upgrade')]],
-  ['renew-certificates', left('upgrade'), [v2('status')]],
-  ['renew-certificates', going('upgrade'), 'resume'],
-  ['renew-certificates', halted('upgrade'), 'resume'],
-  ['renew-certificates', going('rollback', 'infra-v1'), [v2('rollback')]],
-  ['renew-certificates', going('upgrade', 'infra-v1'), [v1('upgrade')]],
+  ['rotate', nothing, [v2('create')]],
+  ['rotate', empty, [v2('create')]],
+  ['rotate', created('infra-v2'), 'roll'],
+  ['rotate', created('infra-v1'), [v1('renew-certificates')]],
+  ['rotate', created('infra-v1', 'infra-v2'), [v2('upgrade')]],
+  ['rotate', left('upgrade'), [v2('status')]],
+  ['rotate', going('upgrade'), [v2('upgrade')]],
+  ['rotate', halted('upgrade'), [v2('upgrade')]],
+  ['rotate', going('rollback', 'infra-v1'), [v2('rollback')]],
+  ['rotate', going('upgrade', 'infra-v1'), [v1('upgrade')]],
   ['pause', nothing, [v2('status')]],
   ['pause', left('upgrade'), [v2('status')]],
   ['pause', going('upgrade'), 'record'],
@@ -126,17 +127,15 @@ const table: readonly (readonly [ActionCommand, Situation, Expected])[] = [
 
 test.each(
   table.map(([command, situation, expected]) => [command, situation.kind, situation, expected] as const),
-)('%s when the cluster is %s', (command, _, situation, expected) => {
-  const action = nextAction(command, situation, who);
+)('%s when the cluster is %s', async (command, _, situation, expected) => {
+  const action = await decideOn(command, situation, who);
   if (typeof expected === 'string') expect(action.kind).toBe(expected);
   else expect(action.kind === 'refused' && action.next).toBe(expected[0]);
 });
 
-test('a refusal is a sentence, and its next is one command', () => {
-  const refusals = table.flatMap(([command, situation]) => {
-    const action = nextAction(command, situation, who);
-    return action.kind === 'refused' ? [action] : [];
-  });
+test('a refusal is a sentence, and its next is one command', async () => {
+  const actions = await Promise.all(table.map(([command, situation]) => decideOn(command, situation, who)));
+  const refusals = actions.filter(({ kind }) => kind === 'refused');
   expect(refusals.length).toBeGreaterThan(20);
   for (const { because: sentence, next } of refusals) {
     expect(sentence).toMatch(/^\S.*[^.]\.$/);
@@ -145,22 +144,25 @@ test('a refusal is a sentence, and its next is one command', () => {
   }
 });
 
-test('create is a creation while no instance runs, and otherwise a repair', () => {
-  expect(nextAction('create', empty, who)).toEqual({ kind: 'make', intent: 'create' });
-  expect(nextAction('create', nothing, who)).toEqual({ kind: 'make', intent: 'create' });
-  expect(nextAction('create', created('infra-v2'), who)).toMatchObject({
+test('create is a creation while no instance runs, and otherwise a repair', async () => {
+  expect(await decideOn('create', empty, who)).toMatchObject({ kind: 'make', intent: 'create' });
+  expect(await decideOn('create', nothing, who)).toMatchObject({ kind: 'make', intent: 'create' });
+  expect(await decideOn('create', created('infra-v2'), who)).toMatchObject({
     kind: 'make',
     intent: 'heal',
   });
 });
 
-test('the first release cannot be rolled back', () => {
+test('the first release cannot be rolled back', async () => {
   const first = { ...who, release: 'infra-v1', previous: undefined };
-  expect(nextAction('rollback', created('infra-v1'), first)).toMatchObject({ kind: 'refused', exitCode: 1 });
+  expect(await decideOn('rollback', created('infra-v1'), first)).toMatchObject({
+    kind: 'refused',
+    exitCode: 1,
+  });
 });
 
-test.each(['create', 'replace'] as const)('%s during a paused upgrade suggests an abort', (command) => {
-  expect(nextAction(command, paused, who)).toMatchObject({
+test.each(['create', 'replace'] as const)('%s during a paused upgrade suggests an abort', async (command) => {
+  expect(await decideOn(command, paused, who)).toMatchObject({
     next: expect.stringContaining('abort') as unknown,
   });
 });
@@ -170,8 +172,11 @@ test.each([
   ['create', left('rollback'), 'upgrade'],
   ['create', leftWithinRelease, 'rollback'],
   ['rollback', left('heal'), 'create'],
-] as const)('a refused %s names the command that follows an abort (%#)', (command, situation, remedy) => {
-  expect(nextAction(command, situation, who)).toMatchObject({
-    because: expect.stringContaining(v2(remedy)) as unknown,
-  });
-});
+] as const)(
+  'a refused %s names the command that follows an abort (%#)',
+  async (command, situation, remedy) => {
+    expect(await decideOn(command, situation, who)).toMatchObject({
+      because: expect.stringContaining(v2(remedy)) as unknown,
+    });
+  },
+);

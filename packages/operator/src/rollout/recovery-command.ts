@@ -1,5 +1,5 @@
 import type { RunRecord } from '@moult/aws';
-import type { Diagnosis, Progress, Refusal } from '@moult/rolling-upgrade';
+import type { Diagnosis, Progress, Refusal, RunEnd } from '@moult/rolling-upgrade';
 import type { CommandHints } from '../render/command-hints.js';
 
 /** The release of the current command, and how commands are printed. */
@@ -11,17 +11,39 @@ export interface RecoveryContext {
 }
 
 /**
+ * Whether a run replaces instances without changing their image, as a rotation does. Safety rule: no rollback is advised for it, because
+ * that would undo the upgrade before it. Pure.
+ */
+export function keepsVersion({ intent, keepsImage }: Pick<RunRecord, 'intent' | 'keepsImage'>): boolean {
+  return intent !== 'rollback' && keepsImage === true;
+}
+
+/** A run's end without the commands that do not suit that run. Pure. */
+export function omitRollback<End extends RunEnd>(
+  end: End,
+  record: Pick<RunRecord, 'intent' | 'keepsImage' | 'purpose'>,
+): End {
+  if (end.kind !== 'halted' || !(keepsVersion(record) || record.purpose === 'rotation')) return end;
+  return {
+    ...end,
+    halt: { ...end.halt, next: end.halt.next.filter(({ command }) => command !== 'rollback') },
+  };
+}
+
+/**
  * The command that restores the nodes that an aborted run left out. Pure.
  *
  * An aborted creation is completed. An aborted upgrade is rolled back, because some services change their version only while every member
  * is healthy.
  */
 export function recoveryCommand(
-  { intent, release, from }: Pick<RunRecord, 'from' | 'intent' | 'release'>,
+  record: Pick<RunRecord, 'from' | 'intent' | 'keepsImage' | 'release'>,
   context: RecoveryContext,
 ): string {
+  const { intent, release, from } = record;
   const { typed, finishRollback } = context;
-  if (intent === 'create' || intent === 'heal' || intent === 'scale') return typed.by(release, 'create');
+  if (intent === 'create' || intent === 'heal' || intent === 'scale' || keepsVersion(record))
+    return typed.by(release, 'create');
   // A rollback to an earlier image of the same release records that image, so running `rollback` again continues it.
   if (intent !== 'rollback' || from !== undefined) return typed.by(release, 'rollback');
   if (finishRollback !== undefined) return finishRollback;

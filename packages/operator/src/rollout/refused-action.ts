@@ -1,6 +1,5 @@
-import type { RunRecord } from '@moult/aws';
-import { describeIntent } from '@moult/report';
 import type { ExitCode, Reason } from '@moult/service';
+import { describeRun } from '../operations/describe-operation.js';
 import type { CommandHints } from '../render/command-hints.js';
 import type { Situation } from './situation.js';
 
@@ -11,11 +10,6 @@ export interface RefusedAction {
   readonly exitCode: ExitCode;
   readonly because: string;
   readonly next?: string;
-}
-
-/** A run as the subject of a sentence. */
-export function describeRun({ intent, release, since }: RunRecord): string {
-  return `${describeIntent(intent)} to ${release}, begun ${since},`;
 }
 
 /** The refusal of every command while Terraform's state lacks the stack. */

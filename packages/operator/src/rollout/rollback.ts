@@ -2,8 +2,8 @@ import { CommandFailed, type ExitCode, type Reason } from '@moult/service';
 import { askOnce, type Confirm, confirmWriteLoss } from './confirm-write-loss.js';
 import { recordControl } from './control-run.js';
 import { currentRun, journalOf } from '../operations/current-run.js';
-import type { ManagedCluster } from './managed-cluster.js';
-import { decideAction } from './next-action.js';
+import type { ManagedCluster, AdmittedCluster } from './managed-cluster.js';
+import { decideAction, admitVersion } from './admit-action.js';
 import { checkRollout } from './plan-rollout.js';
 import { finishAbort, resumeRun } from './run-rollout.js';
 import { rollOut } from './upgrade.js';
@@ -13,14 +13,15 @@ import { rollOut } from './upgrade.js';
  * known to be possible. `ask` confirms a rollback that discards writes; without it such a rollback is refused.
  */
 export async function rollBackCluster(
-  cluster: ManagedCluster,
+  given: ManagedCluster,
   ask: Confirm = () => Promise.resolve(false),
 ): Promise<ExitCode> {
-  const { runner, records, last } = cluster;
   const confirm = askOnce(ask);
-  const action = decideAction('rollback', cluster);
+  const action = await decideAction('rollback', given);
+  const { cluster } = action;
+  const { runner, records, last, scope } = cluster;
   if (action.kind === 'resume') return resumeRun(cluster, action.record);
-  const back = await cluster.previous();
+  const back = { ...(await cluster.previous()), scope };
   if (action.kind === 'roll') return rollOut(back, { intent: 'rollback', last }, confirm);
   const { record, abort } = action;
   // Prepares to resume the stopped run first, because that allows SSH to the nodes, which the rollback checks need.
@@ -38,7 +39,7 @@ export async function rollBackCluster(
 const curedByAbort: readonly Reason[] = ['unhealthy-beyond-tolerance', 'zone-lost', 'unsafe-setting'];
 
 /** Checks that the rollback is possible before the stopped run is aborted. Safety rule: a refused rollback leaves that run resumable. */
-async function checkBeforeAbort(back: ManagedCluster, confirm: Confirm): Promise<void> {
+async function checkBeforeAbort(back: AdmittedCluster, confirm: Confirm): Promise<void> {
   const checked = await checkRollout(back, { intent: 'rollback', last: back.last }).catch(
     (error: unknown) => {
       const reasons = error instanceof CommandFailed ? error.reasons : [];
@@ -46,5 +47,6 @@ async function checkBeforeAbort(back: ManagedCluster, confirm: Confirm): Promise
       throw error;
     },
   );
+  await admitVersion(back, checked?.planned);
   if (checked?.planned.kind === 'planned') await confirmWriteLoss(checked.planned.plan, confirm);
 }

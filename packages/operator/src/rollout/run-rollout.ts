@@ -1,4 +1,4 @@
-import type { RunRecord } from '@moult/aws';
+import { type RunRecord, S3CurrentRun } from '@moult/aws';
 import { describeIntent, type TestWrites } from '@moult/report';
 import {
   countNodesAfter,
@@ -24,11 +24,20 @@ import {
   type RunSeen,
   runToResume,
 } from '../operations/current-run.js';
+import { nameRun } from '../operations/describe-operation.js';
+import { purposeByIntent } from '../operations/unfinished.js';
+import { guardLease } from '../operations/with-operation.js';
 import { executeRun, type RunToExecute } from './execute-run.js';
 import { sayPending } from './finalization-state.js';
-import type { Deployment, ManagedCluster, PlannedRollout, Target } from './managed-cluster.js';
+import type {
+  Deployment,
+  ManagedCluster,
+  PlannedRollout,
+  Target,
+  AdmittedCluster,
+} from './managed-cluster.js';
 import { readPlanNames } from './plan-names.js';
-import { findUndecidedNodes, recoveryCommand } from './recovery-command.js';
+import { findUndecidedNodes, recoveryCommand, omitRollback } from './recovery-command.js';
 import { verifyConverged } from './verify-converged.js';
 
 /** A plan to begin. */
@@ -43,7 +52,7 @@ interface NewRollout {
 
 /** Begins a run and takes it to its end. */
 export async function startRun(
-  cluster: ManagedCluster,
+  cluster: AdmittedCluster,
   { target, planned, last, confirm }: NewRollout,
 ): Promise<ExitCode> {
   const { runner, records } = cluster;
@@ -51,18 +60,24 @@ export async function startRun(
   await confirmWriteLoss(plan, confirm);
   const names = await readPlanNames(target.deployment, plan, seen);
   sayDetails(runner.say, runPlanLines(plan, seen, names), shortPlanLines(plan, seen, names));
-  const record = { intent: plan.intent, release: plan.release, ...(await target.origin?.(plan, last)) };
+  const purpose = cluster.scope.request.command === 'rotate' ? 'rotation' : purposeByIntent[plan.intent];
+  const record = {
+    intent: plan.intent,
+    purpose,
+    release: plan.release,
+    ...(await target.origin?.(plan, last)),
+  };
   const next = newRun(runner, records, { ...record, after: last });
-  return runToEnd(cluster, target.deployment, { ...next, plan, record, before: seen });
+  return runToEnd(cluster, target.deployment, { ...next, plan, record, before: seen, plannedAfter: last });
 }
 
 /** Continues the unfinished run, whatever its intent, with the plan in its journal. */
 export async function resumeRun(
-  cluster: ManagedCluster,
+  cluster: AdmittedCluster,
   record: RunRecord,
   opened?: Deployment,
 ): Promise<ExitCode> {
-  cluster.runner.say(`resuming ${describeIntent(record.intent)} to ${record.release}, begun ${record.since}`);
+  cluster.runner.say(`resuming ${nameRun(record)} to ${record.release}, begun ${record.since}`);
   return runToEnd(cluster, opened ?? (await cluster.resume(record)), {
     ...runToResume(cluster.last),
     record,
@@ -72,7 +87,7 @@ export async function resumeRun(
 
 /** Carries out the recorded abort of the unfinished run, for a rollback that follows. Returns 0 once the run is over. */
 export function finishAbort(
-  cluster: ManagedCluster,
+  cluster: AdmittedCluster,
   deployment: Deployment,
   record: RunRecord,
 ): Promise<ExitCode> {
@@ -85,7 +100,9 @@ export function finishAbort(
 }
 
 interface CurrentRollout extends RunToExecute {
-  readonly record: Pick<RunRecord, 'from' | 'intent' | 'keepsImage' | 'release'>;
+  readonly record: Pick<RunRecord, 'from' | 'intent' | 'keepsImage' | 'purpose' | 'release'>;
+  /** For a new run: the last run when its plan was made. */
+  readonly plannedAfter?: RunSeen;
   /** The nodes before a new run; null for a resumed one. */
   readonly before: Observation | null;
 }
@@ -95,7 +112,7 @@ interface CurrentRollout extends RunToExecute {
  * journal.
  */
 async function runToEnd(
-  cluster: ManagedCluster,
+  cluster: AdmittedCluster,
   deployment: Deployment,
   rollout: CurrentRollout,
 ): Promise<ExitCode> {
@@ -120,11 +137,13 @@ async function runToEnd(
   try {
     const end = await executeRun(
       { ...runner, onEvent },
-      deployment,
+      guardDeployment(cluster, deployment, rollout.plannedAfter),
       rollout,
       (writes) => void testWrites.push(writes),
     );
     onResult({ runs: [{ id: run, intent: plan.intent, release: plan.release, end }] });
+    if (rollout.record.purpose === 'rotation' && end.kind === 'finished' && end.left.length === 0)
+      await new S3CurrentRun(records.s3, records.place).unguard(run);
     if (isRollbackDue(cluster, end)) {
       await report({ kind: 'code', code: 3 });
       progress.isMade = false;
@@ -138,6 +157,21 @@ async function runToEnd(
     await report({ kind: 'failed', says: errorMessage(error) });
     throw error;
   }
+}
+
+/** Lets a run begin or continue only if its command is still admitted under the engine's lease. */
+function guardDeployment({ scope }: AdmittedCluster, deployment: Deployment, last?: RunSeen): Deployment {
+  return {
+    ...deployment,
+    execute: (run, plan, work) =>
+      deployment.execute(run, plan, ({ ports, ...connections }) => {
+        const request = { ...scope.request, serviceVersion: plan.serviceVersion };
+        return work({
+          ...connections,
+          ports: { ...ports, lease: guardLease({ ...scope, request }, ports.lease, last) },
+        });
+      }),
+  };
 }
 
 /** Verifies a completed run, or prints why it stopped. */
@@ -157,7 +191,7 @@ async function conclude(
   if (!isDone(end)) {
     // The journal only improves the advice, so the halt is printed even if it cannot be read.
     const entries = end.kind === 'halted' ? await entriesOf(records, run).catch(() => []) : [];
-    return { code: reportRunEnd(runner, end, runner.hints.other('status'), entries) };
+    return { code: reportRunEnd(runner, omitRollback(end, record), runner.hints.other('status'), entries) };
   }
   const last = await currentRun(records);
   if (plan.intent !== 'create' && plan.intent !== 'heal') {

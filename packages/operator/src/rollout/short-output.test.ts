@@ -12,7 +12,7 @@ import * as images from '../report/image-facts.js';
 import { awsClients } from '../testing/aws-clients.js';
 import { fakeTerraform } from '../testing/fake-terraform.js';
 import { recordedSession } from '../testing/recorded-session.js';
-import { SimulatedOperator } from '../testing/simulated-operator.js';
+import { SimulatedReleases } from '../testing/simulated-releases.js';
 
 let folder: string;
 let printed: string[];
@@ -28,8 +28,8 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-function createOperator(): SimulatedOperator {
-  const operator = new SimulatedOperator({
+function createOperator(): SimulatedReleases {
+  const operator = new SimulatedReleases({
     seed: 7,
     nodes: 3,
     strategy: 'swap',

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
+import { formatOutcome } from '../program/outcome.js';
 import { commandHints } from '../render/command-hints.js';
 import { account, testSession } from '../testing/test-session.js';
 import { status } from '../provisioned/commands/operate.js';
-import { situationLines } from './status.js';
+import { describeSituation } from './status.js';
 
 const where = {
   typed: commandHints('infra-v2', 'status', 'nx'),
@@ -11,18 +12,20 @@ const where = {
 };
 
 test('status reports the release of the instances, even if the run pointer and the stack are ahead', () => {
-  expect(situationLines({ kind: 'created', applied: 'infra-v2', releases: ['infra-v1'] }, where)).toEqual([
-    'Terraform was applied for infra-v2; the instances run infra-v1',
-  ]);
-  expect(situationLines({ kind: 'created', applied: 'infra-v2', releases: ['infra-v2'] }, where)).toEqual([]);
+  expect(
+    formatOutcome(describeSituation({ kind: 'created', applied: 'infra-v2', releases: ['infra-v1'] }, where)),
+  ).toEqual(['Terraform was applied for infra-v2; the instances run infra-v1']);
+  expect(
+    formatOutcome(describeSituation({ kind: 'created', applied: 'infra-v2', releases: ['infra-v2'] }, where)),
+  ).toEqual([]);
 });
 
 test('a stack without instances, a lost stack and no cluster are distinguished', () => {
   const lines = [
-    situationLines({ kind: 'nothing-yet' }, where),
-    situationLines({ kind: 'stack-unfinished' }, where),
-    situationLines({ kind: 'no-machines' }, where),
-    situationLines({ kind: 'stack-lost', instances: ['i-1'], record: null }, where),
+    formatOutcome(describeSituation({ kind: 'nothing-yet' }, where)),
+    formatOutcome(describeSituation({ kind: 'stack-unfinished' }, where)),
+    formatOutcome(describeSituation({ kind: 'no-machines' }, where)),
+    formatOutcome(describeSituation({ kind: 'stack-lost', instances: ['i-1'], record: null }, where)),
   ].flat();
   expect(lines).toEqual([
     'there is no cluster in prod',
@@ -40,7 +43,10 @@ test.each([
 ] as const)('nodes that an aborted %s to %s left out are restored by %s', (intent, release, command) => {
   const record = { run: 'r1', intent, release, by: 'ada', since: '2026-01-02T03:04:05Z' };
   const left = { kind: 'aborted-incomplete', record, left: ['consul-2'] } as const;
-  expect(situationLines(left, where)).toEqual(['still out: consul-2', `next: npx nx run ${command}`]);
+  expect(formatOutcome(describeSituation(left, where))).toEqual([
+    'still out: consul-2',
+    `next: npx nx run ${command}`,
+  ]);
 });
 
 test('status warns of expiring credentials, even without a cluster', async () => {

@@ -1,14 +1,20 @@
-import { describeIntent } from '@moult/report';
 import type { Progress } from '@moult/rolling-upgrade';
 import type { ExitCode } from '@moult/service';
 import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js';
-import { describeRunEnd } from '../render/describe-run-end.js';
+import { explainRunEnd } from '../render/describe-run-end.js';
 import type { RoleNames } from '../render/role-names.js';
 import { type RunSeen, runUnderWay } from '../operations/current-run.js';
+import { describeOperation, nameRun } from '../operations/describe-operation.js';
+import { chooseStep, formatStep } from '../operations/next-step.js';
+import type { Operation } from '../operations/operation.js';
+import { readUnfinished } from '../operations/unfinished.js';
+import type { OperationScope } from '../operations/with-operation.js';
+import { type Outcome, reportOutcome } from '../program/outcome.js';
+import { assignCluster } from './admit-action.js';
 import { type FinalizationStatus, reportFinalization } from './finalization-state.js';
 import type { Described, ManagedCluster, RepairAdvice } from './managed-cluster.js';
 import type { CommandContext } from './next-action.js';
-import { findUndecidedNodes, recoveryCommand } from './recovery-command.js';
+import { findUndecidedNodes, recoveryCommand, omitRollback } from './recovery-command.js';
 import { isOngoing, type Situation } from './situation.js';
 
 /** The fields of `status --json` that every kind of cluster has. */
@@ -17,6 +23,8 @@ export interface RunStatus {
   readonly run: RunSeen['pointer']['record'];
   readonly phase: Progress['phase'] | null;
   readonly runner: Progress['runner'];
+  /** The operations that have begun and not finished. */
+  readonly unfinished?: readonly UnfinishedStatus[];
   /** The state of the last upgrade's finalization; absent if the service needs none. */
   readonly finalization?: FinalizationStatus;
 }
@@ -26,81 +34,125 @@ export async function clusterStatus<Details extends Described>(
   cluster: Omit<ManagedCluster, 'describe'> & { describe(): Promise<Details> },
   answer: (status: Details & RunStatus) => void,
 ): Promise<ExitCode> {
-  const { runner, last, situation, context } = cluster;
+  const { runner, last, situation, context, scope } = assignCluster(cluster, 'read');
   const { progress, pointer } = last;
-  const early = situation.kind === 'aborted-incomplete' ? [] : situationLines(situation, context);
-  for (const line of [...runLines(last, runner.hints, runner.roleNames), ...early]) runner.say(line);
+  const unfinished = await readUnfinished(scope, { last });
+  const outcomes: Outcome[] = [];
+  const report = (outcome: Outcome): void => {
+    outcomes.push(outcome);
+    reportOutcome(runner, outcome);
+  };
+  report(describeLastRun(last, runner.hints, runner.roleNames));
+  if (situation.kind !== 'aborted-incomplete') report(describeSituation(situation, context));
   const details = await cluster.describe();
-  const undecided = findUndecidedNodes(progress, details.repair);
-  for (const line of repairLines(situation, context, details.repair, undecided)) runner.say(line);
-  const finalization = await reportFinalization(cluster, details.repair);
+  const { repair } = details;
+  report(adviseRepair(situation, context, repair, findUndecidedNodes(progress, repair)));
+  const isIdle =
+    !isOngoing(situation) && repair?.out.length === 0 && outcomes.every(({ next }) => next === undefined);
+  const listed = listUnfinished(unfinished, scope);
+  report(adviseUnfinished(listed, isIdle));
+  const finalization = await reportFinalization(cluster, repair);
   answer({
     situation: situation.kind,
     run: pointer.record,
     phase: progress.plan === null ? null : progress.phase,
     runner: progress.runner,
+    unfinished: listed,
     ...(finalization === undefined ? {} : { finalization }),
     ...details,
   });
   return 0;
 }
 
+/** An entry of `unfinished` in `status --json`. */
+interface UnfinishedStatus {
+  readonly kind: Operation['kind'];
+  readonly message: string;
+  /** The command that continues it, or that must precede that. */
+  readonly next: string;
+}
+
+function listUnfinished(
+  all: readonly Operation[],
+  { request, hints }: OperationScope,
+): readonly UnfinishedStatus[] {
+  return all.map((operation) => ({
+    kind: operation.kind,
+    message: describeOperation(operation),
+    next: formatStep(chooseStep(operation, request, all), hints),
+  }));
+}
+
+/** Lists the unfinished operations. The first one becomes the next command if no run or member needs one. A finalization has its own advice. */
+function adviseUnfinished(all: readonly UnfinishedStatus[], isIdle: boolean): Outcome {
+  const hasOwnAdvice = all.some(({ kind }) => kind === 'finalization');
+  const lines = all.map(({ kind, message }) => `unfinished (${kind}): ${message}`);
+  return { lines, next: isIdle && !hasOwnAdvice ? all[0]?.next : undefined };
+}
+
 /**
- * Returns the last lines of `status`: the nodes' problems and the next command. Empty during an unfinished run, whose own status has the
- * next command. `undecided` are the unreachable nodes that a rollout must not replace without a decision. Pure.
+ * Returns the nodes' problems and the next command. Empty during an unfinished run, whose own status has the next command. `undecided` are
+ * the unreachable nodes that a rollout must not replace without a decision. Pure.
  */
-export function repairLines(
+export function adviseRepair(
   situation: Situation,
-  context: Parameters<typeof situationLines>[1],
+  context: Parameters<typeof describeSituation>[1],
   repair: RepairAdvice | undefined,
   undecided: readonly string[],
-): readonly string[] {
-  if (isOngoing(situation)) return [];
-  const problems = repair?.problems ?? [];
+): Outcome {
+  if (isOngoing(situation)) return { lines: [] };
+  const lines = repair?.problems ?? [];
   if (situation.kind === 'aborted-incomplete' && repair?.comesFirst !== true) {
     const left = situation.left.filter((node) => repair?.out.includes(node) ?? true);
-    if (left.length > 0) return [...problems, ...abortLines({ ...situation, left }, context, undecided)];
+    const abort = adviseAfterAbort({ ...situation, left }, context, undecided);
+    if (left.length > 0) return { ...abort, lines: [...lines, ...abort.lines] };
   }
-  if (situation.kind === 'no-machines')
-    return [...problems, `next: ${context.typed.by(context.release, 'create')}`];
-  return repair?.next === undefined ? problems : [...problems, `next: ${repair.next}`];
+  if (situation.kind === 'no-machines') return { lines, next: context.typed.by(context.release, 'create') };
+  return { lines, next: repair?.next };
 }
 
-function abortLines(
+function adviseAfterAbort(
   { left, record }: Extract<Situation, { readonly kind: 'aborted-incomplete' }>,
-  context: Parameters<typeof situationLines>[1],
+  context: Parameters<typeof describeSituation>[1],
   undecided: readonly string[],
-): readonly string[] {
-  const command = recoveryCommand(record, context);
-  const decision = `Decide whether to replace ${undecided.join(', ')}, which may still serve clients. Only then run: ${command}`;
-  return [`still out: ${left.join(', ')}`, undecided.length === 0 ? `next: ${command}` : decision];
+): Outcome {
+  const [out, next] = [`still out: ${left.join(', ')}`, recoveryCommand(record, context)];
+  if (undecided.length === 0) return { lines: [out], next };
+  return {
+    lines: [
+      out,
+      `Decide whether to replace ${undecided.join(', ')}, which may still serve clients. Only then run: ${next}`,
+    ],
+  };
 }
 
-/** The status lines for states that the journal does not show, such as a cluster that does not exist yet. Pure. */
-export function situationLines(
+/** Describes the states that the journal does not show, such as a cluster that does not exist yet. Pure. */
+export function describeSituation(
   situation: Situation,
   context: Pick<CommandContext, 'environment' | 'finishRollback' | 'release' | 'typed'>,
-): readonly string[] {
+): Outcome {
   const { environment, typed: hints } = context;
   switch (situation.kind) {
     case 'nothing-yet':
-      return [`there is no cluster in ${environment}`];
+      return { lines: [`there is no cluster in ${environment}`] };
     case 'stack-unfinished':
-      return [`Terraform was interrupted in ${environment}, and no instance is running`];
+      return { lines: [`Terraform was interrupted in ${environment}, and no instance is running`] };
     case 'stack-lost':
-      return [`Terraform's state lacks the stack of ${environment}${whereRunning(situation.instances)}`];
+      return {
+        lines: [`Terraform's state lacks the stack of ${environment}${whereRunning(situation.instances)}`],
+      };
     case 'no-machines':
-      return [`the stack of ${environment} exists, but no instance is running`];
+      return { lines: [`the stack of ${environment} exists, but no instance is running`] };
     case 'created':
-      return appliedLines(situation);
+      return { lines: appliedLines(situation) };
     case 'aborted-incomplete':
-      return abortLines(situation, context, []);
+      return adviseAfterAbort(situation, context, []);
     case 'under-way':
     case 'aborting':
-      return goneRunnerLines(situation, hints);
+      return describeRunner(situation, hints);
     case 'paused':
     case 'halted':
-      return [];
+      return { lines: [] };
   }
 }
 
@@ -116,34 +168,36 @@ function appliedLines({
   return [`Terraform was applied for ${applied}; the instances run ${releases.join(' and ')}`];
 }
 
-function goneRunnerLines(
+function describeRunner(
   { kind, runnerGone }: { readonly kind: 'aborting' | 'under-way'; readonly runnerGone?: boolean },
   hints: CommandHints,
-): readonly string[] {
-  if (runnerGone !== true) return [];
-  return [
-    'the process of this run has exited: the run makes no progress until a command continues it',
-    `next: ${hints.other(kind === 'under-way' ? 'resume' : 'abort', reasonPlaceholder)}`,
-  ];
+): Outcome {
+  if (runnerGone !== true) return { lines: [] };
+  return {
+    lines: ['the process of this run has exited: the run makes no progress until a command continues it'],
+    next: hints.other(kind === 'under-way' ? 'resume' : 'abort', reasonPlaceholder),
+  };
 }
 
 /** The progress of the last run, and the next command if it is stopped. Pure. */
-export function runLines(seen: RunSeen, hints: CommandHints, roles?: RoleNames): readonly string[] {
+export function describeLastRun(seen: RunSeen, hints: CommandHints, roles?: RoleNames): Outcome {
   const { progress, pointer } = seen;
   const { record } = pointer;
   // A run with an empty journal never began, so it counts as no run.
-  if (record === null || progress.plan === null) return ['no run is on record here'];
-  const what = `${describeIntent(record.intent)} to ${record.release}, begun ${record.since} by ${record.by}`;
+  if (record === null || progress.plan === null) return { lines: ['no run is on record here'] };
+  const what = `${nameRun(record)} to ${record.release}, begun ${record.since} by ${record.by}`;
   if (runUnderWay(seen) === null) {
     const end = progress.phase.kind === 'finished' ? progress.phase.outcome : 'over';
-    return [`last run: ${what}: ${end}`];
+    return { lines: [`last run: ${what}: ${end}`] };
   }
   const { phase, runner } = progress;
-  if (phase.kind === 'halted' || phase.kind === 'paused')
-    return [
-      what,
-      ...describeRunEnd(phase, hints, hints.other('status'), { entries: seen.entries, roles }).lines,
-    ];
+  if (phase.kind === 'halted' || phase.kind === 'paused') {
+    const stop = explainRunEnd(omitRollback(phase, record), hints, hints.other('status'), {
+      entries: seen.entries,
+      roles,
+    });
+    return { ...stop, lines: [what, ...stop.lines] };
+  }
   const nodes = progress.plan.moves.map(({ node }) => {
     const subject = progress.subjects[node];
     const under = Object.entries(subject?.steps ?? {}).find(([, step]) => step.kind !== 'passed');
@@ -155,5 +209,7 @@ export function runLines(seen: RunSeen, hints: CommandHints, roles?: RoleNames):
           : `${subject.stage}, in ${under[0]}`;
     return `  ${node}: ${stage}`;
   });
-  return [`${what}; ${phase.kind}${runner === null ? '' : `, last runner ${runner.by}`}`, ...nodes];
+  return {
+    lines: [`${what}; ${phase.kind}${runner === null ? '' : `, last runner ${runner.by}`}`, ...nodes],
+  };
 }

@@ -5,7 +5,8 @@ import { type BackupSupport, requireCapability } from '@moult/service';
 import { onTestFinished, vi } from 'vitest';
 import { SshPools } from '../provisioned/engine/open-cluster.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
-import { type AwsAnswers, named } from './aws-clients.js';
+import type { AwsAnswers } from './aws-clients.js';
+import { answerSsm } from './memory-parameters.js';
 import { clusterTags, recordedSession } from './recorded-session.js';
 import { description, instances } from './test-session.js';
 
@@ -54,7 +55,10 @@ export class BackupAccount {
         return [VolumeId, { VolumeId, AvailabilityZone: zone, Attachments, Tags }];
       }),
     );
-    const { session } = recordedSession({ ...this.answerEc2(), ...this.#ssm() });
+    const { session } = recordedSession({
+      ...this.answerEc2(),
+      ...answerSsm(this.parameters, () => this.now),
+    });
     const base = session.release.service;
     const observer = { look: () => Promise.resolve(this.#seen()) };
     const service = {
@@ -180,31 +184,6 @@ export class BackupAccount {
       DetachVolumeCommand: attach,
       DeleteVolumeCommand: ({ VolumeId }: Volume) => ({ done: this.volumes.delete(VolumeId) }),
       DeleteSnapshotCommand: ({ SnapshotId = '' }: Tagged) => ({ done: this.snapshots.delete(SnapshotId) }),
-    };
-  }
-
-  #ssm(): AwsAnswers {
-    const where = (test: (name: string) => boolean): object => ({
-      Parameters: [...this.parameters].flatMap(([Name, one]) => (test(Name) ? [{ Name, ...one }] : [])),
-    });
-    return {
-      PutParameterCommand: ({
-        Name,
-        Value,
-        Overwrite,
-      }: {
-        Name: string;
-        Value: string;
-        Overwrite: boolean;
-      }) =>
-        this.parameters.has(Name) && !Overwrite
-          ? named('ParameterAlreadyExists', Name)
-          : this.parameters.set(Name, { Value, LastModifiedDate: this.now }),
-      GetParametersCommand: ({ Names }: { Names: string[] }) => where((name) => Names.includes(name)),
-      GetParametersByPathCommand: ({ Path }: { Path: string }) =>
-        where((name) => name.startsWith(`${Path}/`)),
-      DeleteParametersCommand: ({ Names }: { Names: string[] }) =>
-        Names.map((one) => this.parameters.delete(one)),
     };
   }
 }

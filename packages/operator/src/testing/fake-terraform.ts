@@ -29,7 +29,7 @@ export interface FakeTerraform {
 }
 
 const script = `#!/bin/sh
-echo "$1" >>commands
+[ "$1" = version ] || echo "$1" >>commands
 case $1 in
 plan)
   if [ -e lock ]; then cat lock; exit 1; fi

@@ -2,12 +2,13 @@ import { done, type MemberAnswer, type Outcome, type ServiceSeen } from '@moult/
 import type { ExitCode, Finalization } from '@moult/service';
 import { runRecordsOf } from '../adopted/managed-adopted.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
-import { readFinalizations } from '../rollout/finalization-state.js';
 import { finalizeCluster } from '../rollout/finalize.js';
 import type { ManagedCluster, Runner } from '../rollout/managed-cluster.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { startRun } from '../rollout/run-rollout.js';
 import { adoptedTarget } from '../adopted/adopted-target.js';
+import { readFinalizations } from '../operations/finalization-record.js';
+import { assignCluster } from '../rollout/admit-action.js';
 import { type AdoptedScenario, adoptedScenario, managedOf } from './adopted-scenario.js';
 import { adoptable } from './adopted-account.js';
 
@@ -79,7 +80,7 @@ export async function finalizableCluster(): Promise<FinalizableCluster> {
       const planned = await planRollout(target, { intent: 'upgrade', last });
       if (planned.kind !== 'planned') throw new Error('nothing was planned');
       const runner = { ...managed.runner, report: 'off', onEvent } as const;
-      await startRun({ ...managed, runner }, { target, planned, last });
+      await startRun(assignCluster({ ...managed, runner }, 'upgrade'), { target, planned, last });
       return serviceVersion;
     },
     finalize: async (confirm = () => Promise.resolve(true)) => finalizeCluster(await read(), confirm),

@@ -1,4 +1,4 @@
-import { backup } from '../backup/backup.js';
+import { manageBackups } from '../backup/backup.js';
 import type { RestoreRequest } from '../backup/restore.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { clusterStatus } from '../rollout/status.js';
@@ -21,12 +21,14 @@ export function positions({ contents }: FailingAccount): readonly (number | unde
 
 /** Runs `backup`. */
 export async function takeBackup({ session }: FailingAccount): Promise<void> {
-  await backup(session, {
-    operands: [],
-    keepDays: undefined,
-    confirm: newest.confirm,
-    answer: () => undefined,
-  });
+  await manageBackups(
+    session,
+    { does: 'take' },
+    {
+      confirm: newest.confirm,
+      answer: () => undefined,
+    },
+  );
 }
 
 /** A cluster with a backup at position 5, whose members are now at these positions, or have lost their data. */

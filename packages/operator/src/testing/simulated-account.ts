@@ -1,21 +1,20 @@
 import type { Tag } from '@aws-sdk/client-ec2';
 import * as aws from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import type { Ports } from '@moult/rolling-upgrade';
-import { type Hands, recreateVolumes, type Scenario } from '@moult/rolling-upgrade/simulator';
+import { type Ports, defaultSettings } from '@moult/rolling-upgrade';
+import type { Hands, Scenario } from '@moult/rolling-upgrade/simulator';
 import { MemoryJournal } from '@moult/rolling-upgrade/testing';
 import { onTestFinished, vi } from 'vitest';
+import type { Config } from '../config/config.js';
 import * as clocks from '../program/runner-clock.js';
 import { withVolumeUse } from '../provisioned/engine/record-volume-use.js';
 import * as preflight from '../provisioned/preflight/check-account.js';
-import * as terraform from '../provisioned/rollout/apply-stack.js';
 import * as fileSystems from '../provisioned/rollout/grow-file-systems.js';
-import * as connections from '../provisioned/rollout/open-run.js';
+import * as connections from '../provisioned/engine/open-cluster.js';
 import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
-import * as specs from '../provisioned/stack/choose-spec.js';
-import * as secrets from '../provisioned/stack/ensure-secrets.js';
 import { journalOf } from '../operations/current-run.js';
 import type { AwsAnswers } from './aws-clients.js';
+import { answerSsm } from './memory-parameters.js';
 import {
   clusterTags,
   type RecordedSession,
@@ -25,37 +24,60 @@ import {
 } from './recorded-session.js';
 import { description, instances } from './test-session.js';
 
-/**
- * Connects the commands of a provisioned cluster to the simulator until the test ends, in place of EC2, SSH and Terraform. The release
- * `infra-vN` has the image `ami-N` with the service version N.
- */
+/** Several times the calls of the longest command. Vitest's timeout cannot stop a simulation, which never yields to a timer. */
+const maxCalls = 4_000;
+
+/** Short bake times and deadlines, because a step that waits in vain polls until its deadline. */
+export const simulatedSettings: NonNullable<Config['settings']> = {
+  bakeMs: 2_000,
+  canaryBakeMs: 2_000,
+  pollMs: 2_000,
+  passes: 2,
+  deadlinesMs: Object.fromEntries(
+    [...Object.keys(defaultSettings.deadlinesMs), 'rebuild-member'].map((step) => [step, 30_000]),
+  ),
+};
+
+/** Connects the commands of a provisioned cluster to the simulator until the test ends, in place of EC2, SSM and SSH. `ami-N` has the service version N. */
 export class SimulatedAccount {
   readonly session: ClusterSession;
+  readonly store: RecordedSession['store'];
+  /** The release of each version of the launch template. Default: `infra-vN` for the version N. */
+  readonly releases: Map<number, string> = new Map();
   /** The simulator's ports for the current command. */
   hands: Hands;
   readonly #scenario: Scenario;
-  readonly #store: RecordedSession['store'];
   /** The tag `moult:last-use` of each volume. */
   readonly #uses = new Map<string, string>();
-  #applied = '1';
 
-  constructor(scenario: Scenario) {
+  constructor(scenario: Scenario, firstRelease = 'infra-v1') {
     this.#scenario = scenario;
     this.hands = scenario.hands();
-    const { session, store } = recordedSession(this.#buildEc2());
-    [this.session, this.#store] = [session, store];
-    store.objects.set(stateKey, terraformState(this.#describe()));
-    for (const { volume } of scenario.world.nodes) this.#recordUse(volume, `${volume} infra-v1 ami-1 1`);
+    const ssm = answerSsm(new Map(), () => new Date(scenario.world.time.now));
+    const { session, store } = recordedSession({ ...this.#buildEc2(), ...ssm });
+    [this.session, this.store] = [session, store];
+    this.releases.set(1, firstRelease);
+    store.objects.set(stateKey, terraformState(this.describe('1')));
+    for (const { volume } of scenario.world.nodes)
+      this.#recordUse(volume, `${volume} ${firstRelease} ami-1 1`);
     for (const disk of scenario.world.cloud.disks.values())
       disk.identity &&= { ...disk.identity, cluster: description.cluster };
     onTestFinished(() => void vi.restoreAllMocks());
-    this.#fakeTerraform();
+    this.#fakeImages();
     this.#fakeConnections();
     this.#shortenReads();
   }
 
-  #describe(): ClusterDescription {
-    const { release, image, template, nodes } = this.#scenario.release(this.#applied);
+  /** Begins a command with new ports. The promise rejects if the command makes too many calls, and never resolves. */
+  beginCommand(line: string): Promise<never> {
+    this.#scenario.world.time.pass(5_000);
+    this.hands = this.#scenario.hands({ killAt: { touch: maxCalls, when: 'before' } });
+    return this.hands.killed.then(() => Promise.reject(new Error(`${line} does not end`)));
+  }
+
+  /** The stack of the release `infra-vN`. */
+  describe(version: string): ClusterDescription {
+    const { release, image, template, nodes } = this.#scenario.release(version);
     return {
       ...description,
       release,
@@ -91,7 +113,7 @@ export class SimulatedAccount {
           State: { Name: state },
           Tags: clusterTags({
             node,
-            release: image.replace('ami-', 'infra-v'),
+            release: this.releases.get(templateVersion) ?? image.replace('ami-', 'infra-v'),
             'template-version': String(templateVersion),
           }),
         }));
@@ -114,63 +136,31 @@ export class SimulatedAccount {
     };
   }
 
-  #fakeTerraform(): void {
-    const scenario = this.#scenario;
-    const choose = ({ release }: ClusterSession) => {
-      const { image, serviceVersion, strategy } = scenario.release(release.image.version);
-      return {
-        image: { image, serviceVersion },
-        strategy,
-        spec: {},
-        changes: [],
-        differs: [],
-        partlyCreated: [],
-        existing: this.#describe(),
-      };
-    };
-    const apply = (session: ClusterSession): Promise<terraform.AppliedStack> => {
-      const before = this.#describe();
-      this.#applied = session.release.image.version;
-      this.#store.objects.set(stateKey, terraformState(this.#describe()));
-      recreateVolumes(
-        scenario,
-        before.nodes.map(({ name }) => name),
-      );
-      scenario.world.time.pass(2 * scenario.world.profile.staleMs);
-      return Promise.resolve({
-        ...choose(session),
-        before,
-        description: this.#describe(),
-        terraformCalls: 1,
-        terraformMs: 0,
-      });
-    };
-    vi.spyOn(terraform, 'applyStack').mockImplementation(apply);
-    vi.spyOn(terraform, 'applyStackWithSecrets').mockImplementation(apply);
-    vi.spyOn(terraform, 'planStack').mockImplementation((session) =>
-      Promise.resolve(choose(session) as never),
-    );
-    vi.spyOn(specs, 'chooseSpec').mockImplementation((session) => Promise.resolve(choose(session) as never));
-    vi.spyOn(specs, 'isLockedOut').mockResolvedValue(false);
+  #fakeImages(): void {
     vi.spyOn(preflight, 'checkAccount').mockResolvedValue();
-    vi.spyOn(secrets, 'restoreSecrets').mockResolvedValue();
-    vi.spyOn(aws, 'findImage').mockImplementation((_, { version }) =>
-      Promise.resolve({
-        kind: 'found',
-        image: scenario.release(version).image,
-        versions: { consul: version },
-      }),
-    );
+    vi.spyOn(aws, 'findImage').mockImplementation((_, wanted, id) => {
+      const version = id?.slice(-1) ?? wanted.version;
+      const { image } = this.#scenario.release(version);
+      return Promise.resolve({ kind: 'found', image, versions: { consul: version } });
+    });
   }
 
   #fakeConnections(): void {
-    const reach = { nodes: this.#scenario.world.nodes.map(({ name }) => name) };
-    const open = (ports: Ports): Promise<never> =>
-      Promise.resolve({ ports, eyes: ports, reach, [Symbol.asyncDispose]: () => Promise.resolve() } as never);
-    vi.spyOn(connections, 'openObservedCluster').mockImplementation(() => open(this.hands.ports));
-    vi.spyOn(connections, 'openRun').mockImplementation((session, { run, plan }) => {
-      const ports = { ...this.hands.ports, journal: journalOf(recordsOf(session), run) };
-      return open(plan === undefined ? ports : withVolumeUse(ports, session.clients.ec2Reads, plan));
+    const run = (): Promise<object> => Promise.resolve({ code: 0, stdout: '', stderr: '' });
+    const open = (ports: Ports, { nodes }: ClusterDescription): never => {
+      const reach = { nodes: nodes.map(({ name }) => name), run };
+      return { ports, eyes: ports, reach, [Symbol.asyncDispose]: () => Promise.resolve() } as never;
+    };
+    vi.spyOn(connections, 'openForObservation').mockImplementation((target) =>
+      open(this.hands.ports, target.description),
+    );
+    vi.spyOn(connections, 'openCluster').mockImplementation((target) => {
+      const ports = { ...this.hands.ports, journal: journalOf(recordsOf(this.session), target.run) };
+      const { plan, clients } = target;
+      return open(
+        plan === undefined ? ports : withVolumeUse(ports, clients.ec2Reads, plan),
+        target.description,
+      );
     });
     vi.spyOn(clocks, 'runnerClock').mockImplementation(() => this.hands.ports.clock);
     vi.spyOn(fileSystems, 'findGrowths').mockResolvedValue([]);

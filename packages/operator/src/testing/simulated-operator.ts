@@ -1,72 +1,113 @@
-import { defaultSettings, done, type RunEvent, type StrategyName } from '@moult/rolling-upgrade';
+import { Readable } from 'node:stream';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
-import { CommandFailed, type ExitCode, type Finalization, requireCapability } from '@moult/service';
-import { create } from '../provisioned/commands/create.js';
-import { plan, rollback, status, upgrade } from '../provisioned/commands/operate.js';
-import { replace } from '../provisioned/commands/replace.js';
-import type { DesiredDeployment } from '../provisioned/release/desired-deployment.js';
-import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
-import type { ClusterSession } from '../provisioned/session/cluster-session.js';
-import { commandHints } from '../render/command-hints.js';
-import { controlRun } from '../rollout/control-run.js';
-import { finalizeCluster } from '../rollout/finalize.js';
-import { SimulatedAccount } from './simulated-account.js';
+import { CommandFailed } from '@moult/service';
+import { vi } from 'vitest';
+import { ClusterError, type ClusterStatus, type NextStep, type RenewalMode } from '../cluster/api.js';
+import { type ClusterCommands, createClusterCommands } from '../cluster/defined-cluster.js';
+import type { CheckOptions } from '../config/define-cluster.js';
+import type { DefinedCluster } from '../defined/context.js';
+import { type Deployed, releaseName } from '../defined/deployment-record.js';
+import { definedHints } from '../defined/hints.js';
+import type { ResolvedCluster } from '../definition/resolved.js';
+import { type Frontend, processFrontend } from '../program/frontend.js';
+import { onAbort } from '../program/interrupts.js';
+import * as sessions from '../provisioned/session/open-session.js';
+import * as reports from '../report/write-report.js';
+import { definedConsul } from './defined-consul.js';
+import { resolved } from './definitions.js';
+import { SimulatedAccount, simulatedSettings } from './simulated-account.js';
+import { SimulatedService } from './simulated-service.js';
+import { SimulatedTerraform } from './simulated-terraform.js';
 
-const yes = (): Promise<boolean> => Promise.resolve(true);
-const ignore = (): void => undefined;
-
-const commands: Readonly<Record<string, (session: ClusterSession, args: string[]) => Promise<ExitCode>>> = {
-  create: (session) => create(session),
-  upgrade,
-  plan: (session) => plan(session, ignore),
-  status: (session) => status(session, ignore),
-  rollback: (session) => rollback(session, yes),
-  replace: (session, args) =>
-    replace(
-      session,
-      { nodes: args.filter((one) => one !== '--rebuild'), rebuild: args.includes('--rebuild') },
-      yes,
-    ),
-  finalize: async (session) => finalizeCluster(await readProvisioned(session), yes),
-  resume: async (session) =>
-    controlRun(await readProvisioned(session), { kind: 'resume', because: 'advice' }),
-  abort: async (session) => controlRun(await readProvisioned(session), { kind: 'abort', because: 'advice' }),
-};
-
-/** Short deadlines, because a step that waits in vain polls until its deadline. */
-const deadlinesMs = Object.fromEntries(
-  [...Object.keys(defaultSettings.deadlinesMs), 'rebuild-member'].map((step) => [step, 30_000]),
-);
-
-/** Several times the calls of the longest command. Vitest's timeout cannot stop a simulation, which never yields to a timer. */
-const maxCalls = 4_000;
-
-/** The cluster and its service. */
-export interface SimulatedSetup {
-  readonly seed: number;
-  readonly nodes: number;
-  readonly strategy: StrategyName;
-  /** The members that must be healthy for a rebuild. */
-  readonly needs: 'all' | 'quorum';
-  /** Whether the service can be rolled back once every member is upgraded. */
-  readonly canDowngrade: boolean;
+/** How a command ended. */
+export interface CommandEnd {
+  readonly exitCode: number;
+  readonly reasons: readonly string[];
+  /** The advised command with its arguments, such as `replace kv-2`. */
+  readonly next: string | null;
+  /** The printed lines, and the error's message. */
+  readonly said: string;
+  readonly status?: ClusterStatus;
 }
 
-/** Runs command lines of the releases `infra-v1` and `infra-v2` on a simulated cluster, and confirms every prompt. */
+const quiet = { writes: false };
+
+const methods: Readonly<Record<string, (cluster: ClusterCommands, args: string[]) => Promise<unknown>>> = {
+  plan: (cluster) => cluster.plan(),
+  apply: (cluster, args) => cluster.apply(undefined, { ...quiet, backup: args.includes('--backup') }),
+  rollback: (cluster) => cluster.rollback(quiet),
+  repair: (cluster) => cluster.repair(quiet),
+  replace: (cluster, args) =>
+    cluster.replace(
+      args.filter((one) => one !== '--rebuild'),
+      { ...quiet, rebuild: args.includes('--rebuild') },
+    ),
+  finalize: (cluster) => cluster.finalize(),
+  'renew-certificates': (cluster, [flag = '--renew']) =>
+    cluster.renewCertificates(flag.slice(2) as RenewalMode, quiet),
+  pause: (cluster) => cluster.pause('advice'),
+  resume: (cluster) => cluster.resume('advice', quiet),
+  abort: (cluster) => cluster.abort('advice', quiet),
+  status: (cluster) => cluster.status(),
+  outputs: (cluster) => cluster.outputs(),
+  access: (cluster) => cluster.enableAuthentication(),
+  backup: (cluster, [verb]) => (verb === 'list' ? cluster.listBackups() : cluster.backup()),
+  restore: (cluster, [flag]) => (flag === '--abandon' ? cluster.abandonRestore() : cluster.restore()),
+};
+
+/** Runs the commands of `Cluster`, with all their guards, on a simulated cluster of a definition. It confirms every prompt. */
 export class SimulatedOperator {
   readonly scenario: Scenario;
   readonly account: SimulatedAccount;
-  /** The version that the data is finalized to. */
-  format = '1';
-  /** Called when a run has passed a step, and before the service handles a request to finalize. */
-  onStep: (step: string) => void = ignore;
+  readonly service: SimulatedService;
+  readonly terraform: SimulatedTerraform;
+  /** The definition in the working tree. The version N has the image `ami-N`. */
+  definition: ResolvedCluster;
+  checks: CheckOptions | undefined;
+  /** Called when a run has passed a step, and before each of the service's own steps. */
+  onStep: (step: string) => void = () => undefined;
+  /** Called once, while the next confirmation prompt is open. */
+  onPrompt: (() => Promise<unknown>) | undefined;
   #interrupt = new AbortController();
-  readonly #setup: SimulatedSetup;
+  #holders = 0;
 
-  constructor(setup: SimulatedSetup) {
-    this.#setup = setup;
-    this.scenario = new Scenario(setup);
-    this.account = new SimulatedAccount(this.scenario);
+  /** Creates a healthy cluster of version 1. `mostNodes` is the largest size that it can have. */
+  constructor(nodes = 3, mostNodes: number = nodes) {
+    this.scenario = new Scenario({ seed: 1, nodes: mostNodes, established: nodes });
+    const service = { name: 'consul', version: '1', settings: {} };
+    this.definition = resolved('1', {
+      name: 'consul',
+      service,
+      nodes,
+      clients: 'none',
+      authentication: false,
+    });
+    const current: Deployed = { definition: this.definition, imageId: 'ami-1' };
+    this.account = new SimulatedAccount(this.scenario, releaseName(current));
+    this.terraform = new SimulatedTerraform(this.scenario, this.account, nodes);
+    this.service = new SimulatedService(this.scenario, (step) => {
+      this.onStep(step);
+      this.#interrupt.signal.throwIfAborted();
+    });
+    const record = { version: 1, current, previous: null, direction: 'forward' };
+    this.account.store.objects.set('moult/prod/consul/definition.json', JSON.stringify(record));
+    vi.spyOn(reports, 'writeReport').mockResolvedValue('report: none');
+    vi.spyOn(sessions, 'openSession').mockImplementation((options) =>
+      Promise.resolve({
+        ...this.account.session,
+        ...options,
+        account: '111111111111',
+        holder: `operator-${String((this.#holders += 1))}`,
+        now: () => new Date(this.scenario.world.time.now),
+        [Symbol.asyncDispose]: () => Promise.resolve(),
+      }),
+    );
+  }
+
+  /** Edits the definition in the working tree. */
+  edit({ version, ...changes }: Partial<ResolvedCluster> & { readonly version?: string }): void {
+    const service = { ...this.definition.service, ...(version === undefined ? {} : { version }) };
+    this.definition = { ...this.definition, ...changes, service };
   }
 
   /** Stops the current command at once, as a second Ctrl-C does. */
@@ -74,86 +115,84 @@ export class SimulatedOperator {
     this.#interrupt.abort(CommandFailed.of('interrupted', 130, 'Interrupted.'));
   }
 
-  /** Returns the printed lines, including those of a refusal. */
-  async run(line: string, print: (text: string) => void = ignore): Promise<readonly string[]> {
-    const [, release = '', name = '', ...args] = line.split(' ');
-    const command = commands[name];
-    if (command === undefined) throw new Error(`unexpected command: ${line}`);
-    const { scenario, account } = this;
-    scenario.world.time.pass(5_000);
-    account.hands = scenario.hands({ killAt: { touch: maxCalls, when: 'before' } });
-    const endless = account.hands.killed.then(() => Promise.reject(new Error(`${line} does not end`)));
+  /** Runs a command line without the program and the environment, such as `replace kv-1 --rebuild`. */
+  async run(line: string): Promise<CommandEnd> {
+    const [name = '', ...args] = line.split(' ');
+    const method = methods[name];
+    if (method === undefined) throw new Error(`unexpected command: ${line}`);
+    const endless = this.account.beginCommand(line);
     this.#interrupt = new AbortController();
+    const lines: string[] = [];
+    try {
+      const result = await Promise.race([method(this.#open(lines), args), endless]);
+      const status = name === 'status' ? (result as ClusterStatus) : undefined;
+      return {
+        exitCode: 0,
+        reasons: [],
+        next: formatStep(status?.next ?? null),
+        said: lines.join('\n'),
+        ...(status && { status }),
+      };
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error;
+      if (error.reasons.includes('unexpected-error')) throw error.cause;
+      const { exitCode, reasons, next, message } = error;
+      return { exitCode, reasons, next: formatStep(next), said: [...lines, message].join('\n') };
+    }
+  }
+
+  #open(lines: string[]): ClusterCommands {
+    const { cloud, lifetime } = this.account.session;
+    return createClusterCommands({
+      name: 'consul',
+      environment: 'prod',
+      load: (_, words) => Promise.resolve(this.#load(words)),
+      openFrontend: () => this.#openFrontend(lines),
+      confirm: () => this.#confirm(),
+      throwaway: { cloud, lifetime, auth: { kind: 'agent', socket: '/nowhere' } },
+    });
+  }
+
+  async #confirm(): Promise<boolean> {
+    const [meanwhile, interrupt, { hands }] = [this.onPrompt, this.#interrupt, this.account];
+    this.onPrompt = undefined;
+    await meanwhile?.();
+    [this.#interrupt, this.account.hands] = [interrupt, hands];
+    return true;
+  }
+
+  #load(args: readonly string[]): DefinedCluster {
+    const base = definedConsul(this.definition, this.account.session.folder);
+    const invocation = { ...base.invocation, args };
+    return {
+      ...base,
+      invocation,
+      access: { ...base.access, rollout: simulatedSettings, ...(this.checks && { checks: this.checks }) },
+      requireRehearsal: false,
+      pinned: base.pinned && { ...base.pinned, imageId: `ami-${this.definition.service.version}` },
+      service: this.service.definition,
+      hints: definedHints(invocation, { cluster: 'consul', environment: 'prod' }),
+    };
+  }
+
+  #openFrontend(lines: string[]): Frontend {
     const { signal } = this.#interrupt;
-    const said: string[] = [];
-    const session: ClusterSession = {
-      ...account.session,
-      config: {
-        ...account.session.config,
-        strategy: this.#setup.strategy as 'swap',
-        settings: { bakeMs: 2_000, canaryBakeMs: 2_000, pollMs: 2_000, passes: 2, deadlinesMs },
-      },
-      release: this.#buildRelease(release.slice(-1)),
-      typed: commandHints(release, name, 'bin', { variables: {}, flags: {}, args }),
-      interrupts: {
-        ...account.session.interrupts,
-        first: signal,
-        wish: () => (signal.aborted ? 'now' : 'none'),
-      },
-      say: (text) => {
-        said.push(text);
-        print(text);
-      },
-      onEvent: (event: RunEvent) => {
+    const frontend = processFrontend();
+    return {
+      ...frontend,
+      say: (line) => void lines.push(line),
+      onEvent: (event) => {
         if (event.kind === 'recorded' && event.entry.fact.kind === 'step-passed')
           this.onStep(event.entry.fact.step);
       },
+      openInterrupts: () => ({ ...onAbort(signal), wish: () => (signal.aborted ? 'now' : 'none') }),
+      terminal: (stop) => ({ ...frontend.terminal(stop), input: Readable.from([]), answers: false }),
     };
-    await Promise.race([command(session, args), endless]).catch((error: unknown) => {
-      if (!(error instanceof CommandFailed)) throw error;
-      said.push(...error.sentences, ...(error.next === undefined ? [] : [`next: ${error.next}`]));
-    });
-    return said;
   }
+}
 
-  #buildRelease(version: string): DesiredDeployment {
-    const { release } = this.account.session;
-    const { access: _access, ...base } = release.service;
-    delete base.keyValue;
-    const { sharedSecret: _, ...provisioning } = requireCapability(base, 'provisioning');
-    const { rules } = this.scenario;
-    const wayBack: typeof rules.wayBack = (way) =>
-      this.#setup.canDowngrade && this.format === '1' ? { kind: 'allowed' } : rules.wayBack(way);
-    return {
-      ...release,
-      name: `infra-v${version}`,
-      image: { name: 'kv', version },
-      ...(version === '1' ? {} : { previous: this.#buildRelease('1') }),
-      service: {
-        ...base,
-        provisioning,
-        rules: () => ({ ...rules, wayBack }),
-        rebuild: { ...requireCapability(base, 'rebuild'), needs: this.#setup.needs },
-        finalization: this.#buildFinalization(),
-      },
-    };
-  }
-
-  #buildFinalization(): Finalization {
-    return {
-      deadlineMs: 20_000,
-      pending: ({ members }) =>
-        this.format === '1' &&
-        members.some(({ answer }) => answer.kind === 'answered' && answer.version === '2')
-          ? { target: '2', change: 'raise the format', consequence: 'Version 1 cannot start.' }
-          : null,
-      apply: ({ nodes }, target) => {
-        this.onStep('finalize');
-        if (this.#interrupt.signal.aborted || !nodes.every((node) => this.scenario.world.service.isUp(node)))
-          return Promise.reject(new Error('timeout'));
-        this.format = target;
-        return Promise.resolve(done());
-      },
-    };
-  }
+function formatStep(step: NextStep | null): string | null {
+  if (step === null) return null;
+  const args = step.args.filter((one) => !one.startsWith('--because') && one !== '…');
+  return step.command === null ? step.text : [step.command, ...args].join(' ');
 }

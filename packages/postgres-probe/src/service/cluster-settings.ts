@@ -72,7 +72,7 @@ export const clusterSettings: ClusterSettingsSupport = {
         );
       }
     };
-    return { says: `restarting the ${isPrimary ? 'primary' : 'standby'} ${node}`, perform };
+    return { says: `restarting the ${isPrimary ? 'primary' : 'standby'} ${node}`, node, perform };
   },
 };
 

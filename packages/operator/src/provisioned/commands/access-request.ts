@@ -31,9 +31,13 @@ export function accessRequest(words: readonly string[], options: AccessOptions):
       refuseMore(does, names);
       return { does };
     case 'end':
-      return { does, name: nameIn(does, names) };
+      return createEndRequest(nameIn(does, names));
     case 'issue':
-      return { does, wanted: { name: nameIn(does, names), ...wantedBy(options) }, folder: options.out };
+      return createIssueRequest(nameIn(does, names), {
+        prefix: options.prefix,
+        days: options.days === undefined ? undefined : Number(options.days),
+        folder: options.out,
+      });
     default:
       throw CommandFailed.of(
         'invalid-input',
@@ -48,14 +52,28 @@ function refuseMore(does: string, more: readonly string[]): void {
     throw CommandFailed.of('invalid-input', 1, `access ${does} does not take ${more.join(' ')}.`);
 }
 
-function wantedBy({ prefix, days }: AccessOptions): Omit<AccessWanted, 'name'> {
+/** The options of a request for credentials. */
+interface IssueOptions {
+  readonly prefix?: string | undefined;
+  readonly days?: number | undefined;
+  readonly folder?: string | undefined;
+}
+
+/** Validates a request for an application's credentials. Throws {@link CommandFailed} (1) if it is invalid. Pure. */
+export function createIssueRequest(name: string, { prefix, days, folder }: IssueOptions): AccessRequest {
+  const wanted = { name: requireName(name), prefix: prefix ?? null, days: daysOf(days) };
   if (prefix === '')
     throw CommandFailed.of(
       'invalid-input',
       1,
       '--prefix: must not be empty, because it would match every key.',
     );
-  return { prefix: prefix ?? null, days: daysOf(days), ...(days === undefined ? {} : { daysSaid: true }) };
+  return { does: 'issue', wanted: days === undefined ? wanted : { ...wanted, daysSaid: true }, folder };
+}
+
+/** Validates a request to revoke an application's access. Throws {@link CommandFailed} (1) if it is invalid. Pure. */
+export function createEndRequest(name: string): AccessRequest {
+  return { does: 'end', name: requireName(name) };
 }
 
 function nameIn(does: string, [name, ...more]: readonly string[]): string {
@@ -63,6 +81,10 @@ function nameIn(does: string, [name, ...more]: readonly string[]): string {
     throw CommandFailed.of('invalid-input', 1, `access ${does}: specify the name of the application.`);
   }
   refuseMore(does, more);
+  return name;
+}
+
+function requireName(name: string): string {
   if (/^[a-z][a-z0-9-]{0,39}$/.test(name)) return name;
   throw CommandFailed.of(
     'invalid-input',
@@ -71,9 +93,7 @@ function nameIn(does: string, [name, ...more]: readonly string[]): string {
   );
 }
 
-function daysOf(text: string | undefined): number {
-  if (text === undefined) return defaultDays;
-  const days = Number(text);
+function daysOf(days = defaultDays): number {
   if (Number.isInteger(days) && days >= 1 && days <= mostDays) return days;
   throw CommandFailed.of('invalid-input', 1, `--days: must be a whole number from 1 to ${String(mostDays)}.`);
 }

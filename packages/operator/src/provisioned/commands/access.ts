@@ -2,7 +2,6 @@ import {
   requireCapability,
   CommandFailed,
   type ExitCode,
-  sayReasons,
   type AccessIssued,
   type AccessRefused,
   type AccessStep,
@@ -12,14 +11,17 @@ import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
+import { reportDeclined } from '../../program/outcome.js';
 import { type ClusterSession, clusterId, secretsOf } from '../session/cluster-session.js';
 import { columnLines } from '../../render/column-lines.js';
 import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import { openObservedCluster } from '../rollout/open-run.js';
-import { accessContext } from '../stack/cluster-secrets.js';
+import { accessContext } from '../session/cluster-secrets.js';
 import type { AccessRequest } from './access-request.js';
 import { isPortOpen } from '../rollout/outputs.js';
 import { isDefined } from '../release/desired-deployment.js';
+import { admitSession } from '../session/admit-session.js';
+import { withClusterLease } from '../stack/with-cluster-lease.js';
 
 /** The confirmation prompt and the output of `access`. */
 export interface AccessDialog {
@@ -43,6 +45,19 @@ export async function access(
 ): Promise<ExitCode> {
   const given = requireCapability(session.release.service, 'access');
   if (request.does === 'list') return list(session, given, talk);
+  return change(
+    await admitSession(session, request.does === 'enable' ? 'enable-access' : 'grant-access'),
+    request,
+    talk,
+  );
+}
+
+async function change(
+  session: ClusterSession,
+  request: AccessRequest,
+  talk: AccessDialog,
+): Promise<ExitCode> {
+  const given = requireCapability(session.release.service, 'access');
   const { situation, stack } = await readProvisioned(session);
   if (stack === null || situation.kind === 'no-machines') {
     const because = `No cluster runs in ${session.config.environment}.`;
@@ -50,14 +65,8 @@ export async function access(
   }
   await using opened = await openObservedCluster(session, stack);
   const at = { session, given, place: accessContext(secretsOf(session), stack, opened.reach, session.now()) };
-  switch (request.does) {
-    case 'issue':
-      return await issue(at, request, talk);
-    case 'end':
-      return await end(at, request.name);
-    case 'enable':
-      return await enable(at, talk);
-  }
+  if (request.does === 'issue') return await issue(at, request, talk);
+  return await (request.does === 'end' ? end(at, request.name) : enable(at, talk));
 }
 
 async function issue(
@@ -68,7 +77,9 @@ async function issue(
   const { environment, cluster } = clusterId(session);
   const isAsked = await given.isAsked(place);
   const open = `${cluster} of ${environment} does not require authentication: ${wanted.name} may read and write everything.`;
-  if (!isAsked && !(await confirm(`${open} Issue it?`))) return reportUnchanged(session);
+  if (!isAsked && !(await confirm(`${open} Issue it?`))) return reportDeclined(session);
+  // The prompt may have been open for long. Issuing takes no lease, so that applications get credentials during a run.
+  if (!isAsked) await admitSession(session, 'grant-access');
   const give = async (): Promise<AccessIssued> => {
     const issued = await given.issue(place, wanted);
     if (issued.kind === 'refused') throw accessFailure(session, issued);
@@ -172,19 +183,13 @@ async function enable({ session, given, place }: At, { confirm }: AccessDialog):
     const grants = await given.list(place.operators);
     for (const { name, may } of grants) session.say(`with authentication, ${name} may only ${may}`);
     const question = `Every client of ${cluster} in ${environment} will have to authenticate. Continue?`;
-    if (!(await confirm(question))) return reportUnchanged(session);
+    if (!(await confirm(question))) return reportDeclined(session);
   }
-  const answer = await given.enable(place, 'now');
+  const answer = await withClusterLease(session, () => given.enable(place, 'now'));
   if (answer.kind === 'refused') throw accessFailure(session, answer);
   session.say(`${cluster} of ${environment} now requires authentication`);
   saySteps(session, answer.steps);
   return 0;
-}
-
-function reportUnchanged(session: ClusterSession): ExitCode {
-  session.say('nothing was changed');
-  sayReasons(session, 'declined');
-  return 1;
 }
 
 /** The error for a refused access request. */

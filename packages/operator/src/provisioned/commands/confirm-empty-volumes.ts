@@ -1,6 +1,6 @@
 import { markEmpty, readFormatStage } from '@moult/aws';
 import { CommandFailed, poll } from '@moult/service';
-import { decideAction } from '../../rollout/next-action.js';
+import { decideAction } from '../../rollout/admit-action.js';
 import type { ProvisionedCluster } from '../rollout/provisioned-cluster.js';
 import type { ClusterSession } from '../session/cluster-session.js';
 
@@ -18,7 +18,7 @@ export async function confirmEmptyVolumes(
   named: readonly string[],
 ): Promise<void> {
   // Throws unless there is a run to resume.
-  decideAction('resume', cluster);
+  await decideAction('resume', cluster);
   const own = cluster.last.progress.plan?.nodes.map(({ volume }) => volume) ?? [];
   const volumes = [...new Set(named.flatMap((one) => one.toLowerCase().split(',')))];
   for (const volume of volumes) {

@@ -4,7 +4,7 @@ import { errorMessage } from '@moult/rolling-upgrade';
 import { readStackState } from '../session/stack-state.js';
 import { type ClusterSession, stateLocation, clusterId, secretsOf } from '../session/cluster-session.js';
 import { openObservedCluster } from '../rollout/open-run.js';
-import { accessContext } from '../stack/cluster-secrets.js';
+import { accessContext } from '../session/cluster-secrets.js';
 import { withTunnel, type ConnectRequest } from '../../tunnel/with-tunnel.js';
 import { dialMember, leaderPosition } from '../../tunnel/dial-member.js';
 

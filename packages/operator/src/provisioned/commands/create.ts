@@ -1,5 +1,5 @@
 import type { ExitCode } from '@moult/service';
-import { decideAction } from '../../rollout/next-action.js';
+import { decideAction } from '../../rollout/admit-action.js';
 import { checkRollout, planRollout } from '../../rollout/plan-rollout.js';
 import { resumeRun, startRun } from '../../rollout/run-rollout.js';
 import { checkAccount } from '../preflight/check-account.js';
@@ -12,6 +12,8 @@ import { applyStackWithSecrets } from '../rollout/apply-stack.js';
 import { type CreationTime, creationTimeLine, TimeSplit } from './creation-time.js';
 import { finishCreation } from '../rollout/finish-creation.js';
 import type { ClusterSummary } from '../rollout/summary.js';
+import { sayEmptyCluster } from '../session/admit-session.js';
+import type { StackRequest } from '../stack/stack-request.js';
 
 /** The result of `create --json`. */
 export interface Created {
@@ -22,26 +24,30 @@ export interface Created {
 
 /** Creates or repairs the cluster: Terraform, secrets, then the instances of all nodes in parallel. It resumes an interrupted creation. */
 export async function create(
-  session: ClusterSession,
+  given: ClusterSession,
   answer: (created: Created) => void = () => undefined,
   cautions: readonly string[] = [],
+  stackRequest: StackRequest = {},
 ): Promise<ExitCode> {
   const began = performance.now();
   // Checks the SSH key first, so that an unusable one is reported before anything is created.
-  await session.login();
+  await given.login();
   const untimed = (summary: ClusterSummary): void => answer({ cluster: summary, took: null });
-  const cluster = await readProvisioned(session, { onCreated: untimed });
-  const action = decideAction('create', cluster);
+  const read = await readProvisioned(given, { onCreated: untimed, request: stackRequest });
+  const action = await decideAction('create', read);
+  const { cluster } = action;
+  const session = { ...given, operations: cluster.scope };
+  sayEmptyCluster(given, action.unfinished);
   if (action.kind === 'resume') return resumeRun(cluster, action.record);
   const request = { intent: action.intent, last: cluster.last, cautions };
   if (action.intent === 'heal') await checkRollout(cluster, request);
   else {
-    await checkAccount(accountCheckOf(session), cluster.stack, session.say);
+    await checkAccount(accountCheckOf(session), read.stack, session.say);
     // Even a new cluster is checked for an image without authentication, because it may reuse data and secrets left from a destroyed one.
     await refuseWeakerAccess(secretsOf(session), session.release, session.typed);
-    await chooseSpec(session, cluster.stack);
+    await chooseSpec(session, read.stack);
   }
-  const applied = await applyStackWithSecrets(session);
+  const applied = await applyStackWithSecrets(session, stackRequest);
   const split = new TimeSplit();
   const onCreated = (summary: ClusterSummary): void => {
     const { terraformMs, terraformCalls } = applied;

@@ -9,7 +9,8 @@ import {
   type Resource,
 } from '@moult/aws';
 import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack';
-import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
+import { CommandFailed, type ExitCode } from '@moult/service';
+import { reportDeclined } from '../../program/outcome.js';
 import {
   describeLocalSnapshot,
   listLocalSnapshots,
@@ -28,7 +29,7 @@ import {
 import { unclaimCluster } from '../session/cluster-owner.js';
 import { defaults, zonesOf } from '../session/resolve-settings.js';
 import { networkOf } from '../session/resolve-network.js';
-import { refuseKeepingPartialSize } from '../session/unfinished-resize.js';
+import { refuseKeepingPartialSize } from '../session/resize-state.js';
 import { countChanges } from '../stack/change-lines.js';
 import { refuseRunningTerraform } from '../stack/refuse-running-terraform.js';
 import { unplacedLines } from '../stack/cluster-roles.js';
@@ -47,6 +48,7 @@ import {
 } from './cluster-resources.js';
 import { removeEnvironment } from './remove-environment.js';
 import { isDefined } from '../release/desired-deployment.js';
+import { admitSession } from '../session/admit-session.js';
 
 /** The options of `destroy`. */
 export interface DestroyRequest {
@@ -60,9 +62,10 @@ export interface DestroyRequest {
  * Destroys a cluster under its lease: instances first, then Terraform's resources. Data is kept unless `deleteData` is set. All checks run before the
  * first instance is terminated.
  */
-export async function destroy(session: ClusterSession, request: DestroyRequest): Promise<ExitCode> {
-  const label = clusterLabel(session.config);
-  const deleteData = request.deleteData || session.lifetime.kind === 'throwaway';
+export async function destroy(given: ClusterSession, request: DestroyRequest): Promise<ExitCode> {
+  const label = clusterLabel(given.config);
+  const deleteData = request.deleteData || given.lifetime.kind === 'throwaway';
+  const session = await admitSession(given, deleteData ? 'delete-data' : 'destroy');
   if (!deleteData) await refuseKeepingPartialSize(session);
   const remains = await listOwnResources(session);
   const { going, staying } = splitForDestroy(remains, deleteData);
@@ -77,11 +80,7 @@ export async function destroy(session: ClusterSession, request: DestroyRequest):
     return 0;
   }
   await refuseForeignResources(session, remains.things);
-  if (!(await request.confirm(`Destroy ${label}?`))) {
-    session.say('nothing was changed');
-    sayReasons(session, 'declined');
-    return 1;
-  }
+  if (!(await request.confirm(`Destroy ${label}?`))) return reportDeclined(session);
   await session.interrupts.until('before the next resource is removed', () =>
     withClusterLease(session, (leased) => takeDown(leased, deleteData)),
   );

@@ -1,6 +1,6 @@
 import { breakages, breakNode, prng } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
-import { SimulatedOperator } from '../../testing/simulated-operator.js';
+import { SimulatedReleases } from '../../testing/simulated-releases.js';
 
 /**
  * Every 24 seeds cover each command with each failure. The others are rare cases: a second member loses its data during a rebuild (29), both
@@ -19,7 +19,7 @@ type Pick = <Item>(items: readonly Item[]) => Item;
 
 /** Brings the cluster into a state that calls for a command, and returns its line. */
 async function arrange(
-  operator: SimulatedOperator,
+  operator: SimulatedReleases,
   name: (typeof names)[number],
   pick: Pick,
 ): Promise<string> {
@@ -37,7 +37,7 @@ async function arrange(
 }
 
 /** Acts as the person who is asked to decide: stops the named instances that hang, or returns the command that ends a stuck run. */
-function decide({ scenario: { world } }: SimulatedOperator, said: string): string | undefined {
+function decide({ scenario: { world } }: SimulatedReleases, said: string): string | undefined {
   const named = [...said.matchAll(/^Decide whether .+/gm)].flatMap(([line]) => line.split(/,? /));
   for (const { id, node, lost, state } of world.cloud.machines.values())
     if (lost && state === 'running' && (named.includes(id) || named.includes(node)))
@@ -46,7 +46,7 @@ function decide({ scenario: { world } }: SimulatedOperator, said: string): strin
 }
 
 /** Runs a command, and then only what is advised, or `status` if nothing is. Returns true at health, and false if a recovery is needed. */
-async function follow(operator: SimulatedOperator, first: string, log: string[]): Promise<boolean> {
+async function follow(operator: SimulatedReleases, first: string, log: string[]): Promise<boolean> {
   const status = `${first.split(' ', 2).join(' ')} status`;
   const { nodes, service, cloud } = operator.scenario.world;
   for (let [line, count] = [first, 0]; count < maxCommands; count += 1) {
@@ -102,7 +102,7 @@ test.each(cases)(
       needs: pick(['all', 'quorum'] as const),
       canDowngrade: pick([true, false]),
     };
-    const operator = new SimulatedOperator(setup);
+    const operator = new SimulatedReleases(setup);
     const { world } = operator.scenario;
     const line = await arrange(operator, name, pick);
     const log = [JSON.stringify(setup)];
@@ -125,7 +125,7 @@ test.each(cases)(
 const five = { seed: 1, nodes: 5, strategy: 'swap', needs: 'quorum', canDowngrade: true } as const;
 
 /** The name of the command that `line` advises. */
-async function readNext(operator: SimulatedOperator, line: string): Promise<string | undefined> {
+async function readNext(operator: SimulatedReleases, line: string): Promise<string | undefined> {
   return /^next: npx \S+ (\w+)/m.exec((await operator.run(`npx ${line}`)).join('\n'))?.[1];
 }
 
@@ -134,7 +134,7 @@ test.each([
   ['infra-v1', 'replace kv-1', 'kv-4'],
   ['infra-v2', 'upgrade', 'kv-3'],
 ])('no advice replaces an unreachable node: %s %s is aborted without %s', async (release, command, node) => {
-  const operator = new SimulatedOperator(five);
+  const operator = new SimulatedReleases(five);
   const { world } = operator.scenario;
   world.service.sickImages.add('ami-2');
   operator.onStep = (step) => {
@@ -156,7 +156,7 @@ test.each([
 test.each(['is unhealthy', 'never answers'])(
   'rollback stays the advice after an image whose member %s',
   async (fault) => {
-    const operator = new SimulatedOperator({ ...five, nodes: 3 });
+    const operator = new SimulatedReleases({ ...five, nodes: 3 });
     const { service, cloud } = operator.scenario.world;
     service.sickImages.add('ami-2');
     operator.onStep = (step) => {
@@ -170,7 +170,7 @@ test.each(['is unhealthy', 'never answers'])(
 );
 
 test('an abort names a node that failed outside the run', async () => {
-  const operator = new SimulatedOperator(five);
+  const operator = new SimulatedReleases(five);
   operator.onStep = (step) => {
     if (step === 'launch') operator.interrupt();
   };

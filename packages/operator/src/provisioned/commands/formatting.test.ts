@@ -5,6 +5,7 @@ import { description, instances } from '../../testing/test-session.js';
 import { finishPartialRepair } from '../rollout/finish-creation.js';
 import { openRun } from '../rollout/open-run.js';
 import type { ProvisionedCluster } from '../rollout/provisioned-cluster.js';
+import { recordsOf } from '../session/cluster-session.js';
 import { confirmEmptyVolumes } from './confirm-empty-volumes.js';
 
 interface Tagging {
@@ -36,7 +37,9 @@ function clusterThatIs(kind: string, { typed }: ReturnType<typeof withVolumes>['
   return {
     situation: { kind, releases: [], record: { release: 'infra-v1', intent: 'create' } },
     context: { release: 'infra-v1', environment: 'prod', typed },
-    last: { progress: { plan: { nodes } } },
+    last: { pointer: { record: null }, progress: { plan: { nodes }, phase: { kind } } },
+    records: recordsOf(recordedSession().session),
+    runner: {},
   } as unknown as ProvisionedCluster;
 }
 

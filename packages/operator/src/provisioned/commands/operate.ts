@@ -7,6 +7,7 @@ import { upgradeCluster } from '../../rollout/upgrade.js';
 import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import type { ClusterSession } from '../session/cluster-session.js';
 import type { ClusterSummary } from '../rollout/summary.js';
+import type { StackRequest } from '../stack/stack-request.js';
 
 /** The result of `status --json`. */
 export interface Status extends RunStatus {
@@ -14,15 +15,19 @@ export interface Status extends RunStatus {
 }
 
 /** Prints what an upgrade to the session's release would do. Returns 2 if there are changes. */
-export async function plan(session: ClusterSession, answer: (plan: unknown) => void): Promise<ExitCode> {
-  return planCluster(await readProvisioned(session), answer);
+export async function plan(
+  session: ClusterSession,
+  answer: (plan: unknown) => void,
+  request?: StackRequest,
+): Promise<ExitCode> {
+  return planCluster(await readProvisioned(session, { request }), answer);
 }
 
 /** Upgrades the cluster to the session's release, or resumes an upgrade. */
-export async function upgrade(session: ClusterSession): Promise<ExitCode> {
+export async function upgrade(session: ClusterSession, request?: StackRequest): Promise<ExitCode> {
   // Checks the SSH key first, so that an unusable one is reported before anything is changed.
   await session.login();
-  return upgradeCluster(await readProvisioned(session));
+  return upgradeCluster(await readProvisioned(session, { request }));
 }
 
 /**
@@ -33,9 +38,10 @@ export async function rollback(
   session: ClusterSession,
   ask?: Confirm,
   to: 'previous-image' | 'previous-release' = 'previous-image',
+  request?: StackRequest,
 ): Promise<ExitCode> {
   await session.login();
-  return rollBackCluster(await readProvisioned(session, { rollbackTo: to }), ask);
+  return rollBackCluster(await readProvisioned(session, { rollbackTo: to, request }), ask);
 }
 
 /** Prints the current run and the health of every member. */

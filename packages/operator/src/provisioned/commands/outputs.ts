@@ -6,6 +6,7 @@ import {
   type ClusterSession,
 } from '../session/cluster-session.js';
 import { type Outputs, outputLines, readOutputs } from '../rollout/outputs.js';
+import { readPublishedStack } from '../rollout/published-nodes.js';
 
 /** Prints the cluster's outputs for other stacks and applications. Changes nothing. */
 export async function outputs(
@@ -21,7 +22,11 @@ export async function outputs(
       session.typed.other('create'),
     );
   }
-  const found = await readOutputs(secretsOf(session).nodes, description, session.release.service);
+  const found = await readOutputs(
+    secretsOf(session).nodes,
+    await readPublishedStack(session, description),
+    session.release.service,
+  );
   for (const line of outputLines(found, session.typed)) session.say(line);
   answer(found);
   return 0;

@@ -6,7 +6,7 @@ import {
   newClients,
   newestBase,
 } from '@moult/aws';
-import { type ExitCode, sayReasons } from '@moult/service';
+import type { ExitCode } from '@moult/service';
 import { chooseImage } from '../session/choose-image.js';
 import { readStackState } from '../session/stack-state.js';
 import { type ClusterSession, stateLocation, clusterId } from '../session/cluster-session.js';
@@ -19,6 +19,7 @@ import { requireBucket } from '../../account/state-bucket.js';
 import { type Finding, findingLine } from '../preflight/finding.js';
 import { type Need, needBeside, needHere } from '../preflight/need.js';
 import { alarmScope } from '../../checks/runner-checks.js';
+import { reportOutcome } from '../../program/outcome.js';
 import { runAccountChecks, runCheck } from '../preflight/account-findings.js';
 import { accountCheckOf } from '../rollout/provisioned-cluster.js';
 
@@ -33,7 +34,7 @@ export async function preflight(
     for (const finding of findings) parts.say(findingLine(finding));
     answer(findings);
     if (!findings.some(({ state }) => state === 'refused')) return 0;
-    sayReasons(parts, 'account-not-ready');
+    reportOutcome(parts, { lines: [], reasons: ['account-not-ready'] });
     return 4;
   } finally {
     closeClients(clients);

@@ -9,6 +9,7 @@ import {
   unlinkSecurityGroups,
 } from '@moult/aws';
 import { errorMessage } from '@moult/rolling-upgrade';
+import { listRecords } from '../../operations/records.js';
 import { unplacedLines } from '../stack/cluster-roles.js';
 import { strayStates } from '../stack/stray-states.js';
 import { type ClusterResources, listClusterResources } from './cluster-resources.js';
@@ -68,7 +69,7 @@ async function removeResources(
 }
 
 /**
- * Deletes the Terraform state and lock, the journals and the pinned SSH host keys. The lease is kept for its holder unless the whole
+ * Deletes the Terraform state and lock, and the cluster's records. The lease is kept for its holder unless the whole
  * environment is removed.
  */
 async function removeRecords({
@@ -96,13 +97,5 @@ async function removeRecords({
 
 function recordsOf(environment: string, cluster: string): readonly string[] {
   const own = `moult/${environment}/${cluster}/`;
-  return [
-    'journal/',
-    'pins/',
-    'current.json',
-    'terraform.json',
-    'secrets.json',
-    'definition.json',
-    'files/',
-  ].map((name) => `${own}${name}`);
+  return listRecords('onDestroy', 'deleted').map((name) => `${own}${name}`);
 }

@@ -1,7 +1,6 @@
 import { CommandFailed, requireCapability, type ExitCode, type Rotation } from '@moult/service';
 import { type ClusterSession, secretsOf, recordsOf } from '../session/cluster-session.js';
-import { refuseDuringRestore } from '../session/unfinished-restore.js';
-import { decideAction } from '../../rollout/next-action.js';
+import { decideAction } from '../../rollout/admit-action.js';
 import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import { optionOf, renewalUnderWay, reread } from '../../operations/reread.js';
 import { isSettled, readSecretsNote, type SecretsNote } from '../../operations/secrets-note.js';
@@ -11,6 +10,7 @@ import { resumeRun } from '../../rollout/run-rollout.js';
 import { renewPasswords } from './renew-passwords.js';
 import { replaceExpired } from './replace-expired.js';
 import { rollOut } from '../../rollout/upgrade.js';
+import { admitSession } from '../session/admit-session.js';
 
 /**
  * The mode of a rotation. `undo`: restores the previous secrets. `reread`: rotates nothing, and nodes reload the stored secrets. `rpc-tls`: enables TLS
@@ -34,9 +34,7 @@ export async function renewCertificates(session: ClusterSession, what: Renewing)
   await session.login();
   const replaced = what === 'renew' || what === 'applications-ready' ? await replaceExpired(session) : null;
   if (replaced !== null) return replaced;
-  // A restore may need expired certificates replaced before it can finish. Any rotation must wait for it, like an upgrade.
-  await refuseDuringRestore(session, 'upgrade');
-  return what === 'passwords' ? renewPasswords(session) : rotate(session, what);
+  return what === 'passwords' ? renewPasswords(session) : rotate(await admitSession(session, 'rotate'), what);
 }
 
 async function rotate(session: ClusterSession, what: Exclude<Renewing, 'passwords'>): Promise<ExitCode> {
@@ -53,7 +51,7 @@ async function rotate(session: ClusterSession, what: Exclude<Renewing, 'password
     for (const line of planned) session.say(line);
   }
   const code = await inStages(note, {
-    bring: () => rollOutSecrets({ ...session, renewal: 'here', report: 'on' }),
+    bring: () => rollOutSecrets({ ...session, report: 'on' }),
     write: (now) => writeSecrets(session, { renewal, note: now, direction, readyAt }),
   });
   if (code !== 0) return code;
@@ -128,8 +126,8 @@ export async function inStages(
 /** Replaces every node that was launched with another edition (version) of the secrets. */
 async function rollOutSecrets(session: ClusterSession): Promise<ExitCode> {
   for (;;) {
-    const cluster = await readProvisioned(session);
-    const action = decideAction('renew-certificates', cluster);
+    const action = await decideAction('rotate', await readProvisioned(session));
+    const { cluster } = action;
     if (action.kind === 'roll') return rollOut(cluster, upgradeRequest(cluster));
     // Resumes the unfinished run and then plans again, because that run may be older than the secrets and only a fresh plan proves that
     // every node has them.

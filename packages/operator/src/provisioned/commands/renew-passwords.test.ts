@@ -4,13 +4,13 @@ import { expect, test } from 'vitest';
 import { type ClusterSession, recordsLocation } from '../session/cluster-session.js';
 import { type ApplicationAccess, type PasswordRotation, requireCapability } from '@moult/service';
 import { BackupAccount } from '../../testing/backup-account.js';
-import { checkUpgrade } from '../../testing/check-upgrade.js';
 import { recordHaltedRun } from '../../testing/stopped-run.js';
-import { refuseDuringPasswordRotation } from '../rollout/unfinished-passwords.js';
 import { replace } from './replace.js';
 import { sayCluster } from '../rollout/finish-creation.js';
 import { account, testSession, description } from '../../testing/test-session.js';
 import { neverInterrupted } from '../../program/interrupts.js';
+import { admitSession } from '../session/admit-session.js';
+import { upgrade } from './operate.js';
 import { renewCertificates } from './renew-certificates.js';
 
 type Renew = NonNullable<ApplicationAccess['renewPasswords']>;
@@ -105,15 +105,15 @@ test('no rotation begins while a node is down, or if the service objects', async
 test('an unfinished rotation blocks every run except the repair of a lost instance', async () => {
   const { session, cloud, members, rotate } = createRotating();
   const refusal = { reasons: ['renewal-under-way'] };
-  await refuseDuringPasswordRotation(session, description, 'upgrade');
+  await admitSession(session, 'upgrade');
   members.isFailing = true;
   await expect(rotate()).rejects.toThrow('no primary');
   await expect(
     replace(session, { nodes: ['consul-1'], rebuild: false }, () => Promise.resolve(false)),
   ).rejects.toMatchObject(refusal);
   cloud.running = 1;
-  await expect(checkUpgrade(session)).rejects.toMatchObject(refusal);
-  await refuseDuringPasswordRotation(session, description, 'heal');
+  await expect(upgrade(session)).rejects.toMatchObject(refusal);
+  await admitSession(session, 'replace');
 });
 
 test('a stopped run blocks a new rotation', async () => {

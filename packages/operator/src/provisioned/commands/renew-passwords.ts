@@ -3,7 +3,6 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode, type PasswordRotation } from '@moult/service';
 import { isWaitedFor, observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
-import { isOngoing } from '../../rollout/situation.js';
 import { nodesOf } from '../engine/release-of.js';
 import {
   type ClusterSession,
@@ -13,9 +12,9 @@ import {
 } from '../session/cluster-session.js';
 import { openObservedCluster } from '../rollout/open-run.js';
 import { openSsh } from '../rollout/open-ssh.js';
-import { readProvisioned } from '../rollout/provisioned-cluster.js';
-import { accessContext } from '../stack/cluster-secrets.js';
-import { clearNextPasswords, createNextPasswords, readNextPasswords } from '../stack/next-passwords.js';
+import { admitSession } from '../session/admit-session.js';
+import { accessContext } from '../session/cluster-secrets.js';
+import { clearNextPasswords, createNextPasswords, readNextPasswords } from '../session/next-passwords.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 import { accessFailure } from './access.js';
 import { listRunning } from './replace-expired.js';
@@ -27,7 +26,8 @@ const observationsAfter = 30;
  * Rotates and stores the passwords of the users that Moult created. Replaces no node. Holds the lease, because a run in progress authenticates with the
  * old passwords. Running it again resumes it.
  */
-export async function renewPasswords(from: ClusterSession): Promise<ExitCode> {
+export async function renewPasswords(given: ClusterSession): Promise<ExitCode> {
+  const from = await admitSession(given, 'rotate-passwords');
   const { service, name } = from.release;
   const rotation = service.provisioning?.passwords;
   if (rotation !== undefined) return rotateNodePasswords(from, rotation);
@@ -105,13 +105,6 @@ async function changePasswords(session: ClusterSession, rotation: PasswordRotati
   const running = listRunning(seen, stack);
   // Safety rule: only a healthy cluster begins a rotation. An unfinished one may itself be why members refuse Moult.
   if (begun === null) {
-    if (isOngoing((await readProvisioned(session)).situation))
-      throw CommandFailed.of(
-        'under-way',
-        4,
-        'Finish or abort the stopped run first.',
-        session.typed.other('status'),
-      );
     if (isWaitedFor(seen) || running.length < stack.nodes.length) {
       const because = 'Passwords are rotated only while every member is healthy.';
       throw CommandFailed.of('member-unhealthy', 4, because, session.typed.other('status'));

@@ -14,8 +14,8 @@ import { type ClusterTarget, SshPools } from '../engine/open-cluster.js';
 import { adviseExpiry, readExpiry } from '../rollout/expired-certificates.js';
 import { sayCluster } from '../rollout/finish-creation.js';
 import { recordsLocation, recordsOf, secretsOf } from '../session/cluster-session.js';
-import { refuseDuringRestore } from '../session/unfinished-restore.js';
 import { neverRenewed, readSecretsNote, writeSecretsNote } from '../../operations/secrets-note.js';
+import { admitSession } from '../session/admit-session.js';
 import { renewCertificates } from './renew-certificates.js';
 
 const longAgo = Date.now() - 11 * 365 * 86_400_000;
@@ -121,7 +121,7 @@ test('an unfinished restore allows replacing expired certificates, but no rotati
     at: new Date().toISOString(),
   } as const;
   await new S3RestoreJournal(session.clients.s3, recordsLocation(session)).record(entry);
-  await refuseDuringRestore(session, 'renew-certificates');
+  await admitSession(session, 'replace-expired');
   expect(await renewCertificates(session, 'renew')).toBe(0);
   for (const mode of ['renew', 'passwords'] as const)
     await expect(renewCertificates(session, mode)).rejects.toMatchObject({ reasons: ['restore-unfinished'] });

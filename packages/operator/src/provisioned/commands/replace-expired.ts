@@ -19,9 +19,10 @@ import {
   recordsOf,
   secretsOf,
 } from '../session/cluster-session.js';
-import { allowedOperatorSecrets } from '../stack/cluster-secrets.js';
+import { allowedOperatorSecrets } from '../session/cluster-secrets.js';
 import { renewalUnderWay } from '../../operations/reread.js';
 import { isSettled, readSecretsNote, writeSecretsNote } from '../../operations/secrets-note.js';
+import { admitSession } from '../session/admit-session.js';
 import { type LeasedSession, withClusterLease } from '../stack/with-cluster-lease.js';
 
 /** The deadline of a script (ms). It exceeds the longest stop timeout of a unit, which is five minutes. */
@@ -34,10 +35,11 @@ const [observationsBetween, observationsAfter] = [30, 120];
  * Replaces expired certificates, and restarts the members on their instances and data. Running it again resumes it. Returns null if
  * nothing has expired.
  */
-export async function replaceExpired(session: ClusterSession): Promise<ExitCode | null> {
-  const { release, say, typed } = session;
+export async function replaceExpired(given: ClusterSession): Promise<ExitCode | null> {
+  const { release, say, typed } = given;
   const support = release.service.provisioning?.certificates;
-  if (support === undefined || (await findStep(session)) === null) return null;
+  if (support === undefined || (await findStep(given)) === null) return null;
+  const session = await admitSession(given, 'replace-expired');
   const stack = (await readCurrentStackState(session))?.description ?? null;
   if (stack === null) return null;
   await openSsh(session);

@@ -1,7 +1,8 @@
 import type { Rebuild } from '@moult/service';
 import { expect, test, vi } from 'vitest';
+import { formatOutcome } from '../../program/outcome.js';
 import { commandHints } from '../../render/command-hints.js';
-import { repairLines } from '../../rollout/status.js';
+import { adviseRepair } from '../../rollout/status.js';
 import { fakeNodes } from '../../testing/fake-nodes.js';
 import { fakeTerraform } from '../../testing/fake-terraform.js';
 import { memberRebuilder } from '../engine/rebuild-member.js';
@@ -99,14 +100,16 @@ test('after an abort, status does not report a recovered node as out, and lists 
     record: { intent: 'upgrade', release: 'infra-v2' },
   };
   const lines = (repair: object) =>
-    repairLines(
-      situation as never,
-      { environment: 'prod', release: 'infra-v2', typed },
-      {
-        problems: [],
-        ...repair,
-      } as never,
-      [],
+    formatOutcome(
+      adviseRepair(
+        situation as never,
+        { environment: 'prod', release: 'infra-v2', typed },
+        {
+          problems: [],
+          ...repair,
+        } as never,
+        [],
+      ),
     );
   expect(lines({ out: [] })).toEqual([]);
   expect(lines({ out: ['b'], next: 'replace b' })).toEqual([

@@ -3,13 +3,12 @@ import type { Observation, Selection } from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode, requireCapability } from '@moult/service';
 import type { Confirm } from '../../rollout/confirm-write-loss.js';
 import type { PlannedRollout, RolloutRequest } from '../../rollout/managed-cluster.js';
-import { decideAction } from '../../rollout/next-action.js';
+import { decideAction } from '../../rollout/admit-action.js';
 import { planRollout } from '../../rollout/plan-rollout.js';
 import { resumeRun, startRun } from '../../rollout/run-rollout.js';
 import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import { reapplyStack, repairTarget } from '../rollout/repair-target.js';
 import { observeStack } from '../rollout/stack-target.js';
-import { refuseDuringPasswordRotation } from '../rollout/unfinished-passwords.js';
 import type { ClusterSession } from '../session/cluster-session.js';
 import { isLockedOut } from '../stack/choose-spec.js';
 import { restoreSecrets } from '../stack/ensure-secrets.js';
@@ -19,14 +18,12 @@ import { holdServiceAddresses } from '../stack/hold-addresses.js';
  * Gives the named nodes a new instance, and changes no other node. One that has lost its data is rebuilt from the others, after
  * confirmation. It resumes an interrupted repair.
  */
-export async function replace(
-  session: ClusterSession,
-  asked: Selection,
-  confirm: Confirm,
-): Promise<ExitCode> {
-  await session.login();
-  const cluster = await readProvisioned(session);
-  const action = decideAction('replace', cluster);
+export async function replace(given: ClusterSession, asked: Selection, confirm: Confirm): Promise<ExitCode> {
+  await given.login();
+  const read = await readProvisioned(given);
+  const action = await decideAction('replace', read);
+  const cluster = { ...action.cluster, stack: read.stack };
+  const session = { ...given, operations: cluster.scope };
   if (cluster.stack === null) throw new Error('the stack is no longer in the Terraform state');
   const only = { ...asked, nodes: knownNodes(asked.nodes, cluster.stack) };
   const moves = cluster.last.progress.plan?.moves ?? [];
@@ -36,7 +33,6 @@ export async function replace(
     const because = `A repair of ${moves.map(({ node }) => node).join(', ')} is under way.`;
     throw CommandFailed.of('under-way', 4, because, session.typed.other('status'));
   }
-  await refuseDuringPasswordRotation(session, cluster.stack, 'heal');
   const request: RolloutRequest = { intent: 'heal', last: cluster.last, only };
   const isLocked = await isLockedOut(session, cluster.stack);
   const stack = isLocked ? await reapplyStack(session, cluster.stack, only) : cluster.stack;

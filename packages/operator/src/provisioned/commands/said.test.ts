@@ -3,10 +3,11 @@ import type { Entry } from '@moult/rolling-upgrade';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { nothingYet, replay } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
+import { formatOutcome } from '../../program/outcome.js';
 import { commandHints } from '../../render/command-hints.js';
 import { expectedLine, expectedMs } from '../../rollout/expected.js';
 import { entryLine } from '../../rollout/journal.js';
-import { runLines } from '../../rollout/status.js';
+import { describeLastRun } from '../../rollout/status.js';
 import { summaryLines } from '../rollout/summary.js';
 
 const typed = commandHints('infra-v2', 'status', 'nx');
@@ -91,22 +92,26 @@ test('a summary distinguishes rejected requests from unreachable members, and li
 test('finished, halted and running runs each report their state', async () => {
   const done = await journalOf(() => undefined);
   const over = { pointer, entries: done, progress: replay(nothingYet, done) };
-  expect(runLines(over, typed)).toEqual([
+  expect(formatOutcome(describeLastRun(over, typed))).toEqual([
     'last run: upgrade to infra-v2, begun 2026-01-02T03:04:05Z by ada@ops-1-a: done',
   ]);
   const stuck = await journalOf(({ world }) => (world.cloud.stillborn = 100));
-  const lines = runLines({ pointer, entries: stuck, progress: replay(nothingYet, stuck) }, typed);
+  const lines = formatOutcome(
+    describeLastRun({ pointer, entries: stuck, progress: replay(nothingYet, stuck) }, typed),
+  );
   expect(lines[1]).toMatch(/^halted at kv-1 launch/);
   expect(lines.filter((line) => line.startsWith('next: '))).toEqual([
     'next: npx nx run infra-v2:resume -- --because "…"',
   ]);
   expect(lines.at(-1)).toContain('also: npx nx run infra-v2:abort -- --because');
   const half = done.slice(0, Math.floor(done.length / 2));
-  const under = runLines({ pointer, entries: half, progress: replay(nothingYet, half) }, typed);
+  const under = formatOutcome(
+    describeLastRun({ pointer, entries: half, progress: replay(nothingYet, half) }, typed),
+  );
   expect(under).toHaveLength(4);
   expect(under[0]).toContain('; running, last runner');
   const nobody = { pointer: { record: null, etag: null }, entries: [], progress: nothingYet };
-  expect(runLines(nobody, typed)).toEqual(['no run is on record here']);
+  expect(formatOutcome(describeLastRun(nobody, typed))).toEqual(['no run is on record here']);
 });
 
 test('every entry of a journal is one line, with its number, time, kind and author', async () => {

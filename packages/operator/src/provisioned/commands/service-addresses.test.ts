@@ -3,6 +3,7 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import { nothingYet } from '@moult/rolling-upgrade';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
+import { assignCluster } from '../../rollout/admit-action.js';
 import { resumeRun } from '../../rollout/run-rollout.js';
 import type { AwsAnswers } from '../../testing/aws-clients.js';
 import { fakeTerraform } from '../../testing/fake-terraform.js';
@@ -113,9 +114,9 @@ test('a run is not resumed if a foreign interface has a service address', async 
   } as const;
   const plan = await new Scenario({ seed: 1, nodes: 3 }).mustPlan('upgrade', '2');
   const last = { pointer: { record, etag: 'x' }, entries: [], progress: { ...nothingYet, plan } };
-  await expect(resumeRun({ ...(await readProvisioned(session)), last }, record)).rejects.toMatchObject(
-    addressInUse,
-  );
+  await expect(
+    resumeRun({ ...assignCluster(await readProvisioned(session), 'resume'), last }, record),
+  ).rejects.toMatchObject(addressInUse);
 });
 
 test('each address holder is created with a primary address that is no service address', async () => {

@@ -1,4 +1,4 @@
-import { requireCapability, CommandFailed, type ExitCode, sayReasons } from '@moult/service';
+import { requireCapability, CommandFailed, type ExitCode } from '@moult/service';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,6 +7,7 @@ import { describeRefusal } from '@moult/rolling-upgrade';
 import { chooseImage } from '../session/choose-image.js';
 import type { ClusterSession } from '../session/cluster-session.js';
 import { credentialsFailed } from '../../account/credentials-failed.js';
+import { reportOutcome } from '../../program/outcome.js';
 import type { SessionOptions } from '../session/open-session.js';
 import type { DesiredDeployment } from '../release/desired-deployment.js';
 import { readProvisioned } from '../rollout/provisioned-cluster.js';
@@ -44,7 +45,7 @@ export async function testUpgrade(parts: SessionOptions, options: ThrowawayOptio
     const { session } = throwaway;
     const code = await createBy((command, env) => installed.run(command, env, parts.interrupts), throwaway);
     if (parts.interrupts.wish() !== 'none') {
-      sayReasons(parts, 'interrupted');
+      reportOutcome(parts, { lines: [], reasons: ['interrupted'] });
       return 130;
     }
     if (code !== 0)

@@ -8,7 +8,7 @@ import {
   recordsOf,
 } from '../session/cluster-session.js';
 import { openObservedCluster } from '../rollout/open-run.js';
-import { allowedOperatorSecrets } from '../stack/cluster-secrets.js';
+import { allowedOperatorSecrets } from '../session/cluster-secrets.js';
 import {
   isSettled,
   readSecretsNote,

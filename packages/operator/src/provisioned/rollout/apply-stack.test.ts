@@ -41,7 +41,7 @@ test.each([
     writeFileSync(join(folder, 'tfplan'), 'saved');
     await planStack(session);
     const before = commands().length;
-    await applyStack({ ...session, hasShownPlan });
+    await applyStack(session, { hasShownPlan });
     expect(
       commands()
         .slice(before)

@@ -22,12 +22,12 @@ import { holdServiceAddresses } from '../stack/hold-addresses.js';
 import { growFileSystems } from './grow-file-systems.js';
 import { updateOutputs } from './update-outputs.js';
 import { fitSecrets } from '../stack/fit-secrets.js';
-import { omitNewNodes } from '../session/unfinished-resize.js';
+import { omitNewNodes } from '../session/resize-state.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';
 import { refuseForbidden } from '../stack/refuse-forbidden.js';
 import { refuseRunningTerraform } from '../stack/refuse-running-terraform.js';
 import { findApplicablePlan, type LastPlan, planStackChanges } from '../stack/planned-changes.js';
-import { Stack, type Workspace, writeConfiguration } from '../stack/stack.js';
+import { Stack, writeConfiguration } from '../stack/stack.js';
 import { strayLines } from '../stack/stray-states.js';
 import {
   describeDataVolumes,
@@ -40,6 +40,7 @@ import type { PlannedChange } from '../terraform/messages.js';
 import type { SavedPlan } from '../terraform/terraform.js';
 import { isDefined } from '../release/desired-deployment.js';
 import { type CommandHints, nameSetting } from '../../render/command-hints.js';
+import type { StackRequest } from '../stack/stack-request.js';
 
 /** The applied stack, with the image and strategy for its nodes. */
 export interface AppliedStack extends Pick<ChosenSpec, 'image' | 'strategy'> {
@@ -56,7 +57,7 @@ export interface AppliedStack extends Pick<ChosenSpec, 'image' | 'strategy'> {
  * Applies the release's Terraform configuration after checking the plan for destructive changes, and reads the outputs. It first removes
  * leftover resources of a killed run, and holds the lease so that no rollout runs meanwhile.
  */
-export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
+export async function applyStack(from: ClusterSession, request: StackRequest = {}): Promise<AppliedStack> {
   const applied = await withClusterLease(from, async (leased) => {
     const { session } = leased;
     await claim(session);
@@ -66,13 +67,17 @@ export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
     // Searches for resources missing from Terraform's state only if the stack is incomplete, because only an interrupted apply leaves such
     // resources.
     const kept = existing === null ? await clearOrphans(session, state) : null;
-    const { chosen, holdsData } = await chooseWithKept(session, state, kept);
+    const { chosen, holdsData } = await chooseWithKept(session, request, state, kept);
     for (const line of [...chosen.changes, ...chosen.cautions.map(cautionLine)]) session.say(line);
     await tagVolumesWithBlock(session.clients, chosen.spec, [...volumesIn(state).values()]);
     await tagVolumesWithPlacements(session.clients, chosen.spec, kept);
     const workspace = workspaceOf(leased);
     const folder = await writeConfiguration(workspace, chosen.spec);
-    const shown = await findShownPlan(session, workspace, { folder, spec: chosen.spec, state });
+    // Only a command that has shown a plan may skip Terraform's refresh, because a repair must see all drift.
+    const shown =
+      request.hasShownPlan === true
+        ? await findApplicablePlan(workspace, session.clients, { folder, spec: chosen.spec, state })
+        : null;
     await using stack = await Stack.open(workspace, folder, shown);
     const plan = await obtainPlan(stack, shown, state);
     // Destructive changes are refused only if there is a cluster or data to lose. The partial resources of an interrupted apply may be
@@ -80,10 +85,10 @@ export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
     if (existing !== null || holdsData) refuseForbidden(plan.changes, chosen.spec);
     await refuseBusyVolumes(session, plan.changes);
     sayStackChanges(session.say, changeLines(plan.changes, existing === null ? 'new' : 'stands'), 'apply');
-    await session.beforeApply?.(session, state);
+    await request.beforeApply?.(session, state);
     await stack.apply(plan);
     const description = await readApplied(session, plan.changes);
-    await finishApply(session, existing, description);
+    await finishApply(session, request, existing, description);
     const { image, strategy } = chosen;
     return {
       description,
@@ -97,17 +102,6 @@ export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
   });
   stopIfInterrupted(from);
   return applied;
-}
-
-/** Only a command that has shown a plan may skip Terraform's refresh, because a repair must see all drift. */
-function findShownPlan(
-  session: ClusterSession,
-  workspace: Workspace,
-  wanted: Parameters<typeof findApplicablePlan>[2],
-): Promise<SavedPlan | null> {
-  return session.hasShownPlan === true
-    ? findApplicablePlan(workspace, session.clients, wanted)
-    : Promise.resolve(null);
 }
 
 /** Returns the plan that was shown, or else runs Terraform's plan. */
@@ -127,13 +121,16 @@ function stopIfInterrupted({ interrupts }: ClusterSession): void {
 }
 
 /** Applies the stack, ensures the secrets that instances read at boot, publishes the outputs, and grows the file systems of enlarged volumes. */
-export async function applyStackWithSecrets(session: ClusterSession): Promise<AppliedStack> {
-  const applied = await applyStack(session);
+export async function applyStackWithSecrets(
+  session: ClusterSession,
+  request: StackRequest = {},
+): Promise<AppliedStack> {
+  const applied = await applyStack(session, request);
   await restoreSharedSecret(session, omitNewNodes(applied.description));
   await ensureSecrets(session, applied.description);
   await updateOutputs(session, applied.description);
   if (applied.before !== null) await growFileSystems(session, applied.description);
-  await session.beforeRollout?.(session, omitNewNodes(applied.description));
+  await request.beforeRollout?.(session, omitNewNodes(applied.description));
   stopIfInterrupted(session);
   return applied;
 }
@@ -148,14 +145,15 @@ async function claim(session: ClusterSession): Promise<void> {
 /** Reserves the service addresses, prints the changed client rules, and runs the command's own last step under the lease. */
 async function finishApply(
   session: ClusterSession,
+  request: StackRequest,
   before: ClusterDescription | null,
   now: ClusterDescription,
 ): Promise<void> {
   await holdServiceAddresses(storesOf(session).ec2, now, session.typed);
   const known = before === null ? [] : clientLines(before);
   for (const line of clientLines(now)) if (!known.includes(line)) session.say(line);
-  if (session.resize !== undefined && now.resize !== undefined) await fitSecrets(session, now);
-  await session.afterApply?.(session);
+  if (request.resize !== undefined && now.resize !== undefined) await fitSecrets(session, now);
+  await request.afterApply?.(session);
 }
 
 /** Reports the applied changes, and reads the cluster's description from the new state. */
@@ -187,14 +185,18 @@ export interface StackPlan extends Pick<ChosenSpec, 'image' | 'strategy' | 'isSs
 }
 
 /** Plans the stack without applying it. `last` determines whether the previous plan is reused if nothing has changed. */
-export async function planStack(from: ClusterSession, last: LastPlan = 'ignored'): Promise<StackPlan> {
+export async function planStack(
+  from: ClusterSession,
+  last: LastPlan = 'ignored',
+  request: StackRequest = {},
+): Promise<StackPlan> {
   return withClusterLease(from, async (leased) => {
     const { session } = leased;
     const state = await readCurrentStackState(session);
     await sayStrays(session, state);
     const existing = state?.description ?? null;
     const kept = existing === null ? await findReclaimable(session, state) : null;
-    const { chosen } = await chooseWithKept(session, state, kept);
+    const { chosen } = await chooseWithKept(session, request, state, kept);
     const { spec, image, strategy, isSshBlocked } = chosen;
     const differs =
       kept === null
@@ -218,30 +220,32 @@ async function sayStrays(session: ClusterSession, state: StackState | null): Pro
 
 async function chooseWithKept(
   session: ClusterSession,
+  request: StackRequest,
   state: StackState | null,
   kept: ReclaimedData | null,
 ): Promise<{ readonly chosen: ChosenSpec; readonly holdsData: boolean }> {
   const existing = state?.description ?? null;
-  const chosen = await chooseSpec(session, existing, kept ?? undefined);
+  const chosen = await chooseSpec(session, existing, { resize: request.resize, kept: kept ?? undefined });
   const volumes = kept?.volumes ?? {};
   refuseStrays(chosen.spec, volumes, session.typed);
   const holdsData = kept !== null && kept.block !== null;
-  const spec = await withExisting(session, chosen.spec, { state, volumes });
+  const spec = await withExisting(session, request, chosen.spec, { state, volumes });
   return { chosen: { ...chosen, spec, changes: [...chosen.changes, ...grownLines(spec)] }, holdsData };
 }
 
 /** Adjusts Terraform's input to existing resources: the data volumes and the IAM role's name. */
 async function withExisting(
   session: ClusterSession,
+  request: StackRequest,
   wanted: ChosenSpec['spec'],
   { state, volumes }: { readonly state: StackState | null; readonly volumes: ReclaimedData['volumes'] },
 ): Promise<ChosenSpec['spec']> {
   const nodes = state?.description?.nodes.slice(0, wanted.nodes) ?? [];
-  const endsResize = session.resize !== undefined && wanted.resize === undefined;
+  const endsResize = request.resize !== undefined && wanted.resize === undefined;
   const own = Object.fromEntries(nodes.map(({ name, volumeId }) => [name, volumeId]));
   const existing = await describeDataVolumes(session.clients, { ...own, ...volumes });
   return {
-    ...fitToVolumes(wanted, existing, session.keepsVolumes === true ? 'kept' : 'modified'),
+    ...fitToVolumes(wanted, existing, request.volumes ?? (isDefined(session.release) ? 'kept' : 'modified')),
     // Keeps the existing IAM role's name, because renaming would replace the role and running instances would lose it.
     roleName: state?.role ?? regionalRole(wanted),
     ...(Object.keys(volumes).length === 0 ? {} : { adopt: volumes }),

@@ -4,13 +4,14 @@ import { countNodesAfter } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import { reasonPlaceholder } from '../../render/command-hints.js';
 import { currentRun, type RunSeen, runUnderWay } from '../../operations/current-run.js';
+import { recordCleanup } from '../../operations/records.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
 import { clusterId, type ClusterSession, recordsOf } from '../session/cluster-session.js';
 import { findSurplusVolumes, type StackState } from '../session/stack-state.js';
 import { fitSecrets } from '../stack/fit-secrets.js';
+import type { StackRequest } from '../stack/stack-request.js';
 import { applyStack } from './apply-stack.js';
 import { endFounding } from './finish-creation.js';
-import { recordCleanup } from './resize-cleanup.js';
 import { updateOutputs } from './update-outputs.js';
 
 /** How many nodes a stack keeps if its resize ends now, according to the journal. Null while a run is unfinished. Pure. */
@@ -26,18 +27,15 @@ export function countKeptNodes({ resize, nodes }: ClusterDescription, last: RunS
 export async function endResize(
   session: ClusterSession,
   stack: ClusterDescription,
+  { onResized }: Pick<StackRequest, 'onResized'> = {},
 ): Promise<ClusterDescription> {
   const count = countKeptNodes(stack, await currentRun(recordsOf(session))) ?? stack.nodes.length;
   const resize = { from: count, to: count, after: '' };
-  const beforeApply = (leased: ClusterSession, state: StackState | null): Promise<void> =>
-    releaseNodes(leased, state, count);
-  const { description } = await applyStack({
-    ...session,
-    resize,
-    beforeApply,
-    hasShownPlan: false,
-    keepsVolumes: true,
-  });
+  const beforeApply = async (leased: ClusterSession, state: StackState | null): Promise<void> => {
+    await releaseNodes(leased, state, count);
+    await onResized?.(leased, count);
+  };
+  const { description } = await applyStack(session, { resize, beforeApply, volumes: 'kept' });
   session.say(
     `${stack.cluster} has ${String(count)} nodes: ${description.nodes.map((one) => one.serviceAddress).join(', ')}`,
   );
@@ -78,6 +76,5 @@ async function releaseNodes(session: ClusterSession, state: StackState | null, c
   await updateOutputs(session, stack);
   const { phase, plan } = last.progress;
   if (plan?.resize !== undefined && phase.kind === 'finished')
-    await recordCleanup(session, phase.outcome === 'done' ? 'done' : 'pending');
-  await session.onResized?.(session, count);
+    await recordCleanup(recordsOf(session), phase.outcome === 'done' ? 'done' : 'pending');
 }

@@ -10,7 +10,7 @@ import { CommandFailed } from '@moult/service';
 import { type ClusterSession, clusterId, storesOf, secretsOf, runnerOf } from '../session/cluster-session.js';
 import { openObservedCluster } from './open-run.js';
 import type { ObservedCluster } from '../engine/open-cluster.js';
-import { accessContext, allowedOperatorSecrets } from '../stack/cluster-secrets.js';
+import { accessContext, allowedOperatorSecrets } from '../session/cluster-secrets.js';
 import { nodesOf } from '../engine/release-of.js';
 import { adviseExpiry } from './expired-certificates.js';
 import { readImageCautions } from './image-cautions.js';
@@ -23,6 +23,7 @@ import { type ClusterValues, clusterValues } from '../../rollout/members.js';
 import { type Patience, readWithRetry, writeWithRetry } from './trial-value.js';
 import type { Runner } from '../../rollout/managed-cluster.js';
 import { sshRoute } from '../../account/ssh-route.js';
+import { reportOutcome } from '../../program/outcome.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
 import { clusterCautions } from '../stack/cluster-cautions.js';
 
@@ -62,7 +63,7 @@ export async function finishPartialRepair(
   await endFounding(session, description, repaired);
   const summary = await sayCluster(session, description);
   const { problems = [], next } = summary.repair ?? {};
-  for (const line of [...problems, ...(next === undefined ? [] : [`next: ${next}`])]) session.say(line);
+  reportOutcome(session, { lines: problems, next });
   return summary;
 }
 
@@ -141,7 +142,7 @@ export async function describeCluster(
 /** The warnings about a cluster's secrets. */
 export function readCautions(session: ClusterSession): Promise<readonly string[]> {
   const { service } = session.release;
-  const [isRotating, now] = [session.renewal === 'here', session.now().getTime()];
+  const [isRotating, now] = [session.operations?.request.command === 'rotate', session.now().getTime()];
   return clusterCautions(storesOf(session), { service, hints: session.typed, isRotating, now });
 }
 

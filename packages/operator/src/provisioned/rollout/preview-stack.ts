@@ -8,10 +8,11 @@ import { planStack } from './apply-stack.js';
 import { sayCredentialsEnd } from './credentials-end.js';
 import { findGrowths, type Growth } from './grow-file-systems.js';
 import { type ClusterSession, secretsOf } from '../session/cluster-session.js';
-import { omitNewNodes } from '../session/unfinished-resize.js';
+import { omitNewNodes } from '../session/resize-state.js';
 import { changeLines } from '../stack/change-lines.js';
 import { isLockedOut } from '../stack/choose-spec.js';
 import { refuseForbidden } from '../stack/refuse-forbidden.js';
+import type { StackRequest } from '../stack/stack-request.js';
 import { refuseBusyVolumes } from '../stack/volume-changes.js';
 import { refuseWeakerAccess } from './refuse-weaker-access.js';
 import { observeStack, stackTarget } from './stack-target.js';
@@ -21,13 +22,14 @@ import { readCautions } from './finish-creation.js';
 export async function previewStack(
   session: ClusterSession,
   running: ClusterDescription | null,
+  request: StackRequest = {},
 ): Promise<Preview> {
   const { release, say, typed } = session;
   // The nodes are observed while Terraform plans.
   const observing = observeIfReachable(session, running);
   const settled = observing.catch(() => undefined);
   // Waits for the observation even if the plan is refused, so that no SSH session opens after the command has closed its pool.
-  const planned = await planStack(session, 'counts').finally(() => settled);
+  const planned = await planStack(session, 'counts', request).finally(() => settled);
   const { image, strategy, spec, changes, partlyCreated } = planned;
   const result = { terraform: partlyCreated.length > 0 ? null : changes, image: image.image };
   const withoutNodes = async (line: string, hasChanges = true): Promise<Preview> => {
@@ -63,7 +65,16 @@ export async function previewStack(
   return {
     hasChanges,
     result,
-    target: stackTarget(session, { description, before: running, image, strategy, cautions, observed, spec }),
+    target: stackTarget(session, {
+      description,
+      before: running,
+      image,
+      strategy,
+      cautions,
+      observed,
+      spec,
+      request,
+    }),
   };
 }
 

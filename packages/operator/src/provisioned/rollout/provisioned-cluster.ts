@@ -6,7 +6,6 @@ import type {
   Deployment,
   Described,
   ManagedCluster,
-  RepairAdvice,
   RolloutRequest,
   Target,
 } from '../../rollout/managed-cluster.js';
@@ -27,11 +26,8 @@ import {
   secretsOf,
   runnerOf,
 } from '../session/cluster-session.js';
-import { createResizeRefusal } from '../session/unfinished-resize.js';
-import { adviseDuringRestore } from '../session/unfinished-restore.js';
 import { chooseSpec, isLockedOut } from '../stack/choose-spec.js';
 import { restoreSecrets } from '../stack/ensure-secrets.js';
-import { adviseExpiry } from './expired-certificates.js';
 import { findGrowths } from './grow-file-systems.js';
 import { previewStack } from './preview-stack.js';
 import { refuseWeakerAccess } from './refuse-weaker-access.js';
@@ -39,8 +35,10 @@ import { chooseRollbackSession, sessionOfRun } from './rollback-session.js';
 import { rollbackImage, type RunOrigin } from './run-origin.js';
 import { createStackDeployment, stackTarget } from './stack-target.js';
 import type { AccountCheck } from '../preflight/account-findings.js';
+import { assignCommand } from '../session/admit-session.js';
+import type { StackRequest } from '../stack/stack-request.js';
+import { adviseWhileBlocked } from './blocked-repair.js';
 import { stackFinalizer } from './stack-finalizer.js';
-import { refuseDuringPasswordRotation } from './unfinished-passwords.js';
 import { sayCluster } from './finish-creation.js';
 
 /** A cluster that Moult creates with Terraform. */
@@ -58,6 +56,7 @@ export interface ProvisionedOptions {
   readonly onCreated?: ((cluster: ClusterSummary) => void) | undefined;
   /** The image that a new run starts from, recorded for a later rollback. Default: derived from the running instances. */
   readonly origin?: RunOrigin | undefined;
+  readonly request?: StackRequest | undefined;
 }
 
 /** The stack as this command last read or applied it. */
@@ -70,7 +69,7 @@ export async function readProvisioned(
   session: ClusterSession,
   options: ProvisionedOptions = {},
 ): Promise<ProvisionedCluster> {
-  const { release, config, typed, clients } = session;
+  const { release, clients } = session;
   requireCapability(release.service, 'provisioning');
   const records = recordsOf(session);
   const [last, state, found] = await Promise.all([
@@ -81,13 +80,23 @@ export async function readProvisioned(
   const stack = state?.description ?? null;
   const instances = found.map(({ id, tags }) => ({ id, release: tagOf(tags, tagKeys.release) }));
   const situation = situationOf({ ...last, state, instances, runnerGone: await isRunnerGone(records, last) });
+  return buildCluster(session, { last, situation, stack }, options);
+}
+
+function buildCluster(
+  session: ClusterSession,
+  facts: Pick<ProvisionedCluster, 'last' | 'situation' | 'stack'>,
+  options: ProvisionedOptions,
+): ProvisionedCluster {
+  const { release, config, typed } = session;
+  const { last, situation, stack } = facts;
   const { bucket, key } = stateLocation(session);
   const previousImage = stack === null ? undefined : rollbackImage(last, release.name, stack);
   // The stack is kept in a mutable holder, because a rollback first resumes the stopped run, which may apply Terraform to open SSH.
   const known = { stack };
   const cluster: ProvisionedCluster = {
     runner: runnerOf(session),
-    records,
+    records: recordsOf(session),
     last,
     situation,
     stack,
@@ -99,8 +108,13 @@ export async function readProvisioned(
       state: `s3://${bucket}/${key}`,
       typed,
     },
+    forCommand: (command) => {
+      const isResize = command === 'upgrade' && options.request?.resize !== undefined;
+      const assigned = assignCommand(session, isResize ? 'resize' : command);
+      return { ...buildCluster(assigned, facts, options), scope: assigned.operations };
+    },
     ...rolloutSteps(session, known, options),
-    preview: () => previewStack(session, hasInstances(situation) ? stack : null),
+    preview: () => previewStack(session, hasInstances(situation) ? stack : null, options.request),
     previous: async () => {
       const image = options.rollbackTo === 'previous-release' ? undefined : previousImage;
       const { back, origin } = await chooseRollbackSession(session, required(stack), image);
@@ -109,7 +123,7 @@ export async function readProvisioned(
     // Automatic rollback is off during a secret rotation: the release does not change, so a rollback would undo the previous upgrade
     // instead.
     rollBack:
-      session.renewal === 'here'
+      session.operations?.request.command === 'rotate'
         ? undefined
         : async () => session.rollBack?.(session) ?? rollBackCluster(await readProvisioned(session)),
     resume: (record) => resume(session, { record, known }, options),
@@ -125,27 +139,11 @@ async function describeCluster(
 ): ReturnType<ProvisionedCluster['describe']> {
   const summary = stack === null ? null : await sayCluster(session, stack);
   if (summary === null) await sayCredentialsEnd(session);
-  const restoring = adviseDuringResize(session, stack) ?? (await adviseDuringRestore(session));
-  if (restoring !== null) {
-    // A restore cannot finish with expired certificates.
-    const repair = { ...((await adviseExpiry(session)) ?? restoring), out: summary?.repair?.out ?? [] };
-    return { cluster: summary && { ...summary, repair }, repair };
-  }
+  const blocked = await adviseWhileBlocked(session, summary?.repair?.out ?? []);
+  if (blocked !== null) return { cluster: summary && { ...summary, repair: blocked }, repair: blocked };
   return summary === null
     ? { cluster: null }
     : { cluster: summary, repair: summary.repair ?? { out: [], problems: [] } };
-}
-
-function adviseDuringResize(
-  { typed }: ClusterSession,
-  stack: ClusterDescription | null,
-): Omit<RepairAdvice, 'out'> | null {
-  if (stack?.resize === undefined) return null;
-  return {
-    problems: [createResizeRefusal(typed, stack.resize).message],
-    next: typed.other('apply'),
-    comesFirst: true,
-  };
 }
 
 /** The input of the account checks. */
@@ -170,8 +168,9 @@ function rolloutSteps(
   options: ProvisionedOptions,
 ): Pick<ManagedCluster, 'check' | 'prepare'> {
   return {
-    check: (request) => check(session, required(known.stack), request),
-    prepare: async () => stackTarget(session, { ...(await applyStackWithSecrets(session)), ...options }),
+    check: (rollout) => check(session, required(known.stack), rollout, options.request),
+    prepare: async () =>
+      stackTarget(session, { ...(await applyStackWithSecrets(session, options.request)), ...options }),
   };
 }
 
@@ -179,12 +178,12 @@ async function check(
   session: ClusterSession,
   before: ClusterDescription,
   { intent }: RolloutRequest,
+  request: StackRequest = {},
 ): Promise<Target | null> {
-  await refuseDuringPasswordRotation(session, before, intent);
   await checkAccount(accountCheckOf(session), before, session.say);
   await restoreSecrets(session, before);
   await refuseWeakerAccess(secretsOf(session), session.release, session.typed);
-  const { spec, image, strategy, isSshBlocked } = await chooseSpec(session, before);
+  const { spec, image, strategy, isSshBlocked } = await chooseSpec(session, before, request);
   // The remaining checks run after Terraform has opened SSH.
   if (isSshBlocked) return null;
   // With a nearly full disk, the checks are deferred until the volume has grown, or the planner would refuse the very change that enlarges
@@ -193,20 +192,22 @@ async function check(
   if (growths.some(({ isNearlyFull }) => isNearlyFull)) return null;
   await restoreSharedSecret(session, before);
   const description = { ...before, release: session.release.name, imageId: image.image.id };
-  return stackTarget(session, { description, before, image, strategy, spec, isUnapplied: true });
+  return stackTarget(session, { description, before, image, strategy, spec, request, isUnapplied: true });
 }
 
 async function resume(
   typed: ClusterSession,
   { record, known }: { readonly record: RunRecord; readonly known: KnownStack },
-  { onCreated }: ProvisionedOptions,
+  { onCreated, request }: ProvisionedOptions,
 ): Promise<Deployment> {
   const session = sessionOfRun(typed, record);
   const stack = required(known.stack);
   // If the operator's address has changed, Terraform is applied with the resumed run's release to allow SSH from the new address.
-  const applied = (await isLockedOut(session, stack)) ? await applyStack(session) : { description: stack };
+  const applied = (await isLockedOut(session, stack))
+    ? await applyStack(session, { ...request, resize: undefined })
+    : { description: stack };
   known.stack = applied.description;
-  return createStackDeployment(session, { ...applied, onCreated, isResumed: true });
+  return createStackDeployment(session, { ...applied, onCreated, request, isResumed: true });
 }
 
 function hasInstances({ kind }: Situation): boolean {

@@ -1,6 +1,6 @@
 import { CommandFailed, type Reason, type SecurityFeature } from '@moult/service';
 import { requireProvisioning, type DesiredDeployment } from '../release/desired-deployment.js';
-import { allowedOperatorSecrets } from '../stack/cluster-secrets.js';
+import { allowedOperatorSecrets } from '../session/cluster-secrets.js';
 import type { SecretStores } from '../session/cluster-stores.js';
 import type { CommandHints } from '../../render/command-hints.js';
 

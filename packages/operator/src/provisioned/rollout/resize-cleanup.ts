@@ -1,26 +1,15 @@
-import { PutObjectCommand } from '@aws-sdk/client-s3';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { deadlinesOf, defaultSettings, errorMessage } from '@moult/rolling-upgrade';
 import { poll } from '@moult/service';
 import { type ClusterSession, recordsOf } from '../session/cluster-session.js';
-import { readObject } from '../../account/read-object.js';
+import { isCleanupRecorded, recordCleanup } from '../../operations/records.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 import { openObservedCluster } from './open-run.js';
 
-const name = 'resize-cleanup';
-
-/** Records whether an abort has skipped the service's last step of a resize, which needs all members. Call it under the lease. */
-export async function recordCleanup(session: ClusterSession, Body: 'done' | 'pending'): Promise<void> {
-  const { s3, place } = recordsOf(session);
-  await s3.send(new PutObjectCommand({ Bucket: place.bucket, Key: place.prefix + name, Body }));
-}
-
 /** Whether the last step of an aborted resize has yet to run. */
 export async function isCleanupPending(session: ClusterSession): Promise<boolean> {
-  const { s3, place } = recordsOf(session);
   return (
-    session.release.service.resize?.finish !== undefined &&
-    (await readObject(s3, place.bucket, place.prefix + name)) === 'pending'
+    session.release.service.resize?.finish !== undefined && (await isCleanupRecorded(recordsOf(session)))
   );
 }
 
@@ -43,6 +32,6 @@ export async function finishCleanup(given: ClusterSession, stack: ClusterDescrip
       },
       { what: 'the cleanup', everyMs: 2_000, deadlineMs, signal: signals.leave },
     );
-    await recordCleanup(session, 'done');
+    await recordCleanup(recordsOf(session), 'done');
   });
 }

@@ -5,6 +5,7 @@ import type { Ports } from '@moult/rolling-upgrade';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { loadReport } from '../../report/report-files.js';
+import { assignCluster } from '../../rollout/admit-action.js';
 import type { Target } from '../../rollout/managed-cluster.js';
 import { startRun } from '../../rollout/run-rollout.js';
 import { recordedSession } from '../../testing/recorded-session.js';
@@ -47,7 +48,7 @@ async function upgrade(changePorts: (ports: Ports) => Ports, terraform: 'now' | 
     },
   };
   const cluster = await readProvisioned(session);
-  const code = await startRun(cluster, { target, planned, last: cluster.last });
+  const code = await startRun(assignCluster(cluster, 'upgrade'), { target, planned, last: cluster.last });
   return { code, said, reports: join(session.folder, 'reports') };
 }
 

@@ -26,13 +26,15 @@ import { toolVersions } from '../terraform/tool-versions.js';
 import { adviseRefusal } from './advise-refusal.js';
 import { applyDataLimits, checkDataLimits } from './data-limits.js';
 import { endResize } from './end-resize.js';
-import { omitNewNodes } from '../session/unfinished-resize.js';
+import { omitNewNodes } from '../session/resize-state.js';
+import type { StackRequest } from '../stack/stack-request.js';
 import { adviseExpiry } from './expired-certificates.js';
 import { reportKeptSnapshots } from './kept-snapshots.js';
 import { addInitialSize } from './lost-replicas.js';
 import { observeCluster } from './observe-cluster.js';
 import { openObservedCluster, openRun } from './open-run.js';
 import { pickTemplate } from './pick-template.js';
+import { publishMembers, publishStoppedResize } from './publish-resize.js';
 import { refuseHiddenRoll } from './refuse-hidden-roll.js';
 import { refuseUnreachable } from './refuse-unreachable.js';
 import { repairAdvice } from './repair-advice.js';
@@ -46,6 +48,7 @@ interface RunStack {
   /** The changes that this command applied. */
   readonly changes?: readonly PlannedChange[];
   readonly isResumed?: true;
+  readonly request?: StackRequest | undefined;
   readonly onCreated?: ((cluster: ClusterSummary) => void) | undefined;
 }
 
@@ -67,7 +70,7 @@ interface TargetStack extends RunStack {
 /** The rollout target of a provisioned cluster. */
 export function stackTarget(session: ClusterSession, stack: TargetStack): Target {
   const { clients, config, release, typed } = session;
-  const { description, image, strategy, cautions = [] } = stack;
+  const { description, image, strategy, cautions = [], request: { resize } = {} } = stack;
   const instances = (): ReturnType<typeof clusterInstances> =>
     clusterInstances(clients.ec2Reads, clusterId(session));
   return {
@@ -92,7 +95,7 @@ export function stackTarget(session: ClusterSession, stack: TargetStack): Target
       session.onSeen?.({ kind: 'nodes', seen: observation });
       return {
         release: wanted,
-        ...(session.resize && { resize: { from: session.resize.from, to: session.resize.to } }),
+        ...(resize && { resize: { from: resize.from, to: resize.to } }),
         observation: await checkDataLimits(session, description, { intent, seen: observation }),
         rules: release.service.rules(service, image.serviceVersion),
       };
@@ -100,7 +103,11 @@ export function stackTarget(session: ClusterSession, stack: TargetStack): Target
     checkPlan: async (planned) => {
       if (planned.kind === 'planned') await refuseUnreachable(clients, planned.plan, description.network);
       else if (stack.isUnapplied === true && planned.refusals.length > 0)
-        refuseHiddenRoll(planned.refusals, (await planStack(session)).changes, typed.other('status'));
+        refuseHiddenRoll(
+          planned.refusals,
+          (await planStack(session, 'ignored', stack.request)).changes,
+          typed.other('status'),
+        );
     },
     advise: async (request, refusals, seen) => {
       const expired = await adviseExpiry(session);
@@ -131,21 +138,26 @@ function listPlannedNodes({ description: { nodes }, spec }: TargetStack): Cluste
 }
 
 /** Executes, verifies and reports runs on the nodes of a provisioned cluster. */
-export function createStackDeployment(given: ClusterSession, stack: RunStack): Deployment {
-  const session = { ...given, resize: undefined };
+export function createStackDeployment(session: ClusterSession, stack: RunStack): Deployment {
   const { clients, cloud, config, folder, release, typed } = session;
-  const { before, changes = [] } = stack;
+  const { before, changes = [], request } = stack;
   let { description } = stack;
   return {
     roleNames: release.service.roleNames,
     execute: async (run, plan, work) => {
       const end = await executeOnStack(session, stack, { run, plan }, work);
-      if (plan.resize !== undefined && end.kind === 'finished')
-        description = await endResize(session, description);
+      if (plan.resize === undefined) return end;
+      if (end.kind === 'finished') description = await endResize(session, description, request);
+      else if (['halted', 'interrupted', 'paused'].includes(end.kind))
+        await publishStoppedResize(session, description);
       return end;
     },
-    recheck: async () => {
-      const { existing, changes: pending, partlyCreated, image, strategy } = await planStack(session);
+    recheck: async ({ resize }) => {
+      // A resumed resize has the recorded definition, which still had the previous number of nodes.
+      const resized =
+        resize === undefined ? session : { ...session, config: { ...config, nodes: resize.to } };
+      const planned = await planStack(resized, 'ignored', { volumes: request?.volumes });
+      const { existing, changes: pending, partlyCreated, image, strategy } = planned;
       if (existing === null) throw new Error('the stack is no longer in the Terraform state');
       return {
         target: stackTarget(session, { description: existing, image, strategy }),
@@ -217,7 +229,7 @@ async function executeOnStack(
   const rules = rulesForRun(service, plan);
   await using opened = await openRun(session, { description: launched, rules, run, plan });
   const end = await work({
-    ports: opened.ports,
+    ports: plan.resize === undefined ? opened.ports : publishMembers(session, description, opened.ports),
     writer: service.keyValue?.bind(service, opened.reach),
     initialize: service.provisioning?.initialize?.bind(service.provisioning, opened.reach, description),
   });

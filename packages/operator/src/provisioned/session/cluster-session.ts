@@ -1,5 +1,5 @@
 import { callerIdentity, type Clients, type SshAuth, type ClusterSecrets } from '@moult/aws';
-import type { ClusterDescription, Lifetime, StackResize } from '@moult/cluster-stack';
+import type { Lifetime } from '@moult/cluster-stack';
 import type { Entry, Observation, RunEvent } from '@moult/rolling-upgrade';
 import type { ExitCode } from '@moult/service';
 import type { Config } from '../../config/config.js';
@@ -11,6 +11,7 @@ import { clusterPrefix, type SshPools } from '../engine/open-cluster.js';
 import type { PlannedChange } from '../terraform/messages.js';
 import type { TerraformSettings, TerraformSignals } from '../terraform/settings.js';
 import type { CloudAccess } from '../../account/cloud-access.js';
+import type { OperationScope } from '../../operations/with-operation.js';
 import { readStackState, type StackState } from './stack-state.js';
 import type { ChosenImage } from './choose-image.js';
 import type { TypeSeen } from './instance-type.js';
@@ -61,20 +62,8 @@ export interface ClusterSession {
   readonly frontend?: Frontend;
   /** Called with every observation of the cluster, for reports. */
   readonly onSeen?: (sight: Sight) => void;
-  /** Called under the lease, just before Terraform applies a release, with the state from when the lease was taken. If it rejects, nothing is applied. */
-  readonly beforeApply?: (leased: ClusterSession, state: StackState | null) => Promise<void>;
-  /** Called under the same lease once Terraform has applied a release, before any instance or file system is changed. */
-  readonly afterApply?: (leased: ClusterSession) => Promise<void>;
-  /** Runs without the lease once the stack, its secrets and its file systems are ready, and before any instance is replaced. */
-  readonly beforeRollout?: (session: ClusterSession, stack: ClusterDescription) => Promise<void>;
-  /** Whether this command has shown Terraform's plan, which is then applied if it is still current. Default: Terraform plans again. */
-  readonly hasShownPlan?: boolean;
-  /** The resize that this command begins. With equal counts, Terraform ends the unfinished resize at that size. */
-  readonly resize?: StackResize | undefined;
-  /** Called under the lease with the number of nodes at which a resize ends. */
-  readonly onResized?: (leased: ClusterSession, nodes: number) => Promise<void>;
-  /** Set if Terraform must leave the size, type and IOPS of existing data volumes as they are. */
-  readonly keepsVolumes?: true;
+  /** The command that this session was admitted for. It is admitted again whenever it takes the lease. */
+  readonly operations?: OperationScope;
   /** Called with the changes of each Terraform plan once it is applied; an empty list if the plan had none. */
   readonly onApplied?: (changes: readonly PlannedChange[]) => void;
   /** Called with the times of each Terraform process, once it has exited. */
@@ -83,8 +72,6 @@ export interface ClusterSession {
   readonly writes?: 'tried' | 'left';
   /** Whether each run ends with a report in `folder`. Default: `off`. */
   readonly report?: 'on' | 'off';
-  /** Set to `here` if this command is rotating secrets, which suppresses the warning about an unfinished rotation. */
-  readonly renewal?: 'here';
   readonly interrupts: Interrupts;
   /** The name under which this process holds the lease. It is unique to the process. */
   readonly holder: string;

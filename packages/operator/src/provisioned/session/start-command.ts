@@ -3,8 +3,6 @@ import { type CommandStart, withCloud } from '../../account/command-setup.js';
 import { TerraformFailed } from '../terraform/terraform.js';
 import type { ClusterSession } from './cluster-session.js';
 import { openSession, type SessionOptions } from './open-session.js';
-import { refuseDuringResize } from './unfinished-resize.js';
-import { refuseDuringRestore } from './unfinished-restore.js';
 
 /** A command on a provisioned cluster. A cluster definition and a release both map to it. */
 export type ProvisionedStart = CommandStart &
@@ -30,12 +28,9 @@ export function withStartedCommand<Value>(
 /** Opens the session of a command, runs `work`, and closes the session again. */
 export async function withOpenSession<Value>(
   options: SessionOptions,
-  command: string,
   work: (session: ClusterSession) => Promise<Value>,
 ): Promise<Value> {
   await using session = await openSession(options);
-  await refuseDuringRestore(session, command);
-  await refuseDuringResize(session, command);
   // `return await` is required, because the session is closed when the function returns.
   return await work(session);
 }

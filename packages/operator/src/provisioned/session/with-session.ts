@@ -42,9 +42,7 @@ export async function withSession<Code extends number>(
   work: (session: ClusterSession) => Promise<Code>,
 ): Promise<Code> {
   return withSessionOptions(invocation, (parts) =>
-    withOpenSession(parts, invocation.command, async (session) =>
-      work((await invocation.defined?.session(session)) ?? session),
-    ),
+    withOpenSession(parts, async (session) => work((await invocation.defined?.session(session)) ?? session)),
   );
 }
 

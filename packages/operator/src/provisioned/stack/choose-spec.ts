@@ -20,6 +20,7 @@ import {
 } from '../session/resolve-settings.js';
 import { namesOf, usualDomain } from '../session/resolve-network.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
+import type { StackRequest } from './stack-request.js';
 
 /** The target stack, its image, and the changes to the existing cluster. */
 export interface ChosenSpec {
@@ -34,6 +35,11 @@ export interface ChosenSpec {
   readonly isSshBlocked: boolean;
 }
 
+interface SpecRequest extends Pick<StackRequest, 'resize'> {
+  /** The previous placement recorded on retained volumes. */
+  readonly kept?: KnownPlacement | undefined;
+}
+
 /**
  * Builds Terraform's input from the flags, the existing cluster and the defaults. Changes nothing.
  * @throws {CommandFailed} with every reason why the settings are refused.
@@ -41,11 +47,10 @@ export interface ChosenSpec {
 export async function chooseSpec(
   session: ClusterSession,
   existing: ClusterDescription | null,
-  /** The previous placement recorded on retained volumes. */
-  kept: KnownPlacement = { block: null },
+  { kept = { block: null }, ...request }: SpecRequest = {},
 ): Promise<ChosenSpec> {
   const { config, release, lifetime, stateBucket } = session;
-  const { resize, marked } = chooseResize(session, existing);
+  const { resize, marked } = chooseResize(request, existing);
   const { settled, changes, refusals } = resolveSettings(config, {
     resize,
     hints: session.typed,
@@ -114,10 +119,10 @@ export async function chooseSpec(
 
 /** The resize that determines the number of nodes. The stack is marked with it until it ends. */
 function chooseResize(
-  session: ClusterSession,
+  request: SpecRequest,
   existing: ClusterDescription | null,
 ): { readonly resize: ClusterSpec['resize']; readonly marked: Pick<ClusterSpec, 'resize'> } {
-  const resize = session.resize ?? existing?.resize;
+  const resize = request.resize ?? existing?.resize;
   return { resize, marked: resize === undefined || resize.from === resize.to ? {} : { resize } };
 }
 

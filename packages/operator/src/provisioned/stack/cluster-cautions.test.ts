@@ -6,6 +6,7 @@ import { expiryLines, membersLines } from './cluster-cautions.js';
 import { writeSecretsNote } from '../../operations/secrets-note.js';
 import { recordsOf } from '../session/cluster-session.js';
 import { readCautions } from '../rollout/finish-creation.js';
+import { assignCommand } from '../session/admit-session.js';
 
 const day = 86_400_000;
 const certificateMs = 3_650 * day;
@@ -31,7 +32,7 @@ test("Consul's expiring certificates are reported along with an unfinished rotat
   await writeSecretsNote(recordsOf(from), { edition: 1, stage: 'reread', writing: null });
   const unfinished = expect.stringContaining('is not finished') as string;
   expect(await readCautions(leftDays(59))).toEqual([unfinished, ends]);
-  expect(await readCautions({ ...leftDays(59), renewal: 'here' })).toEqual([ends]);
+  expect(await readCautions(assignCommand(leftDays(59), 'rotate'))).toEqual([ends]);
 });
 
 const now = Date.parse('2027-01-10T12:00:00Z');

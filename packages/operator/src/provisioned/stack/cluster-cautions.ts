@@ -1,6 +1,6 @@
 import type { AccessGrant, ServiceDefinition } from '@moult/service';
-import { allowedOperatorSecrets } from './cluster-secrets.js';
-import { isRotatingPasswords } from './next-passwords.js';
+import { allowedOperatorSecrets } from '../session/cluster-secrets.js';
+import { isRotatingPasswords } from '../session/next-passwords.js';
 import { renewalCautions, readSecretsNote } from '../../operations/secrets-note.js';
 import type { ClusterStores, SecretStores } from '../session/cluster-stores.js';
 import type { CommandHints } from '../../render/command-hints.js';

@@ -4,7 +4,7 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import { CommandFailed } from '@moult/service';
 import { type ClusterSession, storesOf, secretsOf } from '../session/cluster-session.js';
 import { ensureArchiveKey } from './archive.js';
-import { allowedOperatorSecrets } from './cluster-secrets.js';
+import { allowedOperatorSecrets } from '../session/cluster-secrets.js';
 import { isSettled, readSecretsNote } from '../../operations/secrets-note.js';
 import { withClusterLease } from './with-cluster-lease.js';
 import { requireProvisioning } from '../release/desired-deployment.js';

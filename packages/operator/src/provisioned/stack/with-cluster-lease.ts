@@ -6,30 +6,20 @@ import {
   recordsOf,
   stateLocation,
 } from '../session/cluster-session.js';
-import { runnerClock } from '../../program/runner-clock.js';
-import { withLease } from '../../account/held-lease.js';
-import { openLease } from '../../operations/lease.js';
+import { withOperation } from '../../operations/with-operation.js';
+import { assignCommand } from '../session/admit-session.js';
 import type { Workspace } from './stack.js';
 
 export type { LeasedSession };
 
-/** Runs `work` under the cluster's lease. */
+/** Runs `work` under the cluster's lease, if the session's command is still admitted. */
 export async function withClusterLease<Value>(
   session: ClusterSession,
   work: (leased: LeasedSession) => Promise<Value>,
 ): Promise<Value> {
-  const clock = runnerClock();
-  const lease = openLease(recordsOf(session), () => clock.now());
-  const { holder, say, typed, interrupts } = session;
-  const who = {
-    holder,
-    say,
-    signal: interrupts.first,
-    again: typed.again,
-    look: typed.other('status'),
-    now: () => clock.now(),
-  };
-  return withLease(lease, who, ({ lost, still }) =>
+  // A program that calls one of the exported steps itself has no command to admit.
+  const { interrupts, operations = assignCommand(session, 'read').operations } = session;
+  return withOperation(operations, session, ({ lost, still }) =>
     work({
       // Safety rule: the shared SSH sessions are not used under the lease, because they would be reopened by AWS clients that do not check
       // it.

@@ -1,7 +1,7 @@
 import type { ClusterDescription } from '@moult/cluster-stack';
 import type { AccessContext, ClusterConnection } from '@moult/service';
 import type { ClusterSecrets } from '@moult/aws';
-import type { SecretStores } from '../session/cluster-stores.js';
+import type { SecretStores } from './cluster-stores.js';
 
 /**
  * Returns the store of operator-only secrets, or undefined if the caller's IAM policy is too old to allow reading them. Commands that do

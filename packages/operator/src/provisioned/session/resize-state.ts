@@ -1,20 +1,9 @@
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { hasLeader } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
-import { type CommandHints, reasonPlaceholder } from '../../render/command-hints.js';
 import { noMembersSeen } from '../../rollout/members.js';
 import { type ClusterSession, readCurrentStackState } from './cluster-session.js';
 import { findSurplusVolumes, type StackState } from './stack-state.js';
-
-/** The commands that would take every node of the stack for a member. */
-const blocked: ReadonlySet<string> = new Set([
-  'finalize',
-  'renew-certificates',
-  'repair',
-  'replace',
-  'restore',
-  'rollback',
-]);
 
 /** Whether a resize has begun and not ended. If its Terraform apply has failed, only the new volumes show it. Pure. */
 export function isResizing(state: StackState | null): boolean {
@@ -37,35 +26,12 @@ export function omitNewNodes(stack: ClusterDescription): ClusterDescription {
   return { ...stack, nodes: stack.nodes.slice(0, stack.resize?.from) };
 }
 
-/** The refusal that names an unfinished resize. */
-export function createResizeRefusal(
-  hints: CommandHints,
-  resize?: ClusterDescription['resize'],
-): CommandFailed {
-  const what =
-    resize === undefined
-      ? 'A resize'
-      : `The resize from ${String(resize.from)} to ${String(resize.to)} nodes`;
-  const because = `${what} is unfinished. Finish it with apply and the same definition, or end it with abort.`;
-  return CommandFailed.of('resize-unfinished', 4, because, hints.other('abort', reasonPlaceholder));
-}
-
-/**
- * Safety rule: during a resize, no other command starts a node, which may not be a member yet, or no longer.
- * @throws {CommandFailed} (4)
- */
-export async function refuseDuringResize(session: ClusterSession, command: string): Promise<void> {
-  const state = blocked.has(command) ? await readCurrentStackState(session) : null;
-  if (isResizing(state)) throw createResizeRefusal(session.typed, state?.description?.resize);
-}
-
 /**
  * Refuses to keep the data of a partly resized cluster, because no definition could start it again.
  * @throws {CommandFailed} (4)
  */
 export async function refuseKeepingPartialSize(session: ClusterSession): Promise<void> {
   const state = await readCurrentStackState(session);
-  if (isResizing(state)) throw createResizeRefusal(session.typed, state?.description?.resize);
   if (!isPartialSize(session, state?.description?.nodes.length)) return;
   const because =
     'An aborted resize has left 4 nodes: apply 3 or 5 first, so that the kept data can be used again.';

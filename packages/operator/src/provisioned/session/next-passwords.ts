@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { type SecretStore, type ServiceDefinition, tryParseJson } from '@moult/service';
 import { z } from 'zod';
-import type { SecretStores } from '../session/cluster-stores.js';
+import type { SecretStores } from './cluster-stores.js';
 import { allowedOperatorSecrets } from './cluster-secrets.js';
 
 /** An operator-only secret with the new passwords of an unfinished rotation as JSON, and `null` afterwards. */

@@ -1,7 +1,9 @@
 import type { Invocation } from '../provisioned/session/with-session.js';
-import { type DefinedCluster, definedConfig } from './context.js';
-import { toDeployment } from './defined-release.js';
-import { prepareSession } from './prepare-session.js';
+import { type DefinedCluster, definedConfig } from '../defined/context.js';
+import { toDeployment } from '../defined/defined-release.js';
+import { prepareSession } from '../defined/prepare-session.js';
+import { recordSize } from '../defined/record-deployment.js';
+import type { ClusterSession } from './session.js';
 
 /**
  * Adapts a command of the ready-made releases to a cluster from `moult.config.ts`. With `recorded`, it uses the definition that the
@@ -24,7 +26,10 @@ export function releaseInvocation(
       config: definedConfig(cluster, cluster.definition),
       checks: cluster.access.checks,
       typed: cluster.hints,
-      session: (opened) => prepareSession(cluster, opened, definition === 'recorded' ? definition : 'own'),
+      session: async (opened): Promise<ClusterSession> => ({
+        ...(await prepareSession(cluster, opened, definition === 'recorded' ? definition : 'own')),
+        onResized: recordSize,
+      }),
     },
   };
 }

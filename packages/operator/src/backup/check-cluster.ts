@@ -1,0 +1,57 @@
+import { clusterInstances, tagKeys, tagOf } from '@moult/aws';
+import { CommandFailed, requireCapability } from '@moult/service';
+import { readRestoreBlocker } from '../operations/restore-record.js';
+import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
+import { chooseImage } from '../provisioned/session/choose-image.js';
+import {
+  type ClusterSession,
+  recordsOf,
+  secretsOf,
+  clusterId,
+} from '../provisioned/session/cluster-session.js';
+import { defaults } from '../provisioned/session/resolve-settings.js';
+import { readRunningStack } from './cluster-state.js';
+import { refuseIncompatible } from './compatibility.js';
+import type { Restorable } from './stored-backups.js';
+
+/** The image that a restored cluster runs. */
+interface RestoredImage {
+  readonly serviceVersion: string;
+  /** Present if instances with another image must be replaced. */
+  readonly images?: readonly string[];
+}
+
+/**
+ * Refuses a backup that the running cluster cannot load. A restore does not begin on nodes of another release. One that has begun brings
+ * them back to its own, because it refuses the commands that would finish their upgrade.
+ */
+export async function checkCluster(
+  session: ClusterSession,
+  backup: Omit<Restorable, 'read'>,
+): Promise<RestoredImage> {
+  const { clients, config, release, typed } = session;
+  const stack = await readRunningStack(session);
+  const { situation } = await readProvisioned(session);
+  const releases = situation.kind === 'created' ? situation.releases : [];
+  const other = [stack.release, ...releases].find((one) => one !== release.name);
+  const { stage = 'create' } = (await readRestoreBlocker(recordsOf(session))) ?? {};
+  const hasBegun = stage !== 'create' && stage !== 'prepare';
+  if (other !== undefined && !hasBegun) {
+    const because = `The cluster runs ${other}. Restore it with that release, finish its upgrade first, or destroy it without --delete-data and restore again.`;
+    throw CommandFailed.of('other-release', 4, because, typed.other('status'));
+  }
+  const { nodes: secrets, operators } = secretsOf(session);
+  const imageId = stack.release === release.name ? stack.imageId : (config.imageId ?? null);
+  const { serviceVersion, image } = await chooseImage(clients.ec2Reads, release, imageId, typed);
+  refuseIncompatible(session, backup, {
+    volumeGiB: stack.choices?.dataVolumeGiB ?? defaults.dataVolumeGiB,
+    nodes: stack.nodes.length,
+    serviceVersion,
+    requiresLogin: await requireCapability(release.service, 'backup').requiresLogin({ secrets, operators }),
+  });
+  const instances = hasBegun ? await clusterInstances(clients.ec2Reads, clusterId(session)) : [];
+  const isMixed = instances.some(
+    ({ tags }) => (tagOf(tags, tagKeys.release) ?? release.name) !== release.name,
+  );
+  return isMixed ? { serviceVersion, images: [image.id] } : { serviceVersion };
+}

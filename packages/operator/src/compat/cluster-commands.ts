@@ -1,0 +1,22 @@
+import type { ClusterCaller } from '../cluster/command.js';
+import * as current from '../cluster/defined-cluster.js';
+import { type AccessOptions, accessRequest } from '../provisioned/commands/access-request.js';
+
+/** The commands of a defined cluster, with a superseded one. */
+export interface ClusterCommands extends current.ClusterCommands {
+  /** @deprecated Use `manageAccess`. */
+  runAccess(
+    words: readonly string[],
+    options: AccessOptions,
+    answer?: (data: unknown) => void,
+  ): Promise<void>;
+}
+
+/** Creates the commands of one cluster in one environment. */
+export function createClusterCommands(caller: ClusterCaller): ClusterCommands {
+  const commands = current.createClusterCommands(caller);
+  return {
+    ...commands,
+    runAccess: async (words, options, answer) => commands.manageAccess(accessRequest(words, options), answer),
+  };
+}

@@ -1,0 +1,35 @@
+import type { RunPurpose } from '@moult/aws';
+import type { ExitCode } from '@moult/service';
+import { currentRun, runUnderWay } from '../operations/current-run.js';
+import { purposeByIntent } from '../operations/unfinished.js';
+import { control } from '../provisioned/commands/control.js';
+import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
+import type { ControlRequest } from '../rollout/control-run.js';
+import { recordSize } from './record-deployment.js';
+import { applyClusterSettings, controlSettings, type Disruption } from './settings-change.js';
+
+/** How a resumed run is followed by the cluster settings, as the command that began it would have done. Null if it is not. */
+const settingsAfter: Readonly<Record<RunPurpose, Disruption | null>> = {
+  creation: 'exempt',
+  rollback: 'exempt',
+  upgrade: 'planned',
+  repair: null,
+  resize: null,
+  rotation: null,
+};
+
+/** Pauses, resumes or aborts the unfinished run, or else the unfinished change of cluster settings. `format` names volumes that never held data. */
+export async function controlDefined(
+  session: ClusterSession,
+  request: ControlRequest,
+  format?: readonly string[],
+): Promise<ExitCode> {
+  const controlled = await controlSettings(session, request);
+  if (controlled !== null) return controlled;
+  const run = runUnderWay(await currentRun(recordsOf(session)));
+  const code = await control(session, request, { format, onResized: recordSize });
+  const disruption = run === null ? null : settingsAfter[run.purpose ?? purposeByIntent[run.intent]];
+  return request.kind === 'resume' && disruption !== null
+    ? applyClusterSettings(session, code, disruption)
+    : code;
+}

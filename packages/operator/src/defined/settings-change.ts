@@ -1,0 +1,106 @@
+import { errorMessage } from '@moult/rolling-upgrade';
+import { CommandFailed, type ExitCode } from '@moult/service';
+import { openSsh } from '../backup/cluster-state.js';
+import { configuredChecks } from '../checks/runner-checks.js';
+import { currentRun, runUnderWay } from '../operations/current-run.js';
+import { readSettingsChange, recordSettingsEvent, replaySettings } from '../operations/settings-record.js';
+import { admitCommand } from '../operations/with-operation.js';
+import { reportOutcome } from '../program/outcome.js';
+import { assignCommand } from '../provisioned/session/admit-session.js';
+import { type ClusterSession, recordsOf, runnerOf } from '../provisioned/session/cluster-session.js';
+import { withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
+import { reasonPlaceholder } from '../render/command-hints.js';
+import type { ControlRequest } from '../rollout/control-run.js';
+import { restartForSettings, type SettingsEnd } from './settings-restarts.js';
+
+/**
+ * `planned`: the restarts pass the maintenance windows, alarms, hooks and approval. Those of a creation, a rollback or a restore are
+ * `exempt`, like these operations themselves: an alarm must not block its own rollback.
+ */
+export type Disruption = 'exempt' | 'planned';
+
+/** Gives the members the definition's `clusterSettings`, if the command before has succeeded. It resumes an unfinished change. */
+export async function applyClusterSettings(
+  given: ClusterSession,
+  before: ExitCode,
+  disruption: Disruption,
+): Promise<ExitCode> {
+  const { service, clusterSettings } = given.release;
+  if (before !== 0 || service.provisioning?.clusterSettings === undefined) return before;
+  if (clusterSettings === undefined && (await readSettingsChange(recordsOf(given))).length === 0)
+    return before;
+  return continueChange(assignCommand(given, 'settings'), disruption);
+}
+
+async function continueChange(session: ClusterSession, disruption: Disruption): Promise<ExitCode> {
+  const gates = disruption === 'planned' ? configuredChecks(runnerOf(session).checks) : null;
+  const end = await session.interrupts
+    .until('before the next restart', () =>
+      withClusterLease(session, (leased) => restartForSettings(leased, gates)),
+    )
+    .catch((error: unknown) => {
+      if (error instanceof CommandFailed || error instanceof DOMException) throw error;
+      const because = `clusterSettings are not applied. ${errorMessage(error)}`;
+      throw CommandFailed.of('member-unhealthy', 3, because, session.typed.other('status'));
+    });
+  return reportEnd(session, end);
+}
+
+function reportEnd(session: ClusterSession, end: SettingsEnd): ExitCode {
+  const { typed } = session;
+  switch (end.kind) {
+    case 'unchanged':
+      return 0;
+    case 'done':
+      session.say('done: every member has the cluster settings');
+      return 0;
+    case 'paused':
+      reportOutcome(session, {
+        lines: [`paused: ${end.because}`],
+        reasons: end.reasons,
+        next: typed.other('resume', reasonPlaceholder),
+      });
+      return 3;
+    case 'aborted': {
+      const lines = [
+        'aborted: a member that has not restarted takes the stored cluster settings at its next start.',
+      ];
+      reportOutcome(session, { lines, reasons: ['aborted'], next: typed.other('plan') });
+      return 3;
+    }
+  }
+}
+
+const requestEvents = { pause: 'paused', resume: 'resumed', abort: 'aborted' } as const;
+
+/**
+ * Pauses, resumes or aborts the unfinished change of cluster settings. A live process reads the request before its next restart. Returns null
+ * if there is no such change, or if a run is unfinished, which the request is meant for then.
+ */
+export async function controlSettings(
+  given: ClusterSession,
+  { kind, because }: ControlRequest,
+): Promise<ExitCode | null> {
+  const records = recordsOf(given);
+  if (given.release.service.provisioning?.clusterSettings === undefined) return null;
+  const change = replaySettings(await readSettingsChange(records));
+  if (change === null || runUnderWay(await currentRun(records)) !== null) return null;
+  const session = assignCommand(given, kind);
+  const { unfinished } = await admitCommand(session.operations);
+  if (unfinished.some((one) => one.kind === 'resize')) return null;
+  if (because.trim() === '') throw CommandFailed.of('request-rejected', 1, `${kind} needs a reason.`);
+  const event = {
+    kind: requestEvents[kind],
+    says: because,
+    by: session.holder,
+    at: session.now().toISOString(),
+  };
+  if (!(await recordSettingsEvent(records, event))) return null;
+  session.say(`${kind} is recorded: ${because}`);
+  if (kind !== 'resume') session.say('the change of cluster settings stops before its next restart');
+  if (kind === 'pause') return 0;
+  if (kind === 'abort') return continueChange(session, 'planned');
+  const resuming = assignCommand(given, 'settings');
+  await openSsh(resuming);
+  return continueChange(resuming, 'planned');
+}

@@ -1,0 +1,183 @@
+import type { ClusterDescription } from '@moult/cluster-stack';
+import { errorMessage } from '@moult/rolling-upgrade';
+import { type ClusterSettingsSupport, CommandFailed, poll, type Reason } from '@moult/service';
+import { observeMembers, readRunningStack } from '../backup/cluster-state.js';
+import { approvalName } from '../checks/approval.js';
+import type { Gate } from '../checks/gate.js';
+import { readSettingsChange } from '../operations/settings-record.js';
+import { openObservedCluster } from '../provisioned/rollout/open-run.js';
+import { type LeasedSession, recordsOf } from '../provisioned/session/cluster-session.js';
+import type { ObservedCluster } from '../provisioned/engine/open-cluster.js';
+import { appliedDeployment, readDeployment, writeDeployment } from './deployment-record.js';
+import {
+  listGatesAfter,
+  listGatesBefore,
+  notifyHooks,
+  passGates,
+  readChange,
+  recordEvent,
+  type Restarting,
+} from './settings-gates.js';
+
+/** How a change of cluster settings has ended for now. `unchanged`: every member already had the settings. */
+export type SettingsEnd =
+  | { readonly kind: 'unchanged' | 'done' | 'aborted' }
+  | { readonly kind: 'paused'; readonly because: string; readonly reasons: readonly Reason[] };
+
+type Step = Awaited<ReturnType<ClusterSettingsSupport['findStep']>>;
+
+/** How long the members may take to become healthy between two steps (ms). */
+const healthyMs = 900_000;
+
+/**
+ * Performs the steps that give every member the definition's settings, and journals them. Each step follows from the members' state, so a
+ * killed command can be repeated. `gates` is null if the change is exempt from checks and from an earlier request to stop.
+ */
+export async function restartForSettings(
+  leased: LeasedSession,
+  gates: readonly Gate[] | null,
+): Promise<SettingsEnd> {
+  const stack = await readRunningStack(leased.session);
+  const restarting = { leased, stack, serviceVersion: (await findRecordedVersion(leased)) ?? '' };
+  const before = await readChange(leased);
+  if (before !== null && before.phase !== 'running') {
+    if (gates === null) await finishChange(leased, 'superseded by a rollback, a restore or a creation');
+    else return before.phase === 'paused' ? readPause(leased) : endChange(restarting, gates, 'aborted');
+  }
+  await using opened = await openObservedCluster(leased.session, stack);
+  const findStep = (deadlineMs = healthyMs): Promise<Step> =>
+    waitForStep({ leased, opened, stack }, deadlineMs);
+  const first = await findStep();
+  if ((await readChange(leased)) === null) {
+    if (first === null) return { kind: 'unchanged' };
+    await recordEvent(leased, {
+      kind: 'begun',
+      says: JSON.stringify(leased.session.release.clusterSettings),
+    });
+    await rewriteDeployment(leased);
+    await notifyHooks(restarting, gates ?? [], { at: 'run-start' });
+  }
+  const isDone = await performSteps(restarting, gates ?? [], { first, findStep }).catch(
+    async (error: unknown) => {
+      const end = { kind: 'blind', because: errorMessage(error) } as const;
+      await notifyHooks(restarting, gates ?? [], { at: 'run-halt', end }).catch(() => undefined);
+      throw error;
+    },
+  );
+  if (isDone || (await readChange(leased))?.phase === 'aborting')
+    return endChange(restarting, gates ?? [], isDone ? 'done' : 'aborted');
+  const pause = await readPause(leased);
+  await notifyHooks(restarting, gates ?? [], {
+    at: 'run-halt',
+    end: { kind: 'paused', because: pause.because },
+  });
+  return pause;
+}
+
+/** Returns false if a check or an operator has stopped the change. */
+async function performSteps(
+  restarting: Restarting,
+  gates: readonly Gate[],
+  { first, findStep }: { readonly first: Step; readonly findStep: (deadlineMs?: number) => Promise<Step> },
+): Promise<boolean> {
+  const { leased, stack } = restarting;
+  // One step stores the settings, and a member restarts once for the limits that rise and once for those that fall. Each step may have to
+  // pass its checks twice.
+  const maxAttempts = 2 * (2 * stack.nodes.length + 1);
+  for (
+    let [step, attempts] = [first, 0];
+    attempts <= maxAttempts;
+    [step, attempts] = [await findStep(), attempts + 1]
+  ) {
+    if (!(await verifyRestart(restarting, gates, step === null))) return false;
+    if (step === null) return true;
+    const { node } = step;
+    const where = node === undefined ? {} : { node };
+    if (!(await passGates(restarting, listGatesBefore(gates, node), { at: 'before-node', ...where })))
+      return false;
+    // Safety rule: the checks may have taken long, so the members are observed again. Waiting for them now could outlast the window.
+    const current = gates.length === 0 ? step : await findStep(0).catch(() => null);
+    if ((await readChange(leased))?.phase !== 'running') return false;
+    if (current === null || current.node !== node) continue;
+    leased.signals.leave.throwIfAborted();
+    await recordEvent(leased, { kind: 'step', says: current.says, ...where });
+    await leased.still();
+    leased.session.say(`cluster settings: ${current.says}`);
+    await current.perform();
+  }
+  throw new Error('The members still have other values after their restarts.');
+}
+
+/** Passes the checks that follow the last restart, also if another process has begun it. All members are healthy. */
+async function verifyRestart(
+  restarting: Restarting,
+  gates: readonly Gate[],
+  isLast: boolean,
+): Promise<boolean> {
+  const change = await readChange(restarting.leased);
+  if (change?.unverified == null) return true;
+  const node = change.unverified;
+  if (change.phase !== 'running' && !isLast) return false;
+  if (!(await passGates(restarting, listGatesAfter(gates, change, isLast), { at: 'after-node', node })))
+    return false;
+  await recordEvent(restarting.leased, { kind: 'verified', says: 'every member is healthy', node });
+  return true;
+}
+
+/** Safety rule: a member restarts only while all are healthy. */
+function waitForStep(
+  {
+    leased,
+    opened,
+    stack,
+  }: { readonly leased: LeasedSession; readonly opened: ObservedCluster; readonly stack: ClusterDescription },
+  deadlineMs: number,
+): Promise<Step> {
+  const { service, clusterSettings: wanted } = leased.session.release;
+  const support = service.provisioning?.clusterSettings;
+  if (wanted === undefined || support === undefined) return Promise.resolve(null);
+  const isFatal = (error: unknown): boolean => error instanceof CommandFailed;
+  return poll(
+    async () => {
+      const healthy = (await observeMembers(opened.eyes, stack)).filter((one) => one.healthy);
+      if (healthy.length < stack.nodes.length) return { kind: 'not-yet', because: 'not all are healthy' };
+      return { kind: 'done', value: await support.findStep(opened.reach, wanted) };
+    },
+    { what: 'the members', everyMs: 1_000, deadlineMs, signal: leased.signals.leave, isFatal },
+  );
+}
+
+async function readPause({
+  session,
+}: LeasedSession): Promise<Extract<SettingsEnd, { readonly kind: 'paused' }>> {
+  const entries = await readSettingsChange(recordsOf(session));
+  const { says: because = '', check } = entries.findLast(({ kind }) => kind === 'paused') ?? {};
+  const cause: readonly Reason[] = [check === approvalName ? 'approval-required' : 'paused-by-check'];
+  return { kind: 'paused', because, reasons: ['paused', ...(check === undefined ? [] : cause)] };
+}
+
+async function endChange(
+  restarting: Restarting,
+  gates: readonly Gate[],
+  outcome: 'aborted' | 'done',
+): Promise<SettingsEnd> {
+  await notifyHooks(restarting, gates, { at: 'run-end', end: { kind: 'finished', outcome, left: [] } });
+  await finishChange(restarting.leased, outcome);
+  return { kind: outcome };
+}
+
+async function finishChange(leased: LeasedSession, says: string): Promise<void> {
+  await recordEvent(leased, { kind: 'finished', says });
+  await rewriteDeployment(leased);
+}
+
+/** Stores the recorded definition again, because its version depends on whether a change is unfinished. */
+async function rewriteDeployment({ session }: LeasedSession): Promise<void> {
+  const record = await readDeployment(recordsOf(session));
+  if (record !== null) await writeDeployment(recordsOf(session), record);
+}
+
+async function findRecordedVersion({ session }: LeasedSession): Promise<string | undefined> {
+  const record = await readDeployment(recordsOf(session));
+  return record === null ? undefined : appliedDeployment(record).definition.service.version;
+}

@@ -1,0 +1,43 @@
+import type { ClusterDescription } from '@moult/cluster-stack';
+import { hasLeader, hasPassed } from '@moult/rolling-upgrade';
+import type { ServiceDefinition } from '@moult/service';
+import { currentRun, type RunSeen } from '../../operations/current-run.js';
+import { noMembersSeen } from '../../rollout/members.js';
+import { type ClusterSession, recordsOf } from '../session/cluster-session.js';
+
+/** Reads the stack with the nodes that clients should use now. */
+export async function readPublishedStack(
+  session: ClusterSession,
+  stack: ClusterDescription,
+): Promise<ClusterDescription> {
+  if (stack.resize === undefined) return stack;
+  const last = await currentRun(recordsOf(session));
+  const count = countPublishedNodes(stack.resize, last, isLeaderOnly(session.release.service));
+  return { ...stack, nodes: stack.nodes.slice(0, count) };
+}
+
+/** Whether only the leader accepts writes. The drivers of such a database get all members in a connection string, and find it themselves. */
+function isLeaderOnly({ client, rules }: ServiceDefinition): boolean {
+  return client?.served?.buildConnectionString !== undefined && hasLeader(rules(noMembersSeen, '').traits);
+}
+
+/**
+ * The number of nodes that are published during a resize. Safety rule: any member can become the leader, so a leaving node stays until its
+ * service has stopped. Where clients must reach the leader, a new node is published before it joins; elsewhere, once it has its vote. Pure.
+ */
+export function countPublishedNodes(
+  { from, to, after }: NonNullable<ClusterDescription['resize']>,
+  { pointer, progress }: Pick<RunSeen, 'pointer' | 'progress'>,
+  needsLeader: boolean,
+): number {
+  const { plan, subjects } = progress;
+  if (plan?.resize === undefined || pointer.record?.run === after) return from;
+  const nodes = plan.moves.map(({ node }) => node);
+  const remaining = nodes.filter((node) => !hasPassed(progress, node, 'take-down'));
+  if (to < from) return to + remaining.length;
+  const hasJoined = (node: string): boolean =>
+    needsLeader
+      ? subjects[node]?.steps['add-member'] !== undefined
+      : hasPassed(progress, node, 'promote-member');
+  return from + remaining.filter(hasJoined).length;
+}

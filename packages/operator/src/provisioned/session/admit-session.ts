@@ -1,0 +1,87 @@
+import { clusterInstances } from '@moult/aws';
+import { describeOperation } from '../../operations/describe-operation.js';
+import type {
+  Operation,
+  OperationCommand,
+  OperationOf,
+  OperationRequest,
+} from '../../operations/operation.js';
+import { admitCommand, type OperationScope } from '../../operations/with-operation.js';
+import { memoize } from '../../program/memoize.js';
+import {
+  clusterId,
+  type ClusterSession,
+  readCurrentStackState,
+  recordsOf,
+  secretsOf,
+} from './cluster-session.js';
+import { isRotatingPasswords } from './next-passwords.js';
+import { isResizing } from './resize-state.js';
+
+/** A session that belongs to one command. */
+export type CommandSession = ClusterSession & { readonly operations: OperationScope };
+
+/** The facts about a command that only its caller knows. */
+type CommandFacts = Pick<OperationRequest, 'hasOtherDefinition'>;
+
+/**
+ * Checks a command against the unfinished operations of a provisioned cluster, and returns its session.
+ * @throws {CommandFailed} (4) if one of them refuses it.
+ */
+export async function admitSession(
+  given: ClusterSession,
+  command: OperationCommand,
+  facts: CommandFacts = {},
+): Promise<CommandSession> {
+  const session = assignCommand(given, command, facts);
+  sayEmptyCluster(given, (await admitCommand(session.operations)).unfinished);
+  return session;
+}
+
+/** Tells a command that it works on a cluster which a restore has yet to load. One that another command has called says nothing. */
+export function sayEmptyCluster(
+  { operations, say, typed }: ClusterSession,
+  unfinished: readonly Operation[],
+): void {
+  const restore = unfinished.find((one) => one.kind === 'restore' && one.entry.stage === 'create');
+  if (restore !== undefined && operations === undefined)
+    say(`${describeOperation(restore)} To resume: ${typed.other('restore')}`);
+}
+
+/** Returns the session of a command, without reading anything. The command is checked when it takes the lease. */
+export function assignCommand(
+  session: ClusterSession,
+  command: OperationCommand,
+  facts: CommandFacts = {},
+): CommandSession {
+  const { name, previous, service } = session.release;
+  const hasOwnPasswordRecord = service.provisioning?.passwords === undefined;
+  // It is read once, so that a repair is not refused because of the instances that it has launched itself.
+  const checkInstances = memoize(() => hasLostInstance(session));
+  const readPasswords = async (): Promise<OperationOf<'passwords'> | null> =>
+    (await isRotatingPasswords(service, secretsOf(session)))
+      ? { kind: 'passwords', hasLostInstance: await checkInstances() }
+      : null;
+  const operations: OperationScope = {
+    records: recordsOf(session),
+    hints: session.typed,
+    request: { command, release: name, previous: previous?.name, hasOwnPasswordRecord, ...facts },
+    provisioned: { service, readPasswords, readResize: () => readResize(session) },
+  };
+  return { ...session, operations };
+}
+
+async function readResize(session: ClusterSession): Promise<Pick<OperationOf<'resize'>, 'sizes'> | null> {
+  const state = await readCurrentStackState(session);
+  return isResizing(state) ? { sizes: state?.description?.resize ?? null } : null;
+}
+
+async function hasLostInstance(session: ClusterSession): Promise<boolean> {
+  const [state, instances] = await Promise.all([
+    readCurrentStackState(session),
+    clusterInstances(session.clients.ec2Reads, clusterId(session)),
+  ]);
+  const isRunning = (name: string): boolean =>
+    instances.some((one) => one.node === name && one.state === 'running');
+  return state?.description?.nodes.every(({ name }) => isRunning(name)) !== true;
+}

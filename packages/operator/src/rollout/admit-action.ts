@@ -1,0 +1,54 @@
+import { CommandFailed } from '@moult/service';
+import { type Operation, type OperationCommand, runOf } from '../operations/operation.js';
+import { admitCommand } from '../operations/with-operation.js';
+import type { AdmittedCluster, ManagedCluster, PlannedRollout } from './managed-cluster.js';
+import { type ActionCommand, type Actions, nextAction } from './next-action.js';
+import { lost, type RefusedAction } from './refused-action.js';
+
+/** An admitted command's action, and its cluster. */
+type AdmittedAction<Kind extends ActionCommand> = Actions[Kind] & {
+  readonly cluster: AdmittedCluster;
+  readonly unfinished: readonly Operation[];
+};
+
+/**
+ * Admits a command, and decides its action.
+ * @throws {CommandFailed} with the reason and the next command, if an unfinished operation or the cluster's state refuses it.
+ */
+export async function decideAction<Kind extends ActionCommand>(
+  command: Kind,
+  given: ManagedCluster,
+): Promise<AdmittedAction<Kind>> {
+  const { situation, context, last } = given;
+  if (situation.kind === 'stack-lost') throw toFailure(lost(situation, context));
+  const cluster = assignCluster(given, command);
+  const { unfinished, resumed } = await admitCommand(cluster.scope, { last });
+  const resumesRun = resumed.some((one) => runOf(one) !== null);
+  const action = nextAction(command, { situation, resumesRun }, context);
+  if (action.kind === 'refused') throw toFailure(action);
+  return { ...action, cluster, unfinished };
+}
+
+function toFailure({ reason, exitCode, because, next }: RefusedAction): CommandFailed {
+  return CommandFailed.of(reason, exitCode, because, next);
+}
+
+/** Returns the cluster of a command, without reading anything. */
+export function assignCluster(cluster: ManagedCluster, command: OperationCommand): AdmittedCluster {
+  const { records, runner, context } = cluster;
+  const request = { command, release: context.release, previous: context.previous };
+  return cluster.forCommand?.(command) ?? { ...cluster, scope: { records, hints: runner.hints, request } };
+}
+
+/**
+ * Admits a command again, now that the version of its plan is known.
+ * @throws {CommandFailed} (4) if an unfinished finalization rules that version out.
+ */
+export async function admitVersion(
+  { scope }: AdmittedCluster,
+  planned: PlannedRollout | null | undefined,
+): Promise<void> {
+  if (planned?.kind !== 'planned') return;
+  const request = { ...scope.request, serviceVersion: planned.plan.serviceVersion };
+  await admitCommand({ ...scope, request }, { kinds: ['finalization'] });
+}

@@ -1,8 +1,9 @@
 import { type Owner, ownerState, ownerText, parseOwner, thisProcess } from '@moult/aws';
 import { expect, test } from 'vitest';
 import { tagKeys } from '../build/tags.js';
+import { fakeEc2 } from '../testing/fake-ec2.js';
 import type { Leftover } from './leftovers.js';
-import { judge } from './sweep.js';
+import { judge, sweep } from './sweep.js';
 
 const here = thisProcess();
 const now = new Date('2030-01-01T12:00:00Z');
@@ -73,4 +74,13 @@ test('an owner is read back from its tag as it was written', () => {
   expect(parseOwner(ownerText(here))).toEqual(here);
   expect(parseOwner('debian,a-boot,7,1')).toBeUndefined();
   expect(parseOwner('somebody')).toBeUndefined();
+});
+
+test('the released option overlookLiving still ignores a running build', async () => {
+  const Tags = Object.entries(marked(here).tags).map(([Key, Value]) => ({ Key, Value }));
+  const { ec2 } = fakeEc2(() => ({ KeyPairs: [{ KeyName: 'key', Tags }] }));
+  const watch = (): void => undefined;
+  await expect(sweep(ec2, world, { watch })).rejects.toThrow('consul-v1');
+  // oxlint-disable-next-line typescript/no-deprecated -- Released programs pass it.
+  await expect(sweep(ec2, world, { watch, overlookLiving: true })).resolves.toBeUndefined();
 });

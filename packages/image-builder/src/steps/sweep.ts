@@ -56,15 +56,18 @@ export async function sweep(
     readonly watch: Watch;
     readonly signal?: AbortSignal | undefined;
     readonly ignoreRunningBuilds?: true;
+    /** @deprecated Use `ignoreRunningBuilds`. */
+    readonly overlookLiving?: true;
   },
 ): Promise<void> {
+  // oxlint-disable-next-line typescript/no-deprecated -- Released programs pass it.
+  const ignoresRunningBuilds = options.ignoreRunningBuilds ?? options.overlookLiving ?? false;
   const told = new Set<string>();
   const settled = new Settled();
   const round = async (): Promise<PollResult<void>> => {
     const found = (await findMarked(ec2)).map((leftover) => ({ leftover, verdict: judge(leftover, world) }));
     for (const { leftover, verdict } of found) {
-      if (verdict.kind === 'busy' && options.ignoreRunningBuilds !== true)
-        throw busy(world.build, leftover, verdict.owner);
+      if (verdict.kind === 'busy' && !ignoresRunningBuilds) throw busy(world.build, leftover, verdict.owner);
     }
     const of = (kind: Verdict['kind']): Leftover[] =>
       found.filter(({ verdict }) => verdict.kind === kind).map(({ leftover }) => leftover);

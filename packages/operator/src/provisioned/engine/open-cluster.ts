@@ -78,12 +78,15 @@ const sshSessionMs = 3_000;
 /** How long (ms) one EC2 lookup of the nodes' instances is reused, so that parallel queries of all members share it. */
 const sameMomentMs = 300;
 
+/** SSH does not depend on the service, which released programs pass as a legacy `Service`. */
+type SshTarget = Omit<ClusterTarget, 'service'> & { readonly service: unknown };
+
 /** SSH sessions to the machines of a cluster: each is opened when it is first needed, and kept until this is disposed. */
 export class SshPools implements AsyncDisposable {
   readonly #opened = new Map<string, SshPool>();
 
   /** The pool for one SSH user on one cluster. */
-  to(way: ClusterTarget): SshPool {
+  to(way: SshTarget): SshPool {
     const key = `${clusterPrefix(way.description)} ${way.login.user}`;
     const opened = this.#opened.get(key) ?? createSshPool(way);
     this.#opened.set(key, opened);
@@ -178,13 +181,7 @@ function connectCluster(way: ClusterTarget) {
   return { parts: { ec2, ec2Reads, site, now }, sshPool, observer, reach, clock, deadlines, close };
 }
 
-function createSshPool({
-  clients,
-  description,
-  stateBucket: bucket,
-  login,
-  reachedAt,
-}: ClusterTarget): SshPool {
+function createSshPool({ clients, description, stateBucket: bucket, login, reachedAt }: SshTarget): SshPool {
   const pins = new S3Pins(clients.s3, { bucket, prefix: `${clusterPrefix(description)}pins/` });
   return new SshPool({ ec2Reads: clients.ec2Reads, pins, login, hostOf: hostOf(reachedAt) });
 }

@@ -1,99 +1,192 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { dirname, join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
 import { releasedCommits, root } from './baseline.js';
 import { checkOut } from './checkout.js';
 import { entryPoints } from './exports.js';
-import { incompatibleExports } from './signatures.js';
+import { compareExports, formatDifference } from './signatures.js';
+import type { Difference } from './type-differences.js';
 
-/** Exports whose type changed in a way that the compiler rejects but that breaks no running program. An exhaustive `switch` may need a new case. Each entry needs its reason. */
+/** The unions that may grow, as `docs/reference/compatibility.md` says, each followed by the declarations that repeat its members. */
+const openUnions: readonly string[] = [
+  ['Reason', 'reasonCodes', 'AdoptionSupport.explain.reason', 'CommandFailed.reasons', 'Finding.reason'],
+  ['Effect', 'EffectOf', 'Faults.loseAnswers', 'World.effects'],
+  ['Refusal'],
+  ['StepName'],
+  ['GateName'],
+  ['Fact'],
+  ['Capability'],
+].flat();
+
+/** Only a new name is growth. A lost name, a changed member or a new `undefined` still counts as a difference. */
+function isGrowth({ place, kind, type = '' }: Difference): boolean {
+  return openUnions.includes(place) && kind === 'wider' && /^(readonly \[)?"/.test(type);
+}
+
+/** Changes that cannot be undone without breaking the programs of another released commit. Each entry needs its reason. */
 const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
   '8a8bce09': [
-    // This type change is accepted: `nodes` may now be any number from 3 to 48, but a result has a value other than 3 or 5 only if the
-    // caller's input does.
-    '@moult/cluster-stack: clusterSpecSchema',
-    '@moult/consul-stack: clusterSpecSchema',
-    '@moult/cli/program: releaseProgram',
-    // This type change is accepted: image sources have the new kinds `conda` and `maven`, but a result contains them only if the caller's
-    // definition does.
-    '@moult/image-builder: build',
-    '@moult/image-builder: buildDockerImage',
-    '@moult/image-builder: defineImage',
-    '@moult/image-builder: checkDefinition',
-    '@moult/image-builder: loadDefinition',
-    '@moult/image-builder: withServiceVersion',
-    // This type change is accepted: the engine's `replace-root` action can now also take an existing `volume` as its source, and `World`,
-    // which only the simulator constructs, has new fields.
-    '@moult/rolling-upgrade/simulator: aftermath',
-    '@moult/rolling-upgrade/simulator: launchesOf',
-    '@moult/rolling-upgrade/simulator: Hands',
-    '@moult/rolling-upgrade/simulator: Scenario',
-    // This type change is accepted: a service's traits may now say that it has no leader, but the returned traits do so only if the
-    // caller's do.
-    '@moult/rolling-upgrade/simulator: simRules',
-    '@moult/rolling-upgrade/simulator: World',
-    '@moult/rolling-upgrade/testing: MemoryJournal',
+    // A result has these sources only if the caller's definition does.
+    'BuildResult.sources.kind: wider "conda"',
+    'BuildResult.sources.kind: wider "maven"',
+    'BuildSettings.sourceKind: wider "conda"',
+    'BuildSettings.sourceKind: wider "maven"',
+    'SourceVariant: wider "conda"',
+    'SourceVariant: wider "maven"',
+    // A result has a number other than 3 or 5 only if the caller's input does.
+    'ClusterSpec.nodes: wider number',
+    'Config.nodes: wider number',
+    // These values occur only for a service without a leader, which this commit did not support.
+    'MemberAnswer.appliedIndex: wider undefined',
+    'MemberAnswer.digest: wider undefined',
+    'MemberAnswer.leader: wider undefined',
+    'MemberAnswer.term: wider undefined',
+    'NodeLine.role: wider "replica"',
+    'NodeLine.role: wider "unhealthy replica"',
+    'Place: wider "replica"',
+    'PlannedMove.place: wider "replica"',
+    'ServiceTraits.electionTimeoutMs: wider undefined',
+    'ServiceTraits.leadership: wider "none"',
+    // The role is a label for display.
+    'NodeLine.role: wider "unhealthy voter"',
+    // A service's `AccessRefused.next.command` may name any command, because `@moult/service` does not know the command line.
+    'ReleaseCommandName: wider string',
+    // The program writes `load` itself, so it gets the new kind of release only if it returns one.
+    'ReleaseToLoad.load(): wider DesiredDeployment',
+    // The effect `replace-root` may name an existing volume. Like a new effect, this concerns only a program's own adapter of that port.
+    'RootSource: wider "volume"',
+    // The service chooses this value, and those of this commit do not use it.
+    'ServiceClient.addresses: wider "leader"',
   ],
   eb48edb5: [
-    // A description may now lack a leader or have expressions as rows, but only if its file uses syntax that this commit refused.
-    '@moult/described-service: loadDescription',
-    '@moult/described-service: parseDescription',
-    // A journal may now have the fact `deadlines-raised`, but only if the caller has asked for it. The ring of a `World`, which only the
-    // simulator constructs, has a new method.
-    '@moult/rolling-upgrade/simulator: aftermath',
-    '@moult/rolling-upgrade/simulator: launchesOf',
-    '@moult/rolling-upgrade/simulator: Hands',
-    '@moult/rolling-upgrade/simulator: Scenario',
-    '@moult/rolling-upgrade/simulator: World',
-    '@moult/rolling-upgrade/simulator: breakNode',
-    '@moult/rolling-upgrade/simulator: recreateVolumes',
-    '@moult/rolling-upgrade/testing: MemoryJournal',
+    // No export takes an `AcceptedPlan`, and programs of 5c8f9523 may read `run`.
+    'AcceptedPlan.run: required',
+    // A description has these values only if its file uses syntax that this commit refused. The compatibility page shows the migration.
+    'Call.as: wider "tabs"',
+    'Description.electionTimeout: wider undefined',
+    'Description.healthy: wider string',
+    'Description.leader: wider undefined',
+    'Description.marker.read: wider undefined',
+    'Description.position: wider undefined',
+    'Description.voters: wider undefined',
+    // Programs of this commit supply a function, and those of 5c8f9523 a string. Both work.
+    'RecoveryContext.finishRollback: wider string',
+  ],
+  '5c8f9523': [
+    // Programs of this commit supply a string, and those of eb48edb5 a function. Both work.
+    'RecoveryContext.finishRollback: wider (release: string) => string',
   ],
 };
 
-// Skip the released commit b7c8857, because some union types have grown since then. The program in `b7c8857/program` checks its signatures
-// instead.
+// The program in `b7c8857/program` checks the signatures of that commit instead.
 const commits = releasedCommits.filter((commit) => commit !== 'b7c8857');
 
-test.each(commits)('every value that %s exported has a compatible type today', async (commit) => {
+test.each(commits)('every value and type that %s exported is compatible today', async (commit) => {
   const { folder } = await checkOut(root, commit);
   const current = entryPoints(root);
   const pairs = [...entryPoints(folder)]
     .filter(([, file]) => file.endsWith('.ts'))
-    .map(([specifier, released]) => ({ specifier, released, today: current.get(specifier) ?? specifier }));
-  expect(incompatibleExports(pairs)).toEqual(acceptedChanges[commit] ?? []);
+    .map(([specifier, released]) => ({ released, today: current.get(specifier) ?? specifier }));
+  const changes = compareExports(pairs).filter((one) => !isGrowth(one));
+  expect(changes.map(formatDifference).toSorted()).toEqual(acceptedChanges[commit]?.toSorted() ?? []);
 });
 
-test('breaking changes of a signature are reported, and compatible ones are not', async () => {
+/** Writes a workspace with the packages `app` and `base`, both of version 1.0.0, and returns the entry point of `app`. */
+async function writeWorkspace(app: string, base = 'export {};'): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'moult-signatures-'));
-  try {
-    const [released, today] = [join(folder, 'released.ts'), join(folder, 'today.ts')];
-    await writeFile(
-      released,
-      `export class Kept { #a = 1; private b = 1; run(): void {} }
-       export class LostMethod { run(): void {} }
-       export function optionalParameter(a: Kept): void {}
-       export function requiredParameter(a: string): void {}
-       export function requiredField(a: { x: string }): void {}
-       export function widerResult(): string { return ''; }`,
-    );
-    await writeFile(
-      today,
-      `export class Kept { #c = 1; private b = 1; run(): void {} }
-       export class LostMethod {}
-       export function optionalParameter(a: Kept, b?: string): void {}
-       export function requiredParameter(a: string, b: string): void {}
-       export function requiredField(a: { x: string; y: string }): void {}
-       export function widerResult(): string | null { return null; }`,
-    );
-    expect(incompatibleExports([{ specifier: 'm', released, today }]).toSorted()).toEqual([
-      'm: LostMethod',
-      'm: requiredField',
-      'm: requiredParameter',
-      'm: widerResult',
-    ]);
-  } finally {
-    await rm(folder, { recursive: true });
+  onTestFinished(() => rm(folder, { recursive: true }));
+  for (const [name, source] of Object.entries({ app, base })) {
+    const manifest = { name, version: '1.0.0', type: 'module', exports: { '@moult/source': './index.ts' } };
+    const link = join(folder, 'node_modules', name);
+    await mkdir(join(folder, name));
+    await writeFile(join(folder, name, 'package.json'), JSON.stringify(manifest));
+    await writeFile(join(folder, name, 'index.ts'), source);
+    await mkdir(dirname(link), { recursive: true });
+    await symlink(join(folder, name), link);
   }
+  return join(folder, 'app/index.ts');
+}
+
+async function compareSources(released: string, today: string): Promise<readonly Difference[]> {
+  return compareExports([{ released: await writeWorkspace(released), today: await writeWorkspace(today) }]);
+}
+
+test('a change in an imported package is reported, although its name and version are the same', async () => {
+  const app = `import type { Plan } from 'base'; export declare function run(plan: Plan): void;`;
+  const released = await writeWorkspace(app, 'export interface Plan { a: string }');
+  const today = await writeWorkspace(app, 'export interface Plan { a: string; b: string }');
+  expect(compareExports([{ released, today }]).map(formatDifference)).toEqual(['Plan.b: required']);
+});
+
+test('breaking changes of a value are reported, and compatible ones are not', async () => {
+  const differences = await compareSources(
+    `export class Kept { #a = 1; private b = 1; run(): void {} }
+     export class LostMethod { run(): void {} }
+     export declare function optionalParameter(a: Kept): void;
+     export declare function widerParameter(a: string): void;
+     export declare function narrowerParameter(a: string | null): void;
+     export declare function requiredParameter(a: string): void;
+     export declare function requiredField(a: { x: string }): void;
+     export declare function renamedOption(a: { x?: string }): void;
+     export declare function widerResult(): Promise<readonly string[]>;
+     export declare function widerCallback(back: (a: string) => void): void;
+     export declare function narrowerConstraint<T extends { x: string }>(a: T): T;`,
+    `export class Kept { #c = 1; private d = 1; run(): void {} stop(): void {} }
+     export class LostMethod {}
+     export declare function optionalParameter(a: Kept, b?: string): void;
+     export declare function widerParameter(...all: [a: string | null]): void;
+     export declare function narrowerParameter(a: string): void;
+     export declare function requiredParameter(a: string, b: string): void;
+     export declare function requiredField(a: { x: string; y: string }): void;
+     export declare function renamedOption(a: { y?: string }): void;
+     export declare function widerResult(): Promise<readonly (string | null)[]>;
+     export declare function widerCallback(back: (a: string | null) => void): void;
+     export declare function narrowerConstraint<T extends { x: string; y: string }>(a: T): T;`,
+  );
+  expect(differences.map(formatDifference)).toEqual([
+    'LostMethod.run: removed',
+    'narrowerConstraint.T.y: required',
+    'narrowerParameter(a): narrower null',
+    'renamedOption.a.x: removed',
+    'requiredField.a.y: required',
+    'requiredParameter(b): required',
+    'widerCallback(back)(a): wider null',
+    'widerResult(): wider null',
+  ]);
+});
+
+test('a type that no value uses is compared for programs that read it and for those that write it', async () => {
+  const differences = await compareSources(
+    `export interface Kept<T> { a: T; next?: Kept<T> }
+     export interface Changed { a: string; b?: string; table: Record<string, number> }`,
+    `export interface Kept<T> { a: T; next?: Kept<T>; b?: string }
+     export interface Changed { a?: string; b: string; c: string; table: Record<string, number | null> }`,
+  );
+  expect(differences.map(formatDifference)).toEqual([
+    'Changed.a: wider undefined',
+    'Changed.b: narrower undefined',
+    'Changed.b: required',
+    'Changed.c: required',
+    'Changed.table[]: wider null',
+  ]);
+});
+
+test('the growth of an open union hides no other change of the union or of its users', async () => {
+  const differences = await compareSources(
+    `export type Fact = { kind: 'a'; at: number } | { kind: 'lost' };
+     export type Closed = 'a' | 'b';
+     export declare function read(): { fact: Fact; run: string };`,
+    `export type Fact = { kind: 'a'; at: number | null } | { kind: 'new' } | null;
+     export type Closed = 'a' | 'b' | 'new';
+     export declare function read(): { fact: Fact };`,
+  );
+  expect(differences.filter(isGrowth).map(formatDifference)).toEqual(['Fact: wider "new"']);
+  expect(differences.filter((one) => !isGrowth(one)).map(formatDifference)).toEqual([
+    'Closed: wider "new"',
+    'Fact.at: wider null',
+    'Fact: narrower "lost"',
+    'Fact: wider null',
+    'read.run: removed',
+  ]);
 });

@@ -1,8 +1,9 @@
+import { realpathSync } from 'node:fs';
 import ts from 'typescript';
+import { findDifferences, type Difference, type Step } from './type-differences.js';
 
 /** The source file of one module, as it was released and as it is today. */
 interface ModulePair {
-  readonly specifier: string;
   readonly released: string;
   readonly today: string;
 }
@@ -19,46 +20,77 @@ const options: ts.CompilerOptions = {
 };
 
 /**
- * The exported values, as `specifier: name`, whose type today is not assignable to their released type: a new required parameter, a
- * narrower parameter, a wider result. Types are compared where a value uses them. Throws if a module cannot be read. A file is read only
- * once per process.
+ * The changes of exported values and types that can stop a released program from compiling, each once and sorted by place. A program
+ * receives the values, and may both receive and supply the types. Throws if a module cannot be read. A file is read only once per process.
  */
-export function incompatibleExports(pairs: readonly ModulePair[]): readonly string[] {
+export function compareExports(pairs: readonly ModulePair[]): readonly Difference[] {
   const files = pairs.flatMap(({ released, today }) => [released, today]);
-  const program = ts.createProgram(files, options, declarationHost());
+  const program = ts.createProgram(files, options, createHost());
   const checker = program.getTypeChecker();
-  const valuesOf = (file: string): ReadonlyMap<string, ts.Type> => {
-    const source = program.getSourceFile(file);
-    const module = source && checker.getSymbolAtLocation(source);
-    if (module === undefined) throw new Error(`${file} is not a module`);
-    const values = checker.getTypeOfSymbol(module).getProperties();
-    return new Map(values.map((value) => [value.name, checker.getTypeOfSymbol(value)]));
-  };
-  return pairs.flatMap(({ specifier, released, today }) => {
-    const current = valuesOf(today);
-    return [...valuesOf(released)]
-      .filter(([name, type]) => {
-        const now = current.get(name);
-        return now === undefined || !checker.isTypeAssignableTo(now, type);
-      })
-      .map(([name]) => `${specifier}: ${name}`);
+  const steps = pairs.flatMap(({ released, today }) => {
+    const current = readExported(program, today);
+    return [...readExported(program, released)].flatMap(([name, before]) =>
+      listComparisons(name, before, current.get(name)),
+    );
+  });
+  const unique = new Map(findDifferences(checker, steps).map((one) => [formatDifference(one), one]));
+  return [...unique].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, difference]) => difference);
+}
+
+/** A difference as one line, such as `Plan.hash: wider undefined`. */
+export function formatDifference({ place, kind, type }: Difference): string {
+  return type === undefined ? `${place}: ${kind}` : `${place}: ${kind} ${type}`;
+}
+
+/** The type of an exported value, and the type that the same name declares. A class has both, unless it is exported as a type only. */
+interface Exported {
+  readonly value: ts.Type | undefined;
+  readonly type: ts.Type | undefined;
+}
+
+function readExported(program: ts.Program, file: string): ReadonlyMap<string, Exported> {
+  const checker = program.getTypeChecker();
+  const source = program.getSourceFile(file);
+  const module = source && checker.getSymbolAtLocation(source);
+  if (module === undefined) throw new Error(`${file} is not a module`);
+  const values = new Set(
+    checker
+      .getTypeOfSymbol(module)
+      .getProperties()
+      .map(({ name }) => name),
+  );
+  return new Map(
+    checker.getExportsOfModule(module).map((symbol) => {
+      const target = (symbol.flags & ts.SymbolFlags.Alias) === 0 ? symbol : checker.getAliasedSymbol(symbol);
+      const value = values.has(symbol.name) ? checker.getTypeOfSymbol(target) : undefined;
+      const type =
+        (target.flags & ts.SymbolFlags.Type) === 0 ? undefined : checker.getDeclaredTypeOfSymbol(target);
+      return [symbol.name, { value, type }];
+    }),
+  );
+}
+
+function listComparisons(place: string, before: Exported, now: Exported | undefined): readonly Step[] {
+  const uses = [
+    ['value', 'receives'],
+    ['type', 'receives'],
+    ['type', 'supplies'],
+  ] as const;
+  return uses.flatMap(([meaning, use]): readonly Step[] => {
+    const [released, today] = [before[meaning], now?.[meaning]];
+    if (released === undefined) return [];
+    return [today === undefined ? { place, kind: 'removed' } : { released, today, use, place }];
   });
 }
 
 /** Parsed files by path. Each comparison reads today's sources and their dependencies, and parsing them is most of its work. */
 const parsed = new Map<string, ts.SourceFile | undefined>();
 
-/** Serves each source file as its public declarations. Private members would make two copies of one class incompatible. */
-function declarationHost(): ts.CompilerHost {
+function createHost(): ts.CompilerHost {
   const host = ts.createCompilerHost(options);
   host.readFile = (fileName) => {
     const text = ts.sys.readFile(fileName);
-    if (text === undefined || !/(?<!\.d)\.ts$/.test(fileName)) return text;
-    const { outputText } = ts.transpileDeclaration(text, {
-      fileName,
-      compilerOptions: { removeComments: true },
-    });
-    return outputText.replaceAll(/^\s*(#private|private (?!constructor).*);$/gm, '');
+    return text !== undefined && isWorkspaceManifest(fileName) ? removeVersion(text) : text;
   };
   host.jsDocParsingMode = ts.JSDocParsingMode.ParseNone;
   const parse = host.getSourceFile.bind(host);
@@ -67,4 +99,16 @@ function declarationHost(): ts.CompilerHost {
     return parsed.get(fileName);
   };
   return host;
+}
+
+function isWorkspaceManifest(file: string): boolean {
+  return file.endsWith('/package.json') && !realpathSync(file).includes('/node_modules/');
+}
+
+/**
+ * TypeScript loads only one of two imported packages with the same name and version, which would compare a package with itself. It
+ * keeps packages without a version apart.
+ */
+function removeVersion(manifest: string): string {
+  return JSON.stringify({ ...(JSON.parse(manifest) as object), version: undefined });
 }

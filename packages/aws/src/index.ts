@@ -138,6 +138,7 @@ export type { FinalizationEntry, FinalizationHistory } from './s3/finalization-j
 export { S3FinalizationJournal } from './s3/finalization-journal.js';
 export { listRuns } from './s3/runs.js';
 export { bucketExists, ensureBucket } from './s3/ensure-bucket.js';
+export { keepUnknownKeys, type ParsedRecord, parseRecord, tryParseRecord } from './s3/stored-record.js';
 export { objectText } from './s3/object-text.js';
 export { listObjects } from './s3/list-objects.js';
 export { removeObject } from './s3/remove-object.js';

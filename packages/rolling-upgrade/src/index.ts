@@ -60,7 +60,7 @@ export { parsePlan, planToJson, UnreadableDocument } from './plan/json.js';
 export type { Ruling, ServiceRules, WayBack } from './plan/service-rules.js';
 
 export type { Effect, Result, RootSource } from './journal/effect.js';
-export type { Entry, Fact } from './journal/fact.js';
+export { type Entry, entrySchema, type Fact } from './journal/fact.js';
 export { type Halt, type HaltCause, haltCause, type NextCommand } from './journal/halt.js';
 export type { GateName } from './model/gate-name.js';
 export type { Evidence, Verdict } from './journal/verdict.js';

@@ -125,6 +125,7 @@ export const reasonCodes = [
   'leftover-resources',
   'member-changed',
   'member-stopped',
+  'newer-format',
   'no-cluster',
   'no-free-cidr',
   'no-local-cloud',

@@ -22,6 +22,7 @@ import { membershipInvariants } from './data/membership.js';
 import { mongodbInvariants } from './data/mongodb.js';
 import { roleInvariants } from './data/roles.js';
 import { newNodeInvariants } from './data/new-nodes.js';
+import { newerRecordInvariants } from './data/newer-records.js';
 import { postgresInvariants } from './data/postgres.js';
 import { remedyInvariants } from './data/remedies.js';
 import { removalInvariants } from './data/removal.js';
@@ -103,6 +104,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...newNodeInvariants,
   ...archiveInvariants,
   ...imageInvariants,
+  ...newerRecordInvariants,
 ];
 
 /** All mutation tests, with their rule names prefixed by `engine: ` or `data/ID: `. */

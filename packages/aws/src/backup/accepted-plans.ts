@@ -1,7 +1,8 @@
 import type { S3Client } from '@aws-sdk/client-s3';
-import { parseEntry, type Plan } from '@moult/rolling-upgrade';
+import { entrySchema, type Plan } from '@moult/rolling-upgrade';
 import { listObjects } from '../s3/list-objects.js';
 import { type ObjectLocation, Objects } from '../s3/objects.js';
+import { parseRecord } from '../s3/stored-record.js';
 
 /** The plan of a run, and when the run began (ms since the epoch). */
 export interface AcceptedPlan {
@@ -15,8 +16,9 @@ export async function acceptedPlans(s3: S3Client, records: ObjectLocation): Prom
   const journals = new Objects(s3, { ...records, prefix: `${records.prefix}journal/` });
   const found: AcceptedPlan[] = [];
   for (const key of (await listObjects(s3, journals.place)).filter((one) => /\/0+\.json$/.test(one))) {
-    const stored = await journals.read(key.slice(journals.place.prefix.length));
-    const entry = stored === null ? null : parseEntry(stored.body);
+    const name = key.slice(journals.place.prefix.length);
+    const stored = await journals.read(name);
+    const entry = stored === null ? null : parseRecord(journals.name(name), stored.body, entrySchema).value;
     const run = key.split('/').at(-2) ?? '';
     if (entry?.fact.kind === 'plan-accepted') found.push({ run, plan: entry.fact.plan, at: entry.at });
   }

@@ -8,6 +8,7 @@ import { listObjects } from '../s3/list-objects.js';
 import { type ObjectLocation, Objects } from '../s3/objects.js';
 import { removeObject } from '../s3/remove-object.js';
 import { removeObjects } from '../s3/remove-objects.js';
+import { parseRecord } from '../s3/stored-record.js';
 import type { ClusterSecrets } from '../ssm/secrets.js';
 
 /** The description of a backup. It is stored unencrypted, and holds no secret. */
@@ -151,10 +152,8 @@ export class BackupStore {
       if (only === 'newest' && complete.length > 0) break;
       const name = `${id}/manifest.json`;
       const stored = await this.#objects.read(name);
-      const parsed = stored === null ? null : manifestSchema.safeParse(tryParseJson(stored.body));
-      if (parsed === null) incomplete.unshift(id);
-      else if (parsed.success) complete.unshift(parsed.data);
-      else throw new Error(`${this.#objects.name(name)} cannot be read: ${z.prettifyError(parsed.error)}`);
+      if (stored === null) incomplete.unshift(id);
+      else complete.unshift(parseRecord(this.#objects.name(name), stored.body, manifestSchema).value);
     }
     return { complete, incomplete };
   }

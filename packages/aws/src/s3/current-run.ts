@@ -2,6 +2,7 @@ import type { S3Client } from '@aws-sdk/client-s3';
 import { tryParseJson } from '@moult/service';
 import { z } from 'zod';
 import { Objects, type ObjectLocation, unchangedSince } from './objects.js';
+import { parseRecord } from './stored-record.js';
 
 /** A cluster's current or most recent run. */
 export interface RunRecord {
@@ -68,17 +69,17 @@ export class S3CurrentRun {
     this.#objects = new Objects(s3, place);
   }
 
-  /** Reads the pointer. Throws an Error that names the object if it is invalid. */
+  /** Reads the pointer. Throws an Error that names the object if it is damaged, or was written by a newer Moult. */
   async read(): Promise<CurrentRun> {
     const stored = await this.#objects.read(name);
     if (stored === null) return { record: null, etag: null };
-    const json = tryParseJson(stored.body);
-    if (noneSchema.safeParse(json).success) return { record: null, etag: stored.etag };
-    const parsed = recordSchema.safeParse(json);
-    if (parsed.success) return { record: parsed.data, etag: stored.etag };
-    throw new Error(
-      `${this.#objects.name(name)} is not a valid run record: ${z.prettifyError(parsed.error)}`,
-    );
+    const where = this.#objects.name(name);
+    if (noneSchema.safeParse(tryParseJson(stored.body)).success) {
+      // A tombstone may have a later version too.
+      parseRecord(where, stored.body, noneSchema);
+      return { record: null, etag: stored.etag };
+    }
+    return { record: parseRecord(where, stored.body, recordSchema).value, etag: stored.etag };
   }
 
   /** Records that there is no run. Overwritten instead of deleted, so that a stale reader's conditional write fails. */
@@ -86,7 +87,7 @@ export class S3CurrentRun {
     await this.#objects.put(name, JSON.stringify({ none: since }));
   }
 
-  /** Points to a new run. Returns `taken` if another run has begun since `after` was read. */
+  /** Points to a new run, which inherits no unknown key of the last one. Returns `taken` if another run has begun since `after` was read. */
   async begin(next: RunRecord, after: CurrentRun): Promise<'begun' | 'taken'> {
     const stored = next.purpose === 'rotation' ? { ...next, intent: guardedIntent } : next;
     const written = await this.#objects.write(name, JSON.stringify(stored), unchangedSince(after));
@@ -110,7 +111,11 @@ export class S3CurrentRun {
    * planned earlier can begin. Returns `taken` if another run began since `after` was read.
    */
   async fence(after: CurrentRun, mark: string): Promise<'fenced' | 'taken'> {
-    const body = JSON.stringify({ ...(after.record ?? { none: mark }), fence: mark });
+    const stored = await this.#objects.read(name);
+    if ((stored?.etag ?? null) !== after.etag) return 'taken';
+    // Safety rule: the stored text is extended, because `after.record` has neither the guarded intent nor unknown keys.
+    const pointer = stored === null ? { none: mark } : z.looseObject({}).parse(tryParseJson(stored.body));
+    const body = JSON.stringify({ ...pointer, fence: mark });
     return (await this.#objects.write(name, body, unchangedSince(after))) === 'written' ? 'fenced' : 'taken';
   }
 }

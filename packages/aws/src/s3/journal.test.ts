@@ -80,7 +80,7 @@ test('an invalid entry is refused with its object name and field', async () => {
   await journal.append(entryOf(0));
   const name = `${place.prefix}0000000000.json`;
   store.objects.set(name, { body: '{"seq":"zero"}', etag: '"x"', at: store.now });
-  await expect(journal.read(0)).rejects.toThrow(/s3:\/\/state\/.*0000000000\.json: [\s\S]*seq/);
+  await expect(journal.read(0)).rejects.toThrow(/s3:\/\/state\/.*0000000000\.json is damaged: seq/);
 });
 
 test('an entry stored under the wrong number is reported as damage', async () => {

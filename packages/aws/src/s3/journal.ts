@@ -1,6 +1,7 @@
 import type { S3Client } from '@aws-sdk/client-s3';
-import { type Entry, errorMessage, type Journal, parseEntry } from '@moult/rolling-upgrade';
+import { type Entry, entrySchema, type Journal } from '@moult/rolling-upgrade';
 import { Objects, type ObjectLocation } from './objects.js';
+import { parseRecord } from './stored-record.js';
 
 /** Entry numbers are padded to ten digits, so that they sort correctly as text. */
 const digits = 10;
@@ -27,7 +28,7 @@ export class S3Journal implements Journal {
     this.#longest = longest;
   }
 
-  /** Throws an Error that names the object if an entry is missing or invalid. */
+  /** Throws an Error that names the object if an entry is missing or damaged, or was written by a newer Moult. */
   async read(from: number): Promise<readonly Entry[]> {
     const names = await this.#objects.list(from === 0 ? '' : nameOf(from - 1), this.#longest - from);
     if (from + names.length > this.#longest)
@@ -67,17 +68,9 @@ export class S3Journal implements Journal {
     const where = this.#objects.name(name);
     const stored = await this.#objects.read(name);
     if (stored === null) throw new Error(`The journal is damaged: ${where} was removed while it was read.`);
-    const entry = parsed(stored.body, where);
+    const entry = parseRecord(where, stored.body, entrySchema).value;
     if (entry.seq === seq) return entry;
     throw new Error(`The journal is damaged: ${where} holds entry ${entry.seq}.`);
-  }
-}
-
-function parsed(body: string, where: string): Entry {
-  try {
-    return parseEntry(body);
-  } catch (cause) {
-    throw new Error(`${where}: ${errorMessage(cause)}`, { cause });
   }
 }
 

@@ -111,9 +111,7 @@ test('an invalid lease object is named, and cannot be acquired', async () => {
   const store = new MemoryS3();
   store.objects.set('lease/test/consul.json', { body: '{"epoch":0}', etag: '"x"', at: store.now });
   const lease = new S3Lease(store.client(), place, () => store.now);
-  await expect(lease.acquire('a', ms)).rejects.toThrow(
-    /s3:\/\/state\/lease\/test\/consul\.json is not a lease/,
-  );
+  await expect(lease.acquire('a', ms)).rejects.toThrow(/s3:\/\/state\/lease\/test\/consul\.json is damaged/);
 });
 
 test('releasing a lease does not throw if the store is unreachable, because it expires anyway', async () => {

@@ -2,8 +2,10 @@ import type { S3Client } from '@aws-sdk/client-s3';
 import type { Held, Lease, LeaseAnswer } from '@moult/rolling-upgrade';
 import { z } from 'zod';
 import { Objects, type Condition, type ObjectLocation, type StoredObject } from './objects.js';
+import { parseRecord } from './stored-record.js';
 
-const documentSchema = z.object({
+/** Unknown keys are kept while the lease has the same holder. */
+const documentSchema = z.looseObject({
   version: z.literal(1),
   state: z.enum(['held', 'released']),
   holder: z.string().min(1),
@@ -58,8 +60,7 @@ export class S3Lease implements Lease {
     const current = this.#parsed(stored);
     // An expired lease that no other runner has taken may still be renewed; the conditional write decides.
     if (!isFor(current, held)) return this.#taken(current, stored);
-    const { holder, epoch } = held;
-    return this.#write({ holder, epoch, ms }, { kind: 'unchanged', etag: stored.etag });
+    return this.#write({ ...current, ms }, { kind: 'unchanged', etag: stored.etag });
   }
 
   async check(held: Held): Promise<LeaseAnswer> {
@@ -92,12 +93,10 @@ export class S3Lease implements Lease {
     }
   }
 
-  async #write(
-    { holder, epoch, ms }: Pick<Document, 'holder' | 'epoch' | 'ms'>,
-    condition: Condition,
-  ): Promise<LeaseAnswer> {
+  async #write(next: Pick<Document, 'holder' | 'epoch' | 'ms'>, condition: Condition): Promise<LeaseAnswer> {
+    const { holder, epoch, ms } = next;
     const until = this.#now() + ms;
-    const document: Document = { version: 1, state: 'held', holder, epoch, ms, until };
+    const document: Document = { version: 1, state: 'held', ...next, until };
     const outcome = await this.#objects.write(this.#name, JSON.stringify(document), condition);
     if (outcome === 'written') return { kind: 'held', held: { holder, epoch, until } };
     const stored = await this.#objects.read(this.#name);
@@ -105,16 +104,7 @@ export class S3Lease implements Lease {
   }
 
   #parsed(stored: StoredObject): Document {
-    const where = this.#objects.name(this.#name);
-    let raw: unknown;
-    try {
-      raw = JSON.parse(stored.body);
-    } catch (cause) {
-      throw new Error(`${where} is not JSON, so the holder of the lease is unknown.`, { cause });
-    }
-    const parsed = documentSchema.safeParse(raw);
-    if (parsed.success) return parsed.data;
-    throw new Error(`${where} is not a lease: ${z.prettifyError(parsed.error)}`);
+    return parseRecord(this.#objects.name(this.#name), stored.body, documentSchema).value;
   }
 
   /** The milliseconds until another runner may take the lease, on S3's clock. */

@@ -1,13 +1,16 @@
 import type { S3Client } from '@aws-sdk/client-s3';
-import { tryParseJson } from '@moult/service';
 import { z } from 'zod';
 import { type ObjectLocation, Objects, unchangedSince } from './objects.js';
+import { parseRecord } from './stored-record.js';
 
 /** A log's entries as they were read from S3, oldest first. The next write is conditional on the ETag. */
 export interface LogHistory<Entry> {
   readonly entries: readonly Entry[];
   readonly etag: string | null;
 }
+
+/** A log with its entries as they are stored, including the keys that this version does not know. */
+const storedSchema = z.looseObject({ version: z.literal(1), entries: z.array(z.unknown()) });
 
 /** A short list of entries in one object, which grows by compare-and-set. */
 export class ObjectLog<Entry> {
@@ -21,19 +24,24 @@ export class ObjectLog<Entry> {
     this.#entry = entry;
   }
 
-  /** Throws an Error that names the object if it is damaged. */
+  /** Throws an Error that names the object if it is damaged, or was written by a newer Moult. */
   async read(): Promise<LogHistory<Entry>> {
     const stored = await this.#objects.read(this.#name);
     if (stored === null) return { entries: [], etag: null };
     const document = z.object({ version: z.literal(1), entries: z.array(this.#entry) });
-    const parsed = document.safeParse(tryParseJson(stored.body));
-    if (parsed.success) return { entries: parsed.data.entries, etag: stored.etag };
-    throw new Error(`${this.#objects.name(this.#name)} cannot be read: ${z.prettifyError(parsed.error)}`);
+    const { entries } = parseRecord(this.#objects.name(this.#name), stored.body, document).value;
+    return { entries, etag: stored.etag };
   }
 
-  /** Appends an entry. Returns `taken` if another entry was added since `after` was read. */
+  /** Appends an entry, and leaves the rest of the object as it is stored. Returns `taken` if another entry was added since `after` was read. */
   async append(entry: Entry, after: LogHistory<Entry>): Promise<'written' | 'taken'> {
-    const body = JSON.stringify({ version: 1, entries: [...after.entries, entry] });
+    const stored = await this.#objects.read(this.#name);
+    if ((stored?.etag ?? null) !== after.etag) return 'taken';
+    const log =
+      stored === null
+        ? { version: 1, entries: [] }
+        : parseRecord(this.#objects.name(this.#name), stored.body, storedSchema).value;
+    const body = JSON.stringify({ ...log, entries: [...log.entries, entry] });
     const outcome = await this.#objects.write(this.#name, body, unchangedSince(after));
     return outcome === 'written' ? 'written' : 'taken';
   }

@@ -2,6 +2,7 @@ import type { S3Client } from '@aws-sdk/client-s3';
 import { z } from 'zod';
 import { parseHostKey, type HostKey } from '../ssh/host-key.js';
 import { Objects, type ObjectLocation } from './objects.js';
+import { parseRecord } from './stored-record.js';
 
 const pinSchema = z.object({ instance: z.string(), hostKeys: z.array(z.string()).min(1) });
 
@@ -38,17 +39,10 @@ export class S3Pins implements Pins {
 
   #parsed(instance: string, body: string): readonly HostKey[] {
     const where = this.#objects.name(nameOf(instance));
-    let raw: unknown;
-    try {
-      raw = JSON.parse(body);
-    } catch (cause) {
-      throw new Error(`${where} is not JSON, so Moult does not connect to ${instance}.`, { cause });
-    }
-    const parsed = pinSchema.safeParse(raw);
-    if (!parsed.success) throw new Error(`${where} holds no host keys: ${z.prettifyError(parsed.error)}`);
-    if (parsed.data.instance !== instance)
-      throw new Error(`${where} holds the host keys of another instance, ${parsed.data.instance}.`);
-    return parsed.data.hostKeys.map((line) => {
+    const pin = parseRecord(where, body, pinSchema).value;
+    if (pin.instance !== instance)
+      throw new Error(`${where} holds the host keys of another instance, ${pin.instance}.`);
+    return pin.hostKeys.map((line) => {
       const key = parseHostKey(line);
       if (key === undefined) throw new Error(`${where} holds something that is not a host key.`);
       return key;

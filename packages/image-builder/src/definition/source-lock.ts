@@ -1,5 +1,6 @@
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { keepUnknownKeys, type ParsedRecord, tryParseRecord } from '@moult/aws';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { z } from 'zod';
 import { BuildRefused } from '../build-refused.js';
@@ -21,11 +22,11 @@ export interface SourceLock {
   readonly files: Readonly<Record<string, LockedFile>>;
 }
 
-const schema = z.strictObject({
+const schema = z.object({
   version: z.literal(1),
   files: z.record(
     z.string(),
-    z.strictObject({
+    z.object({
       sha256: z.string().regex(/^[0-9a-f]{64}$/, 'must be 64 hexadecimal digits'),
       accordingTo: z.string(),
     }),
@@ -35,21 +36,26 @@ const schema = z.strictObject({
 /** Reads a folder's lock file; a missing file is an empty lock. Throws {@link BuildRefused} if it cannot be read. */
 export async function readLock(folder: string): Promise<SourceLock> {
   const path = join(folder, lockName);
-  const text = await readFile(path, 'utf8').catch((error: unknown) => {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
-    throw unreadable(path, error);
-  });
-  if (text === undefined) return { path, files: {} };
-  try {
-    return { path, files: schema.parse(JSON.parse(text.replace(/^\uFEFF/, ''))).files };
-  } catch (error) {
-    throw unreadable(path, error);
-  }
+  return { path, files: (await readStored(path))?.value.files ?? {} };
 }
 
-function unreadable(path: string, cause: unknown): BuildRefused {
-  const [issue] = cause instanceof z.ZodError ? cause.issues : [];
-  const because = issue === undefined ? errorMessage(cause) : `${issue.path.join('.')}: ${issue.message}`;
+async function readStored(path: string): Promise<ParsedRecord<Pick<SourceLock, 'files'>> | null> {
+  const text = await readFile(path, 'utf8').catch((error: unknown) => {
+    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return null;
+    throw unreadable(path, errorMessage(error), error);
+  });
+  if (text === null) return null;
+  let parsed;
+  try {
+    parsed = tryParseRecord(path, text.replace(/^\uFEFF/, ''), schema);
+  } catch (cause) {
+    throw new BuildRefused('definition', errorMessage(cause), { cause });
+  }
+  if (parsed.kind === 'damaged') throw unreadable(path, parsed.because);
+  return parsed;
+}
+
+function unreadable(path: string, because: string, cause?: unknown): BuildRefused {
   return new BuildRefused(
     'definition',
     `${path}: it cannot be read: ${because}. Restore it from version control.`,
@@ -57,13 +63,14 @@ function unreadable(path: string, cause: unknown): BuildRefused {
   );
 }
 
-/** Adds files to the lock file. Entries of other versions are kept, so that rebuilding those uses the same files. */
+/** Adds files to the lock file. Entries of other versions are kept, so that rebuilding those uses the same files. So are unknown keys. */
 export async function writeLock({ path, files }: SourceLock, added: SourceLock['files']): Promise<void> {
   const all = Object.entries({ ...files, ...added });
   const sorted = Object.fromEntries(all.sort(([one], [other]) => (one < other ? -1 : 1)));
+  const next = keepUnknownKeys({ version: 1, files: sorted }, await readStored(path), ['sha256']);
   const part = `${path}.part-${String(process.pid)}`;
   try {
-    await writeFile(part, `${JSON.stringify({ version: 1, files: sorted }, null, 2)}\n`);
+    await writeFile(part, `${JSON.stringify(next, null, 2)}\n`);
     await rename(part, path);
   } catch (error) {
     await rm(part, { force: true });

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
-import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
-import { objectText, userDataOf } from '@moult/aws';
+import { PutObjectCommand } from '@aws-sdk/client-s3';
+import { tryParseRecord, userDataOf } from '@moult/aws';
 import { z } from 'zod';
+import { readObject } from '../account/read-object.js';
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
 import { modelNode } from './trial.js';
@@ -27,14 +28,11 @@ export interface StoredVerdict {
   readonly write: (verdict: ImageVerdict) => Promise<void>;
 }
 
-const verdictSchema: z.ZodType<ImageVerdict> = z.object({
+const schema = z.object({
+  version: z.literal(1),
   kind: z.enum(['safe', 'unsafe', 'undecided']),
   because: z.string(),
   overwritten: z.array(z.string()).exactOptional(),
-});
-
-const schema = z.object({
-  version: z.literal(1),
   /** SHA-256 of the user data during the trial. The result depends on it, because user data may also start the service or prevent its start. */
   userData: z.string(),
 });
@@ -42,6 +40,7 @@ const schema = z.object({
 /**
  * Reads the stored result of an image's trial boot from `images/IMAGE.json`, beside the cluster's record in the state bucket. Nodes with a
  * unit of their own use `images/IMAGE.UNIT.json`.
+ * @throws {CommandFailed} (1) if a newer Moult wrote it.
  */
 export async function storedVerdict(
   { clients, stateBucket }: Pick<Account, 'clients' | 'stateBucket'>,
@@ -61,17 +60,9 @@ export async function storedVerdict(
     const Body = `${JSON.stringify({ version: 1, userData, ...verdict })}\n`;
     await clients.s3.send(new PutObjectCommand({ ...at, Body, ContentType: 'application/json' }));
   };
-  try {
-    const text = await objectText(await clients.s3.send(new GetObjectCommand(at)), at.Key);
-    const json: unknown = JSON.parse(text ?? '');
-    const stored = schema.safeParse(json).data;
-    return {
-      verdict: stored?.userData === userData ? (verdictSchema.safeParse(json).data ?? null) : null,
-      write,
-    };
-  } catch (error) {
-    if (error instanceof SyntaxError || (error instanceof Error && error.name === 'NoSuchKey'))
-      return { verdict: null, write };
-    throw error;
-  }
+  const text = await readObject(clients.s3, at.Bucket, at.Key);
+  const stored = tryParseRecord(`s3://${at.Bucket}/${at.Key}`, text ?? '', schema);
+  if (stored.kind === 'damaged') return { verdict: null, write };
+  const { version: _, userData: tried, ...verdict } = stored.value;
+  return { verdict: tried === userData ? verdict : null, write };
 }

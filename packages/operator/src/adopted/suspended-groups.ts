@@ -1,8 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
+import { PutObjectCommand } from '@aws-sdk/client-s3';
 import {
   GroupSuspension,
-  objectText,
+  keepUnknownKeys,
+  type ParsedRecord,
+  parseRecord,
   processesToSuspend,
   removeObject,
   type ScalingGroupState,
@@ -11,6 +13,7 @@ import {
 import { errorMessage, type Guests, type RunEnd } from '@moult/rolling-upgrade';
 import { z } from 'zod';
 import { CommandFailed } from '@moult/service';
+import { readObject } from '../account/read-object.js';
 import { shellWord } from '../render/shell-word.js';
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
@@ -207,14 +210,16 @@ function noteAt(
 }
 
 async function readNote(account: Account, cluster: AdoptedCluster): Promise<readonly NotedGroup[]> {
-  const { bucket: Bucket, key: Key } = noteAt(account, cluster);
-  try {
-    const answer = await account.clients.s3.send(new GetObjectCommand({ Bucket, Key }));
-    return noteSchema.parse(JSON.parse((await objectText(answer, Key)) ?? ''));
-  } catch (error) {
-    if (error instanceof Error && error.name === 'NoSuchKey') return [];
-    throw error;
-  }
+  return (await readStored(account, cluster))?.value ?? [];
+}
+
+async function readStored(
+  account: Account,
+  cluster: AdoptedCluster,
+): Promise<ParsedRecord<readonly NotedGroup[]> | null> {
+  const { bucket, key } = noteAt(account, cluster);
+  const text = await readObject(account.clients.s3, bucket, key);
+  return text === null ? null : parseRecord(`s3://${bucket}/${key}`, text, noteSchema);
 }
 
 async function writeNote(
@@ -223,5 +228,6 @@ async function writeNote(
   held: readonly NotedGroup[],
 ): Promise<void> {
   const { bucket: Bucket, key: Key } = noteAt(account, cluster);
-  await account.clients.s3.send(new PutObjectCommand({ Bucket, Key, Body: JSON.stringify(held) }));
+  const Body = JSON.stringify(keepUnknownKeys(held, await readStored(account, cluster), ['name']));
+  await account.clients.s3.send(new PutObjectCommand({ Bucket, Key, Body }));
 }

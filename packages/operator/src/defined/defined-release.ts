@@ -36,7 +36,8 @@ export function toDeployment(
       ...(volume.iops === undefined ? {} : { volumeIops: volume.iops }),
       ...(volume.throughput === undefined ? {} : { volumeThroughput: volume.throughput }),
       rolePolicies: monitoring.policies,
-      monitoringPorts: monitoring.ports,
+      // The stack rejects the keys that a newer Moult may have added to a recorded port.
+      monitoringPorts: monitoring.ports.map(({ port, protocol, from }) => ({ port, protocol, from })),
     },
     ...(clientPorts === undefined ? {} : { clientPorts }),
     ...(authentication ? { access: 'tokens' } : {}),

@@ -19,6 +19,8 @@ function slowBucket(): RequestListener {
       await sleep((chunk.length * 8) / 5_000);
     }
     if (request.method === 'PUT') objects.set(path, Buffer.concat(chunks));
+    else if (!objects.has(path))
+      return void response.writeHead(404).end('<Error><Code>NoSuchKey</Code></Error>');
     response.end(request.method === 'GET' ? objects.get(path) : undefined);
   };
   return (request, response) => void serve(request, response).catch(() => undefined);
@@ -34,7 +36,7 @@ test('a large file of an image is recorded over an uplink of 5 Mbit/s', async ()
     closeClients(clients);
     server.close().closeAllConnections();
   });
-  const records = { s3: clients.s3, place: { bucket: 'state', prefix: '' } };
+  const records = { s3: clients.s3, place: { bucket: 'state', prefix: 'kv/' } };
   const [sha256, exporter] = ['e'.repeat(64), randomBytes(6 * 1024 * 1024)];
   const files = [{ from: 'exporter', to: '/opt/exporter', mode: 0o755, sha256 }];
   const definition = resolved('3.5.16', { image: { ...resolved().image, files } });

@@ -1,6 +1,6 @@
 import { PutObjectCommand, GetObjectCommand } from '@aws-sdk/client-s3';
-import { transfer } from '@moult/aws';
-import { CommandFailed, tryParseJson } from '@moult/service';
+import { keepUnknownKeys, type ParsedRecord, transfer, tryParseRecord } from '@moult/aws';
+import { CommandFailed } from '@moult/service';
 import { z } from 'zod';
 import {
   type ClusterSource,
@@ -95,32 +95,57 @@ export function isCurrent(record: DeploymentRecord | null, wanted: Deployed): bo
 }
 
 /**
- * Reads a cluster's record. Null if no definition was ever applied to it.
- * @throws {CommandFailed} (1) that names the object if it is damaged.
+ * Reads a cluster's record. Null if no definition was ever applied to it. Its definitions include the keys that this version does not know.
+ * @throws {CommandFailed} (1) that names the object if it is damaged, or was written by a newer Moult.
  */
-export async function readDeployment({ s3, place }: RunRecords): Promise<DeploymentRecord | null> {
+export async function readDeployment(records: RunRecords): Promise<DeploymentRecord | null> {
+  return (await readStored(records))?.value ?? null;
+}
+
+async function readStored({ s3, place }: RunRecords): Promise<ParsedRecord<DeploymentRecord> | null> {
   const key = `${place.prefix}definition.json`;
   const text = await readObject(s3, place.bucket, key);
   if (text === null) return null;
-  const parsed = schema.safeParse(tryParseJson(text));
-  if (parsed.success) return parsed.data;
-  const because = `s3://${place.bucket}/${key} is damaged, or was written by a newer Moult: restore an earlier version of the object, or update Moult.`;
+  const where = `s3://${place.bucket}/${key}`;
+  const parsed = tryParseRecord(where, text, schema, guardedVersion);
+  if (parsed.kind === 'parsed') return parsed;
+  const because = `${where} is damaged: ${parsed.because}. Restore an earlier version of the object.`;
   throw CommandFailed.of('invalid-input', 1, because);
 }
 
-/** Stores the files of a definition, then the record that refers to them. */
+/** Adds the stored record's unknown keys to `next`. Those of a deployment follow it, for example from `current` to `previous`. Pure. */
+function addUnknownKeys(
+  next: Pick<DeploymentRecord, 'current' | 'previous'>,
+  stored: ParsedRecord<DeploymentRecord>,
+): unknown {
+  const { current, previous, ...known } = stored.value;
+  const { current: storedCurrent, previous: storedPrevious, ...json } = z.looseObject({}).parse(stored.json);
+  const deployments = [
+    { value: current, json: storedCurrent },
+    { value: previous, json: storedPrevious },
+  ];
+  const findStored = (one: Deployed | null): unknown =>
+    deployments.find(({ value }) => digestOf(value) === digestOf(one))?.json ?? one;
+  const record = { ...next, current: findStored(next.current), previous: findStored(next.previous) };
+  return keepUnknownKeys(record, { json, value: known });
+}
+
+/** Stores the files of a definition, then the record that refers to them. Unknown keys of the stored record are kept. */
 export async function writeDeployment(
-  { s3, place: { bucket: Bucket, prefix } }: RunRecords,
+  records: RunRecords,
   record: DeploymentRecord,
   contents: ClusterSource['contents'] = new Map(),
 ): Promise<void> {
+  const { s3, place } = records;
+  const { bucket: Bucket, prefix } = place;
   for (const [sha256, Body] of contents)
     await transfer(
       () => new PutObjectCommand({ Bucket, Key: `${prefix}files/${sha256}`, Body }),
       (command, options) => s3.send(command, options),
     );
-  const isGuarded = (await readSettingsChange({ s3, place: { bucket: Bucket, prefix } })).length > 0;
-  const Body = `${JSON.stringify({ ...record, version: isGuarded ? guardedVersion : 1 })}\n`;
+  const [stored, change] = await Promise.all([readStored(records), readSettingsChange(records)]);
+  const next = { ...record, version: change.length > 0 ? guardedVersion : 1 };
+  const Body = `${JSON.stringify(stored === null ? next : addUnknownKeys(next, stored))}\n`;
   await s3.send(
     new PutObjectCommand({ Bucket, Key: `${prefix}definition.json`, Body, ContentType: 'application/json' }),
   );

@@ -22,6 +22,7 @@ const reservedFolder = '/usr/lib/moult/';
 /** Converts a definition to the request for its service's recipe. The file of `service.source` is relative to `folder`. */
 export function toImageRequest({ service, image }: ResolvedCluster, folder: string): ServiceImageRequest {
   const { source } = service;
+  const { base } = image;
   return {
     ...service,
     source: source && {
@@ -29,7 +30,8 @@ export function toImageRequest({ service, image }: ResolvedCluster, folder: stri
       sha256: source.sha256,
     },
     architecture: image.architecture,
-    base: image.base,
+    // The image builder rejects the keys that a newer Moult may have added to a recorded base.
+    base: base && { name: base.name, ...(base.owners && { owners: base.owners }) },
     debian: image.debian,
   };
 }

@@ -1,4 +1,4 @@
-import type { ResolvedCluster } from './resolved.js';
+import type { ResolvedCluster, ResolvedFile } from './resolved.js';
 import { isPlainObject } from './settings.js';
 
 /** The keys in which two definitions differ, as `key: old → new`. Pure. */
@@ -13,15 +13,24 @@ export function differences(from: ResolvedCluster, to: ResolvedCluster): readonl
 function leaves(definition: ResolvedCluster): ReadonlyMap<string, string> {
   const { files, scripts, tests } = definition.image;
   const short = (sha256: string): string => sha256.slice(0, 8);
+  const describeFile = (file: (typeof files)[number]): string => {
+    const { from: _from, to: _to, mode, sha256, ...rest } = file;
+    return `${short(sha256)} ${mode.toString(8)}${formatUnknown(rest)}`;
+  };
+  const describeScript = ({ from, sha256, ...rest }: ResolvedFile): string =>
+    `${from} ${short(sha256)}${formatUnknown(rest)}`;
   const image = {
     ...definition.image,
-    files: Object.fromEntries(
-      files.map(({ to, mode, sha256 }) => [to, `${short(sha256)} ${mode.toString(8)}`]),
-    ),
-    scripts: scripts.map(({ from, sha256 }) => `${from} ${short(sha256)}`),
-    tests: tests.map(({ from, sha256 }) => `${from} ${short(sha256)}`),
+    files: Object.fromEntries(files.map((file) => [file.to, describeFile(file)])),
+    scripts: scripts.map(describeScript),
+    tests: tests.map(describeScript),
   };
   return new Map(flatten({ ...definition, image }, []));
+}
+
+/** Formats the keys that a newer Moult has added to a recorded file. Empty if there are none. */
+function formatUnknown(keys: object): string {
+  return Object.keys(keys).length === 0 ? '' : ` ${JSON.stringify(keys)}`;
 }
 
 function flatten(value: unknown, path: readonly string[]): readonly (readonly [string, string])[] {

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
+import { keepUnknownKeys } from '@moult/aws';
 import { z } from 'zod';
 import { recipeDigest, type ResolvedCluster } from './resolved.js';
-import { readJsonFile, writeJsonFile } from './stored-json.js';
+import { parseJsonFile, readJsonFile, writeJsonFile } from './stored-json.js';
 
 /** The name of the lock file, which belongs in version control. */
 export const lockFileName = 'moult.lock.json';
@@ -27,6 +28,8 @@ export interface PinnedImage {
 /** The pinned images by cluster name and recipe digest. */
 export type ImageLock = Readonly<Record<string, Readonly<Record<string, PinnedImage>>>>;
 
+const kind = 'a valid lock file';
+
 const schema = z.object({
   version: z.literal(1),
   clusters: z.record(
@@ -50,7 +53,7 @@ const schema = z.object({
 
 /** Reads a folder's lock file. A missing file pins nothing. */
 export async function readLockFile(folder: string): Promise<ImageLock> {
-  return (await readJsonFile(join(folder, lockFileName), schema, 'a valid lock file'))?.clusters ?? {};
+  return (await readJsonFile(join(folder, lockFileName), schema, kind))?.clusters ?? {};
 }
 
 /** Reads the pin of a resolved or stored definition. Null if it was never built, or its pin was since removed or refreshed. */
@@ -59,7 +62,9 @@ export async function readPin(folder: string, definition: ResolvedCluster): Prom
   return pinned !== undefined && pinned.refreshed === definition.image.refreshed ? pinned : null;
 }
 
-/** Replaces a folder's lock file. */
-export function writeLockFile(folder: string, clusters: ImageLock): Promise<void> {
-  return writeJsonFile(join(folder, lockFileName), { version: 1, clusters });
+/** Replaces a folder's lock file. Its unknown keys are kept, and so are those of each pin that still names the same image. */
+export async function writeLockFile(folder: string, clusters: ImageLock): Promise<void> {
+  const path = join(folder, lockFileName);
+  const stored = await parseJsonFile(path, schema, kind);
+  await writeJsonFile(path, keepUnknownKeys({ version: 1, clusters }, stored, ['imageId']));
 }

@@ -73,8 +73,7 @@ export const settingSchema: z.ZodType<SettingValue> = z.lazy(() =>
   ),
 );
 
-/** Validates the types of the network options. */
-export const networkSchema: z.ZodType<NetworkOptions> = z.strictObject({
+const network = {
   cidr: z.string().exactOptional(),
   zones: strings.exactOptional(),
   subnets: strings.exactOptional(),
@@ -82,55 +81,64 @@ export const networkSchema: z.ZodType<NetworkOptions> = z.strictObject({
   reserveAddresses: z.boolean().exactOptional(),
   hostedZone: z.string().exactOptional(),
   domain: z.string().exactOptional(),
-});
+};
+
+/** The network options that this version knows. */
+export const networkKeys: readonly string[] = Object.keys(network);
+
+/** Validates the types of the network options. */
+export const networkSchema: z.ZodType<NetworkOptions> = z.strictObject(network);
+
+const urlArchive = { url: z.string(), sha256: file.sha256 };
+const fileArchive = { file: z.string(), sha256: file.sha256 };
 
 /** Validates the types of `service.source`. */
 export const archiveSchema: z.ZodType<NonNullable<ServiceOptions['source']>, { sha256: string }> = z.union([
-  z.object({ url: z.string(), sha256: file.sha256 }),
-  z.object({ file: z.string(), sha256: file.sha256 }),
+  z.object(urlArchive),
+  z.object(fileArchive),
 ]);
 
-/** Reads a stored definition. */
-export const resolvedSchema: z.ZodType<ResolvedCluster> = z.object({
+/** Reads a stored definition. Keys that a newer Moult has added are kept, so that a plan shows their removal and a rollback records them. */
+export const resolvedSchema: z.ZodType<ResolvedCluster> = z.looseObject({
   name: z.string(),
-  service: z.object({
+  service: z.looseObject({
     name: z.string(),
     version: z.string(),
     settings: z.record(z.string(), settingSchema),
-    source: archiveSchema.exactOptional(),
+    source: z.union([z.looseObject(urlArchive), z.looseObject(fileArchive)]).exactOptional(),
     extensions: strings.exactOptional(),
     upgradeFrom: z.int().exactOptional(),
   }),
-  image: z.object({
-    base: z.object({ name: z.string(), owners: strings.exactOptional() }).exactOptional(),
+  image: z.looseObject({
+    base: z.looseObject({ name: z.string(), owners: strings.exactOptional() }).exactOptional(),
     debian: z.int().exactOptional(),
     architecture: z.enum(['x86_64', 'arm64']),
-    files: z.array(z.object({ ...file, to: z.string(), mode: z.int() })),
-    scripts: z.array(z.object(file)),
-    tests: z.array(z.object(file)),
+    files: z.array(z.looseObject({ ...file, to: z.string(), mode: z.int() })),
+    scripts: z.array(z.looseObject(file)),
+    tests: z.array(z.looseObject(file)),
     refreshed: z.string().exactOptional(),
     id: z.string().exactOptional(),
   }),
   nodes: z.int().min(3),
   instanceType: z.string(),
-  volume: z.object({
+  volume: z.looseObject({
     sizeGiB: z.int(),
     type: z.enum(['gp2', 'gp3', 'io1', 'io2']),
     iops: z.int().exactOptional(),
     throughput: z.int().exactOptional(),
   }),
-  network: networkSchema,
+  network: z.looseObject(network),
   clients: z.union([strings, z.literal('none')]),
   tags: z.record(z.string(), z.string()),
-  monitoring: z.object({
+  monitoring: z.looseObject({
     policies: strings,
-    ports: z.array(z.object({ port: z.int(), protocol: z.enum(['tcp', 'udp']), from: strings })),
+    ports: z.array(z.looseObject({ port: z.int(), protocol: z.enum(['tcp', 'udp']), from: strings })),
   }),
   authentication: z.boolean(),
   strategy: z.enum(['swap', 'replace']),
   permissionsBoundary: z.string().exactOptional(),
   clusterSettings: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])).exactOptional(),
-  pointInTimeRecovery: z.object({ retentionDays: z.int(), baseBackupHours: z.int() }).exactOptional(),
+  pointInTimeRecovery: z.looseObject({ retentionDays: z.int(), baseBackupHours: z.int() }).exactOptional(),
 });
 
 /** The SHA-256 of a value's JSON, whatever the order of its keys. Pure. */

@@ -1,6 +1,6 @@
 import type { Config } from '../config/config.js';
 import type { ClusterOptions } from '../config/define-cluster.js';
-import type { ResolvedCluster } from './resolved.js';
+import { networkKeys, type ResolvedCluster } from './resolved.js';
 
 /** The keys of a definition that say where an environment is, and how to reach, monitor and roll it out. They are not recorded or rehearsed. */
 export const accessOptionKeys = [
@@ -55,7 +55,8 @@ export function settingsOf(
     clients: clients === 'none' ? ['none'] : ['group', ...clients],
     ...(hostedZone === undefined ? { hostedZone: 'none' } : { domain: `${name}.${environment}` }),
     ...(subnets === undefined ? {} : { publicAddresses, reserveAddresses }),
-    ...network,
+    // The settings reject the keys that a newer Moult may have added to a recorded network.
+    ...Object.fromEntries(Object.entries(network).filter(([key]) => networkKeys.includes(key))),
   });
 }
 

@@ -1,27 +1,39 @@
 import { mkdir, rename, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { type ParsedRecord, tryParseRecord } from '@moult/aws';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
-import { z } from 'zod';
+import type { z } from 'zod';
 import { readSaved } from '../program/read-saved.js';
 
 /**
  * Reads a JSON file that Moult wrote. Null if it does not exist. `kind` names it in messages: `a saved plan`.
- * @throws {CommandFailed} (1) if it is something else.
+ * @throws {CommandFailed} (1) if it is something else, or was written by a newer Moult.
  */
 export async function readJsonFile<Value>(
   path: string,
   schema: z.ZodType<Value>,
   kind: string,
 ): Promise<Value | null> {
-  try {
-    return schema.parse(JSON.parse(await readSaved(path, 16)));
-  } catch (error) {
+  return (await parseJsonFile(path, schema, kind))?.value ?? null;
+}
+
+/** Like {@link readJsonFile}, but also returns the keys that the schema does not know. */
+export async function parseJsonFile<Value>(
+  path: string,
+  schema: z.ZodType<Value>,
+  kind: string,
+): Promise<ParsedRecord<Value> | null> {
+  const createError = (because: string): CommandFailed =>
+    CommandFailed.of('invalid-input', 1, `${path} is not ${kind}: ${because}.`);
+  const text = await readSaved(path, 16).catch((error: unknown) => {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return null;
-    const [issue] = error instanceof z.ZodError ? error.issues : [];
-    const because = issue === undefined ? errorMessage(error) : `${issue.path.join('.')}: ${issue.message}`;
-    throw CommandFailed.of('invalid-input', 1, `${path} is not ${kind}: ${because}.`);
-  }
+    throw createError(errorMessage(error));
+  });
+  if (text === null) return null;
+  const parsed = tryParseRecord(path, text, schema);
+  if (parsed.kind === 'damaged') throw createError(parsed.because);
+  return parsed;
 }
 
 /** Replaces a JSON file atomically, and creates its folder. */

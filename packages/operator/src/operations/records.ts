@@ -1,4 +1,6 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
+import { parseRecord } from '@moult/aws';
+import { z } from 'zod';
 import { readObject } from '../account/read-object.js';
 import type { RunRecords } from './current-run.js';
 import { abandonLaterFinalization, type RestoredData } from './finalization-record.js';
@@ -16,6 +18,7 @@ interface ClusterRecord {
 
 const deleted = { onDestroy: 'deleted', onRelease: 'deleted' } as const;
 const cleanupName = 'resize-cleanup';
+const cleanupSchema = z.object({ state: z.enum(['done', 'pending']) });
 
 /** Every record of a provisioned or an adopted cluster. */
 export const clusterRecords: readonly ClusterRecord[] = [
@@ -59,7 +62,9 @@ export async function recordCleanup({ s3, place }: RunRecords, Body: 'done' | 'p
   await s3.send(new PutObjectCommand({ Bucket: place.bucket, Key: place.prefix + cleanupName, Body }));
 }
 
-/** Whether the last step of an aborted resize has yet to run. */
+/** Whether the last step of an aborted resize has yet to run. Throws an Error that names the object if its text is unknown. */
 export async function isCleanupRecorded({ s3, place }: RunRecords): Promise<boolean> {
-  return (await readObject(s3, place.bucket, place.prefix + cleanupName)) === 'pending';
+  const state = (await readObject(s3, place.bucket, place.prefix + cleanupName)) ?? 'done';
+  const where = `s3://${place.bucket}/${place.prefix}${cleanupName}`;
+  return parseRecord(where, JSON.stringify({ state }), cleanupSchema).value.state === 'pending';
 }

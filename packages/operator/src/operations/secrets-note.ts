@@ -1,4 +1,5 @@
-import { tryParseJson, type ServiceDefinition } from '@moult/service';
+import { keepUnknownKeys, type ParsedRecord, parseRecord } from '@moult/aws';
+import type { ServiceDefinition } from '@moult/service';
 import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { z } from 'zod';
 import { optionOf, renewalUnderWay } from './reread.js';
@@ -29,22 +30,23 @@ const schema: z.ZodType<SecretsNote> = z.object({
 });
 
 /**
- * Reads the rotation state from `secrets.json`. Throws an Error that names the object if it is corrupt, because a guessed edition could
- * replace instances.
+ * Reads the rotation state from `secrets.json`. Throws an Error that names the object if it is damaged or was written by a newer Moult,
+ * because a guessed edition could replace instances.
  */
 export async function readSecretsNote(records: RunRecords): Promise<SecretsNote> {
-  const { Bucket, Key } = objectOf(records);
-  const name = `s3://${Bucket}/${Key}`;
-  const text = await readObject(records.s3, Bucket, Key);
-  if (text === null) return neverRenewed;
-  const parsed = schema.safeParse(tryParseJson(text));
-  if (parsed.success) return parsed.data;
-  throw new Error(`${name} is not a valid record of a rotation: ${z.prettifyError(parsed.error)}`);
+  return (await readStored(records))?.value ?? neverRenewed;
 }
 
-/** Writes the rotation state to `secrets.json`. Call it under the lease. */
+/** Writes the rotation state to `secrets.json`, and keeps its unknown keys. Call it under the lease. */
 export async function writeSecretsNote(records: RunRecords, note: SecretsNote): Promise<void> {
-  await records.s3.send(new PutObjectCommand({ ...objectOf(records), Body: JSON.stringify(note) }));
+  const Body = JSON.stringify(keepUnknownKeys(note, await readStored(records), ['to']));
+  await records.s3.send(new PutObjectCommand({ ...objectOf(records), Body }));
+}
+
+async function readStored(records: RunRecords): Promise<ParsedRecord<SecretsNote> | null> {
+  const { Bucket, Key } = objectOf(records);
+  const text = await readObject(records.s3, Bucket, Key);
+  return text === null ? null : parseRecord(`s3://${Bucket}/${Key}`, text, schema);
 }
 
 /** Whether no rotation is in progress. */

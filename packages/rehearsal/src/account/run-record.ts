@@ -7,6 +7,7 @@ import {
   ownerText,
   parseOwner,
   removeObject,
+  tryParseRecord,
 } from '@moult/aws';
 import { z } from 'zod';
 
@@ -50,7 +51,8 @@ export async function readRecords(s3: S3Client, bucket: string): Promise<readonl
     keys.map(async (Key) => {
       const name = `s3://${bucket}/${Key}`;
       const answer = await s3.send(new GetObjectCommand({ Bucket: bucket, Key }));
-      const record = parseRecord((await objectText(answer, name)) ?? '');
+      const text = (await objectText(answer, name)) ?? '';
+      const record = tryParseRecord(name, text, schema).kind === 'parsed' ? parseRecord(text) : null;
       if (record === null || keyOf(record.environment) !== Key)
         throw new Error(`${name} is not a valid rehearsal record. Inspect the object, then delete it.`);
       return record;

@@ -32,8 +32,8 @@ export const emptyStartInvariants: readonly DataInvariant[] = [
       {
         rule: 'a verdict is void once the user data changes',
         file: `${adopted}/image-verdicts.ts`,
-        find: 'stored?.userData === userData',
-        put: 'stored !== undefined',
+        find: 'tried === userData',
+        put: 'true',
         test: [`${adopted}/require-safe-image.test.ts`, 'only for its image and its user data'],
       },
       {

@@ -1,8 +1,8 @@
-import { GetObjectCommand, PutObjectCommand, type S3Client } from '@aws-sdk/client-s3';
-import { adoptedEnvironment, type AdoptedNode, listObjects, listRuns, objectText } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { PutObjectCommand, type S3Client } from '@aws-sdk/client-s3';
+import { adoptedEnvironment, type AdoptedNode, listObjects, listRuns, parseRecord } from '@moult/aws';
 import { z } from 'zod';
 import { CommandFailed, type MemberApi } from '@moult/service';
+import { readObject } from '../../account/read-object.js';
 
 /** The record of a cluster that Moult did not create. It holds ids and paths, and no secret. */
 export interface AdoptedCluster {
@@ -118,23 +118,15 @@ export function adoptedPlace(
 
 const file = 'cluster.json';
 
-/** The record of a cluster, or null. Throws an Error that names the object when it is damaged. */
+/** The record of a cluster, or null. Throws an Error that names the object if it is damaged, or was written by a newer Moult. */
 export async function readAdopted(
   s3: S3Client,
   bucket: string,
   name: string,
 ): Promise<AdoptedCluster | null> {
   const Key = `${adoptedPlace(bucket, name).prefix}${file}`;
-  try {
-    const body = await objectText(await s3.send(new GetObjectCommand({ Bucket: bucket, Key })), Key);
-    const parsed = adoptedSchema.safeParse(JSON.parse(body ?? ''));
-    if (parsed.success) return parsed.data;
-    throw new Error(z.prettifyError(parsed.error));
-  } catch (error) {
-    if (error instanceof Error && error.name === 'NoSuchKey') return null;
-    const because = errorMessage(error);
-    throw new Error(`The record s3://${bucket}/${Key} cannot be read: ${because}`, { cause: error });
-  }
+  const body = await readObject(s3, bucket, Key);
+  return body === null ? null : parseRecord(`s3://${bucket}/${Key}`, body, adoptedSchema).value;
 }
 
 /**

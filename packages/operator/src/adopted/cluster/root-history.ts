@@ -1,7 +1,8 @@
-import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
-import { type HostKey, objectText, removeObject } from '@moult/aws';
+import { PutObjectCommand } from '@aws-sdk/client-s3';
+import { type HostKey, keepUnknownKeys, parseRecord, removeObject, tryParseRecord } from '@moult/aws';
 import { errorMessage, type KnownRoot, type NodeTarget, nodeTargetSchema } from '@moult/rolling-upgrade';
 import { z } from 'zod';
+import { readObject } from '../../account/read-object.js';
 import type { Account } from './account.js';
 import { adoptedPlace, listEverAdopted } from './record.js';
 
@@ -61,14 +62,12 @@ export function rootHistoryKey({ stateBucket }: Store, name: string): string {
 
 /** Reads a cluster's history, which is empty if none is stored. Throws an Error that names the object if it is unreadable. */
 export async function readRootHistory(store: Store, name: string): Promise<RootHistory> {
-  const [Bucket, Key] = [store.stateBucket, rootHistoryKey(store, name)];
-  try {
-    const body = await objectText(await store.clients.s3.send(new GetObjectCommand({ Bucket, Key })), Key);
-    return schema.parse(JSON.parse(body ?? ''));
-  } catch (error) {
-    if (error instanceof Error && error.name === 'NoSuchKey') return { version: 1, roots: [] };
-    throw new Error(`s3://${Bucket}/${Key} cannot be read: ${errorMessage(error)}`, { cause: error });
-  }
+  const key = rootHistoryKey(store, name);
+  const where = `s3://${store.stateBucket}/${key}`;
+  const text = await readObject(store.clients.s3, store.stateBucket, key).catch((cause: unknown) => {
+    throw new Error(`${where} cannot be read: ${errorMessage(cause)}`, { cause });
+  });
+  return text === null ? { version: 1, roots: [] } : parseRecord(where, text, schema).value;
 }
 
 /** Reads the root volumes of all clusters, because instances may be adopted again under another name. `errors` names unreadable histories. */
@@ -83,10 +82,14 @@ export async function readAllRoots(
   };
 }
 
-/** Stores a cluster's history, or deletes an empty one. */
+/** Stores a cluster's history with the unknown keys of the stored one, or deletes an empty one. A damaged history is replaced. */
 export async function writeRootHistory(store: Store, name: string, history: RootHistory): Promise<void> {
   const [Bucket, Key] = [store.stateBucket, rootHistoryKey(store, name)];
+  const text = await readObject(store.clients.s3, Bucket, Key);
+  const stored = tryParseRecord(`s3://${Bucket}/${Key}`, text ?? '', schema);
   if (history.roots.length === 0) return removeObject(store.clients.s3, { bucket: Bucket, key: Key });
-  const Body = `${JSON.stringify(schema.parse(history), null, 2)}\n`;
+  const identifiers = ['volume', 'image', 'blob'];
+  const next = keepUnknownKeys(schema.parse(history), stored.kind === 'parsed' ? stored : null, identifiers);
+  const Body = `${JSON.stringify(next, null, 2)}\n`;
   await store.clients.s3.send(new PutObjectCommand({ Bucket, Key, Body, ContentType: 'application/json' }));
 }

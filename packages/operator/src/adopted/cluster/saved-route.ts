@@ -1,7 +1,8 @@
-import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
-import { objectText, readVia } from '@moult/aws';
+import { PutObjectCommand } from '@aws-sdk/client-s3';
+import { readVia, tryParseRecord } from '@moult/aws';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { z } from 'zod';
+import { readObject } from '../../account/read-object.js';
 import type { Account } from './account.js';
 import { adoptedPlace } from './record.js';
 
@@ -43,22 +44,19 @@ export async function saveRoute(account: Account, name: string): Promise<void> {
 
 /**
  * The account with the cluster's saved route, unless the command names one; `--via none` ignores the saved route. Throws an Error that names
- * the object if it is damaged.
+ * the object if it is damaged, or was written by a newer Moult.
  */
 export async function withSavedRoute(account: Account, name: string): Promise<Account> {
   const { via, ...direct } = account;
   if (via !== undefined) return via === 'none' ? direct : account;
   const { Bucket, Key } = locationOf(account, name);
-  try {
-    const body = await objectText(await account.clients.s3.send(new GetObjectCommand({ Bucket, Key })), Key);
-    const route = routeSchema.safeParse(JSON.parse(body ?? ''));
-    if (route.success) return { ...direct, via: route.data.via };
-    throw new Error(z.prettifyError(route.error));
-  } catch (error) {
-    if (error instanceof Error && error.name === 'NoSuchKey') return account;
-    throw new Error(
-      `The saved route s3://${Bucket}/${Key} cannot be read; use --via: ${errorMessage(error)}`,
-      { cause: error },
-    );
-  }
+  const where = `s3://${Bucket}/${Key}`;
+  const advice = `The saved route ${where} cannot be read; use --via`;
+  const text = await readObject(account.clients.s3, Bucket, Key).catch((cause: unknown) => {
+    throw new Error(`${advice}: ${errorMessage(cause)}`, { cause });
+  });
+  if (text === null) return account;
+  const route = tryParseRecord(where, text, routeSchema);
+  if (route.kind === 'damaged') throw new Error(`${advice}. It is damaged: ${route.because}.`);
+  return { ...direct, via: route.value.via };
 }

@@ -1,6 +1,7 @@
 import { tryParseJson } from '@moult/service';
 import { createHash } from 'node:crypto';
 import type { S3Client } from '@aws-sdk/client-s3';
+import { tryParseRecord } from '@moult/aws';
 import {
   type ClusterDescription,
   clusterDescriptionSchema,
@@ -42,7 +43,7 @@ export interface StateResource {
   readonly attributes: Readonly<Record<string, unknown>>;
 }
 
-/** Reads the state of a stack; null when there is none. Throws an Error that names the object when it is damaged. */
+/** Reads the state of a stack; null when there is none. Throws an Error that names the object if it is damaged, or has the output of a newer Moult. */
 export async function readStackState(
   s3: S3Client,
   at: { readonly bucket: string; readonly key: string },
@@ -52,17 +53,22 @@ export async function readStackState(
   const where = `s3://${at.bucket}/${at.key}`;
   const parsed = terraformStateSchema.safeParse(tryParseJson(text));
   if (!parsed.success) throw new Error(`${where} is not a Terraform state: ${z.prettifyError(parsed.error)}`);
-  return { ...stateSeen(parsed.data), revision: createHash('sha256').update(text).digest('hex') };
+  // Safety rule: the output of a newer Moult is refused, because a stack without a valid output counts as unfinished.
+  const output = JSON.stringify(parsed.data.outputs['cluster']?.value ?? null);
+  const described = tryParseRecord(`the output "cluster" in ${where}`, output, clusterDescriptionSchema);
+  const seen = stateSeen(parsed.data, described.kind === 'parsed' ? described.value : null);
+  return { ...seen, revision: createHash('sha256').update(text).digest('hex') };
 }
 
-function stateSeen({ outputs, resources }: TerraformState): Omit<StackState, 'revision'> {
-  const described = clusterDescriptionSchema.safeParse(outputs['cluster']?.value);
+function stateSeen(
+  { resources }: TerraformState,
+  lastKnown: ClusterDescription | null,
+): Omit<StackState, 'revision'> {
   const addresses = new Map<string, string>();
   for (const { mode, type, name, instances } of resources) {
     const id = instances[0]?.attributes?.id ?? '';
     if (mode === 'managed' && id !== '') addresses.set(id, `${type}.${name}`);
   }
-  const lastKnown = described.success ? described.data : null;
   // Looks up a resource's id by its type. The IAM role and the instance profile have the same id, so the map by id holds only one of them.
   const nameOf = (wanted: string): string | null =>
     resources.find(({ mode, type }) => mode === 'managed' && type === wanted)?.instances[0]?.attributes?.id ??

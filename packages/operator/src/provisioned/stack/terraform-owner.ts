@@ -1,6 +1,5 @@
-import { tryParseJson } from '@moult/service';
 import { PutObjectCommand, type S3Client } from '@aws-sdk/client-s3';
-import { type Owner, type OwnerState, ownerState, ownerText, parseOwner } from '@moult/aws';
+import { type Owner, type OwnerState, ownerState, ownerText, parseOwner, tryParseRecord } from '@moult/aws';
 import { z } from 'zod';
 import { readObject } from '../../account/read-object.js';
 
@@ -38,15 +37,19 @@ export async function noteOwner(
   await s3.send(new PutObjectCommand({ Bucket: at.bucket, Key: `${at.prefix}terraform.json`, Body }));
 }
 
-/** Reads the record of the processes that work on a stack. Null if it is missing or unparsable, in which case no lock can be proved stale. */
+/**
+ * Reads the record of the processes that work on a stack. Null if it is missing or damaged, in which case no lock can be proved stale.
+ * @throws {CommandFailed} (1) if a newer Moult wrote it.
+ */
 export async function readOwner(
   s3: S3Client,
   at: { readonly bucket: string; readonly prefix: string },
 ): Promise<TerraformOwner | null> {
-  const text = await readObject(s3, at.bucket, `${at.prefix}terraform.json`);
-  const parsed = schema.safeParse(tryParseJson(text ?? ''));
-  if (!parsed.success) return null;
-  const { holder, processes, lock } = parsed.data;
+  const key = `${at.prefix}terraform.json`;
+  const text = await readObject(s3, at.bucket, key);
+  const parsed = tryParseRecord(`s3://${at.bucket}/${key}`, text ?? '', schema);
+  if (parsed.kind === 'damaged') return null;
+  const { holder, processes, lock } = parsed.value;
   const by = parseOwner(lock?.by ?? '');
   return {
     holder,

@@ -6,6 +6,7 @@ import { withConfigFlags } from '@moult/operator/flags';
 import { exampleText } from './examples.js';
 import { type NamedCommand, noWrites, pickCommands, reason } from './release-commands.js';
 import { alwaysJsonOption, resultAndEvents, resultOption, verboseOption } from './output-options.js';
+import { unusedYesOption } from './yes-option.js';
 
 /** The subcommands of `moult cluster`. */
 export type ClusterCommandName =
@@ -81,6 +82,7 @@ const commands: readonly NamedCommand<ClusterCommandName>[] = [
     options: [
       image,
       new Option('--snapshot <id>', 'use this snapshot of a data volume instead of taking one'),
+      unusedYesOption,
       ...resultAndEvents,
     ],
   },
@@ -92,12 +94,12 @@ const commands: readonly NamedCommand<ClusterCommandName>[] = [
   {
     name: 'upgrade',
     says: "replace each node's root volume with a new image, or resume an upgrade",
-    options: [image, version, noWrites, ...resultAndEvents],
+    options: [image, version, unusedYesOption, noWrites, ...resultAndEvents],
   },
   {
     name: 'rollback',
     says: 'restore the root volumes from before the last upgrade',
-    options: [noWrites, ...resultAndEvents],
+    options: [unusedYesOption, noWrites, ...resultAndEvents],
   },
   finalizeCommand,
   ...pickCommands(['status', 'connect']),
@@ -106,7 +108,7 @@ const commands: readonly NamedCommand<ClusterCommandName>[] = [
   {
     name: 'resume',
     says: 'resume a paused or halted run',
-    options: [reason, deadlineOption, noWrites, ...resultAndEvents],
+    options: [reason, deadlineOption, unusedYesOption, noWrites, ...resultAndEvents],
   },
   ...pickCommands(['abort', 'journal']),
   {
@@ -126,6 +128,7 @@ const commands: readonly NamedCommand<ClusterCommandName>[] = [
     says: 'delete the adoption record; the cluster keeps running',
     options: [
       new Option('--delete-snapshots', 'also delete the snapshots that upgrades created'),
+      unusedYesOption,
       resultOption,
     ],
   },
@@ -181,7 +184,7 @@ export function imageCheckCommand(
     .command('check <image>')
     .description('alias of moult cluster check-image')
     .requiredOption('--cluster <name>', 'name of the adopted cluster');
-  for (const option of resultAndEvents) command.addOption(option);
+  for (const option of [unusedYesOption, ...resultAndEvents]) command.addOption(option);
   withConfigFlags(command, adoptedSettings).action(
     async (wanted: string, typed: Readonly<Record<string, unknown>> & { readonly cluster: string }) => {
       const { runClusterCommand: clusterWork } = await import('./run-cluster-command.js');

@@ -4,6 +4,7 @@ import { finalizeCommand, type MoultInvocation, nodeCommands } from './cluster-c
 import { exampleText } from './examples.js';
 import { type NamedCommand, noWrites, pickCommands } from './release-commands.js';
 import { resultAndEvents, verboseOption } from './output-options.js';
+import { unusedYesOption } from './yes-option.js';
 
 /** The commands that work the same for a release and for a cluster of `moult.config.ts`. */
 const shared = [
@@ -77,7 +78,7 @@ const commands: readonly NamedCommand<DefinedCommandName>[] = [
   {
     name: 'repair',
     says: 'replace failed nodes, using the last applied definition',
-    options: [noWrites, ...resultAndEvents],
+    options: [unusedYesOption, noWrites, ...resultAndEvents],
   },
   ...nodeCommands,
   ...pickCommands(shared),

@@ -1,10 +1,8 @@
 import { expect, test } from 'vitest';
-import { captureOutput } from '../testing/capture-output.js';
+import { listCommands, type Program } from '../testing/list-commands.js';
 import { moultProgram } from './moult-program.js';
 import { releaseProgram, type ReleaseToLoad } from './release-program.js';
 import { setupProgram } from './setup-program.js';
-
-type Program = (args: readonly string[]) => Promise<number>;
 
 const release = {
   name: 'infra-v1',
@@ -12,21 +10,6 @@ const release = {
   package: { name: 'infra-v1', version: '1.0.0' },
   load: () => Promise.reject(new Error('Help must not load the release.')),
 } as ReleaseToLoad;
-
-/** Every command below `path`, with the options that its help text lists. */
-async function commandsOf(
-  program: Program,
-  path: readonly string[] = [],
-): Promise<{ name: string; options: string[] }[]> {
-  const { stdout } = await captureOutput(() => program([...path, '--help']));
-  const [, listed] = /^Commands:\n([^]*?)(?:\n\n|$(?!\n))/m.exec(stdout) ?? [];
-  if (listed === undefined)
-    return [{ name: path.join(' '), options: [...(stdout.match(/(?<=^ {2})--[\w-]+/gm) ?? [])] }];
-  const found = [];
-  for (const name of listed.match(/(?<=^ {2})[a-z-]+/gm) ?? [])
-    if (name !== 'help') found.push(...(await commandsOf(program, [...path, name])));
-  return found;
-}
 
 test.each<[string, Program, readonly string[], readonly string[]]>([
   [
@@ -45,7 +28,7 @@ test.each<[string, Program, readonly string[], readonly string[]]>([
 ])(
   'every command of %s with a result has --json, and the long ones have --events',
   async (_, program, noResult, long) => {
-    const commands = await commandsOf(program);
+    const commands = await listCommands(program);
     const lacking = commands.filter(({ options }) => !options.includes('--json'));
     expect(lacking.map(({ name }) => name)).toEqual(noResult);
     const streaming = commands.filter(({ options }) => options.includes('--events'));

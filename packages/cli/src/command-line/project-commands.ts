@@ -3,6 +3,7 @@ import { findProjectFolder, withConfigFlags } from '@moult/operator/flags';
 import type { MoultInvocation } from './cluster-commands.js';
 import { exampleText } from './examples.js';
 import { eventsOption, resultOption } from './output-options.js';
+import { unusedYesOption } from './yes-option.js';
 
 type Options = Readonly<Record<string, unknown>>;
 
@@ -23,6 +24,7 @@ export function projectCommands(
     .addOption(
       new Option('--ci <system>', 'write a workflow that plans, rehearses and applies').choices(['github']),
     )
+    .addOption(unusedYesOption)
     .addOption(resultOption)
     .addHelpText(
       'after',
@@ -55,6 +57,7 @@ export function projectCommands(
     .option('--root-size <GiB>', "with --script: size of the root volume; default: the base image's")
     .option('--subnet <id>', 'subnet for the build instances; default: a subnet of the default VPC')
     .option('--admit <cidr>', 'address block with SSH access to the build instances; default: this machine')
+    .addOption(unusedYesOption)
     .addOption(resultOption)
     .addOption(eventsOption);
   withConfigFlags(build, ['cloud', 'region'])

@@ -2,6 +2,7 @@ import { Option } from 'commander';
 import { deadlineOption } from './deadline-option.js';
 import type { ReleaseCommandName } from '@moult/operator';
 import { alwaysJsonOption, eventsOption, resultAndEvents, resultOption } from './output-options.js';
+import { unusedYesOption } from './yes-option.js';
 
 /** The definition of a release's command, such as `upgrade` of `infra-v2`. `run-release-command.ts` implements it. */
 export interface ReleaseCommand {
@@ -32,7 +33,11 @@ const rolls: readonly ReleaseCommand[] = [
   {
     name: 'create',
     says: 'create the cluster, or finish creating it',
-    options: [jsonOption('print the cluster and the duration of each phase as JSON'), eventsOption],
+    options: [
+      unusedYesOption,
+      jsonOption('print the cluster and the duration of each phase as JSON'),
+      eventsOption,
+    ],
   },
   {
     name: 'plan',
@@ -42,7 +47,7 @@ const rolls: readonly ReleaseCommand[] = [
   {
     name: 'upgrade',
     says: 'upgrade the cluster to this release, or resume an upgrade',
-    options: [noWrites, ...resultAndEvents],
+    options: [unusedYesOption, noWrites, ...resultAndEvents],
   },
   {
     name: 'rollback',
@@ -78,6 +83,7 @@ const rolls: readonly ReleaseCommand[] = [
       ),
       new Option('--applications-ready', 'confirm that all applications have the new ca.pem, and continue'),
       new Option('--passwords', 'rotate only the passwords of the users that Moult created'),
+      unusedYesOption,
       noWrites,
       ...resultAndEvents,
     ],
@@ -148,7 +154,11 @@ const runs: readonly ReleaseCommand[] = [
     says: 'show the current run and the health of every member',
     options: [jsonOption('print the result as JSON')],
   },
-  { name: 'pause', says: 'pause the run at its next safe point', options: [reason, resultOption] },
+  {
+    name: 'pause',
+    says: 'pause the run at its next safe point',
+    options: [reason, unusedYesOption, resultOption],
+  },
   {
     name: 'resume',
     says: 'resume a paused or halted run',
@@ -159,6 +169,7 @@ const runs: readonly ReleaseCommand[] = [
         '--format <volumes...>',
         'confirm that these volumes never held data, so that they may be formatted',
       ),
+      unusedYesOption,
       noWrites,
       ...resultAndEvents,
     ],
@@ -166,7 +177,7 @@ const runs: readonly ReleaseCommand[] = [
   {
     name: 'abort',
     says: "abort the run without rolling back, and restore the service's settings",
-    options: [reason, noWrites, ...resultAndEvents],
+    options: [reason, unusedYesOption, noWrites, ...resultAndEvents],
   },
   {
     name: 'journal',
@@ -193,17 +204,21 @@ const ends: readonly ReleaseCommand[] = [
   {
     name: 'test-create',
     says: 'create a cluster in a throwaway environment, and remove it',
-    options: [keepOnFailure, ...resultAndEvents],
+    options: [keepOnFailure, unusedYesOption, ...resultAndEvents],
   },
   {
     name: 'test-upgrade',
     says: 'create a cluster of the previous release in a throwaway environment, upgrade it, and remove it',
-    options: [keepOnFailure, ...resultAndEvents],
+    options: [keepOnFailure, unusedYesOption, ...resultAndEvents],
   },
   {
     name: 'sweep',
     says: 'remove expired throwaway environments and volume snapshots',
-    options: [new Option('--dry-run', 'list what would be removed'), jsonOption('print the result as JSON')],
+    options: [
+      new Option('--dry-run', 'list what would be removed'),
+      unusedYesOption,
+      jsonOption('print the result as JSON'),
+    ],
   },
 ];
 

@@ -2,6 +2,7 @@ import { Command, Option } from 'commander';
 import { runProgram } from './run-program.js';
 import type { SetupOptions } from './run-setup-command.js';
 import { eventsOption, resultOption } from './output-options.js';
+import { unusedYesOption } from './yes-option.js';
 
 /** Runs the command line for an account's one-time setup. Returns the exit code. */
 export async function setupProgram(
@@ -29,6 +30,7 @@ export async function setupProgram(
           'permissions boundary of the IAM role (ARN of a policy), if the account requires one',
         ).env('MOULT_PERMISSIONS_BOUNDARY'),
       )
+      .addOption(unusedYesOption)
       .addOption(resultOption)
       .addOption(eventsOption)
       .action(async (typed: SetupOptions) => {

@@ -47,6 +47,9 @@ function clientFor({ environment, screen }: ImageCommandContext): EC2Client {
   return withAllPages(new EC2Client({ ...environmentSettings(environment), maxAttempts: 5 }));
 }
 
+/** Every command of Moult that changes something accepts `--yes`, so that a script can always pass it. */
+const unusedYes = ['--yes', 'no effect: this command asks for no confirmation'] as const;
+
 const serviceVersion = 'put this version of the service into the image, from its publisher';
 
 function buildCommands(program: Command, context: ImageCommandContext, ec2: () => EC2Client): void {
@@ -70,6 +73,7 @@ function buildCommands(program: Command, context: ImageCommandContext, ec2: () =
     .option('--subnet <id>', 'public subnet to build in; default: one of the default VPC')
     .option('--admit <cidr>', 'address that may open SSH connections to the build machine')
     .option('--verbose', 'show the output of scripts')
+    .option(...unusedYes)
     .option('--json', 'print the progress as lines of JSON')
     .action(async (folder: string, flags: BuildFlags) => {
       answer(await orInterrupted(signal, () => buildFolder(folder, flags, { ...context, ec2: ec2() })));
@@ -87,6 +91,7 @@ function buildCommands(program: Command, context: ImageCommandContext, ec2: () =
       ]),
     )
     .option('--verbose', 'show the output of scripts')
+    .option(...unusedYes)
     .action(async (folder: string, base: string, tag: string, flags: BuildFlags) => {
       const watch = watchFor(context, flags);
       const loaded = await definitionFor(folder, flags, context.modules);
@@ -119,16 +124,19 @@ function catalogueCommands(program: Command, { answer }: ImageCommandContext, ec
   program
     .command('promote <image-id>')
     .description('promote a tested image (status: released)')
+    .option(...unusedYes)
     .action(async (id: string) => answer(await changeStatus(ec2(), id, 'released')));
   program
     .command('revoke <image-id>')
     .description('mark an image as revoked, so that no command uses it')
+    .option(...unusedYes)
     .action(async (id: string) => answer(await changeStatus(ec2(), id, 'revoked')));
   program
     .command('prune')
     .description('remove images that no rollback can need, and leftover snapshots')
     .option('--keep <n>', 'number of newest tested images to keep of each name and version', '3')
     .option('--dry-run', 'only list them')
+    .option(...unusedYes)
     .action(async ({ keep, dryRun }: { keep: string; dryRun?: true }) => {
       const count = Number(keep);
       if (!Number.isInteger(count) || count < 1) {

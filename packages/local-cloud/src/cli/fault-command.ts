@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { addFault, listEvents, listFaults, removeFault, type FaultOptions } from './fault.js';
 import type { Terminal } from './program.js';
+import { unusedYes } from './yes-option.js';
 
 /** Adds `fault add`, `fault list`, `fault events` and `fault remove`. */
 export function addFaults(
@@ -22,6 +23,7 @@ export function addFaults(
       'error, lost-response, latency, capacity, stuck-attach, kill, partition, …: see the README',
     )
     .argument('[field=value...]', 'its fields, such as operations=AttachVolume code=VolumeInUse count=3')
+    .option(...unusedYes)
     .action((kind: string, fields: string[], options: FaultOptions) =>
       guarded(() => addFault(kind, fields, options, terminal)),
     );
@@ -34,5 +36,6 @@ export function addFaults(
   withCloud(faults.command('remove'))
     .description('Remove a fault. Calls that it holds up continue.')
     .argument('<name>', 'name of the fault from "fault list"')
+    .option(...unusedYes)
     .action((name: string, options: FaultOptions) => guarded(() => removeFault(name, options, terminal)));
 }

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { listImages, removeImages, type ImagesOptions } from './images.js';
 import type { Terminal } from './program.js';
+import { unusedYes } from './yes-option.js';
 
 /** Adds `images list` and `images rm`. */
 export function addImages(
@@ -21,6 +22,7 @@ export function addImages(
     .description('Remove images from a store. Running clouds keep theirs.')
     .argument('<image...>', 'ids of images')
     .requiredOption(...folder)
+    .option(...unusedYes)
     .option('--json', 'print their ids as JSON', false)
     .action((ids: string[], options: ImagesOptions) => guarded(() => removeImages(ids, options, terminal)));
 }

@@ -8,6 +8,7 @@ import { list } from './list.js';
 import { status } from './status.js';
 import { terminalLine } from './terminal-line.js';
 import { up } from './up.js';
+import { unusedYes } from './yes-option.js';
 
 /** The output streams and exit code of a command: data on stdout, human-readable text on stderr. */
 export interface Terminal {
@@ -62,6 +63,7 @@ export function createProgram(terminal: Terminal): Command {
         .default('plain'),
     )
     .option('--account-of <cloud>', 'id of a running cloud for another region, to share its IAM and root key')
+    .option(...unusedYes)
     .option('--json', 'print the settings as one JSON object', false)
     .action((options: Parameters<typeof up>[0]) => guarded(() => up(options, terminal)));
   program
@@ -69,6 +71,7 @@ export function createProgram(terminal: Terminal): Command {
     .description('Remove the leftovers of clouds whose process has ended.')
     .requiredOption('--all', 'of all such clouds (required)')
     .option('--force', 'remove running clouds, too', false)
+    .option(...unusedYes)
     .option('--json', 'print the outcome as JSON', false)
     .action((options: Parameters<typeof down>[0]) => guarded(() => down(options, terminal)));
   program

@@ -7,7 +7,8 @@ import { controlRun } from './control-run.js';
 import { currentRun } from '../operations/current-run.js';
 import type { ManagedCluster } from './managed-cluster.js';
 import { planCluster } from './plan.js';
-import { upgradeCluster } from './upgrade.js';
+import { upgradeRequest } from './plan-rollout.js';
+import { rollOut, upgradeCluster } from './upgrade.js';
 
 /** Creates a simulated cluster. Its `read` opens it as a command would, with the given `checks` setting and the new image as the target. */
 async function cluster() {
@@ -40,6 +41,14 @@ test('plan lists the checks, upgrade exits with 3 after the canary, and resume a
   expect(new Set(stopped).size).toBe(1);
   expect(await resume(canary)).toBe(0);
   expect(lines.join('\n')).toContain('approved by test');
+});
+
+test('a command that confirms every prompt, as with --yes, approves no node', async () => {
+  const { read, lines, stopped } = await cluster();
+  const managed = await read(canary);
+  expect(await rollOut(managed, upgradeRequest(managed), () => Promise.resolve(true))).toBe(3);
+  expect(lines).toContain('reason: approval-required');
+  expect(new Set(stopped).size).toBe(1);
 });
 
 test.each([undefined, { approval: 'sometimes' }])(

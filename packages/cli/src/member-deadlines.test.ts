@@ -1,5 +1,6 @@
 import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isQueryTimeout } from '@moult/rolling-upgrade';
 import type { ClusterConnection, Dial } from '@moult/service';
 import { expect, test } from 'vitest';
 import { builtInServices } from './index.js';
@@ -21,7 +22,6 @@ function distantConnection(kind: 'adopted' | 'created'): ClusterConnection {
     nodes: ['node-1'],
     now: Date.now,
     roundTripMs: () => 10,
-    memberMs: 100,
     forward,
     run: () => Promise.resolve({ code: 0, stdout: '0', stderr: '' }),
     secrets: () => Promise.resolve(new AnySecrets()),
@@ -38,16 +38,18 @@ const cases = services.flatMap((service) => [
 test.each(cases)(
   "%s, %s: a member's deadline starts once it is located, and follows the setting and the round trip",
   async (_, kind, service) => {
-    const connection = distantConnection(kind);
+    const connection = { ...distantConnection(kind), memberMs: 1 };
     const rules = service.rules({ members: [], guard: { kind: 'unread' }, unsafe: [] }, '');
     const began = performance.now();
-    const { members } = await service
-      .driver({ connection, rules, snapshots: tmpdir() })
-      .look(connection.nodes);
+    const driver = service.driver({ connection, rules, snapshots: tmpdir() });
+    // A run raises the setting while its driver exists.
+    connection.memberMs = 100;
+    const { members } = await driver.look(connection.nodes);
     // A service may keep a fifth of the deadline in reserve.
     expect(members).toMatchObject([
       { answer: { kind: 'silent', because: expect.stringMatching(/\b(220|176) ms/) as string } },
     ]);
+    expect(members.map(({ answer }) => answer.kind === 'silent' && isQueryTimeout(answer))).toEqual([true]);
     expect(performance.now() - began).toBeGreaterThan(400 + 170);
   },
 );

@@ -87,11 +87,24 @@ export { countNodesAfter } from './decide/membership.js';
 export { decide, type DecideInput } from './decide/decide.js';
 export type { Decided, Decision, Streak, Wait, Watch } from './decide/decision.js';
 export { findCatchUpRisk, findInvalidDeadline } from './decide/raise-deadlines.js';
+export {
+  findInvalidMemberMs,
+  findMemberMs,
+  isQueryTimeout,
+  maxRaisedMemberMs,
+} from './decide/raise-member-timeout.js';
+export { type AbortWait, findAbortWait } from './decide/abort-wait.js';
 export type { StopWish } from './decide/active.js';
 
 export { run } from './perform/run.js';
 export type { RunRequest } from './perform/run-request.js';
-export { ask, type Ask, type Asked, type DeadlineRequest } from './perform/request.js';
+export {
+  ask,
+  type Ask,
+  type Asked,
+  type DeadlineRequest,
+  type MemberTimeoutRequest,
+} from './perform/request.js';
 export { gather, type LookPorts } from './perform/gather.js';
 export type { Check, CheckEvent, CheckResult, RunningCheck } from './perform/check.js';
 export type { CheckId, CheckPoint, PausingCheck, PlannedCheck } from './model/check.js';

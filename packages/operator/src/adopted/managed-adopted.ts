@@ -63,6 +63,7 @@ export async function readManagedAdopted(
     now,
     writeProbe: options.writes === false ? 'off' : 'on',
     report: 'on',
+    settings: account.settings,
     onEvent: frontend.onEvent,
     frontend,
     checks: {

@@ -20,7 +20,13 @@ import {
 } from '@moult/rolling-upgrade';
 import { journalOf } from '../operations/current-run.js';
 import { DeadlineExtension, type ExtensiblePorts } from '../rollout/observe-until-healthy.js';
-import type { ClusterConnection, KeyValueClient, MarkerWrites } from '@moult/service';
+import type {
+  ClusterConnection,
+  DriverInput,
+  KeyValueClient,
+  MarkerWrites,
+  ServiceDefinition,
+} from '@moult/service';
 import { openLease } from '../operations/lease.js';
 import { memoize } from '../program/memoize.js';
 import { runnerClock } from '../program/runner-clock.js';
@@ -113,7 +119,7 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
       machines,
       belongings: new Ec2Attachments({ ...parts, site: siteOf(site) }, { keepSnapshotsMs, per: 'attempt' }),
       guests: new AdoptedGuests(inside),
-      driver: service.driver({ connection: { ...connection, memberMs }, rules, snapshots }),
+      ...createDriverPorts(service, { connection: { ...connection, memberMs }, rules, snapshots }),
       journal: journalOf({ s3, place }, run),
       lease: openLease({ s3, place }, now),
     }),
@@ -122,6 +128,18 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
     markerWrites: (plan) => service.markerWrites?.(connection, plan),
     sessions: sshPool,
     [Symbol.asyncDispose]: () => sshPool[Symbol.asyncDispose](),
+  };
+}
+
+/** Creates a run's driver on a copy of the connection, whose `memberMs` the engine can raise. */
+function createDriverPorts(
+  service: Pick<ServiceDefinition, 'driver'>,
+  input: DriverInput,
+): Pick<Ports, 'driver' | 'setMemberMs'> {
+  const connection = { ...input.connection };
+  return {
+    driver: service.driver({ ...input, connection }),
+    setMemberMs: (ms) => void (connection.memberMs = ms),
   };
 }
 

@@ -168,7 +168,10 @@ export interface Cluster extends AsyncDisposable {
     options?: RolloutOptions & { readonly rebuild?: boolean | undefined },
   ): Promise<ChangeResult>;
   pause(because: string, options?: CommandOptions): Promise<void>;
-  /** `format` confirms that these volumes never held data. `deadlinesMs` raises deadlines by step, such as `{ prove: 3_600_000 }`. */
+  /**
+   * `format` confirms that these volumes never held data. `deadlinesMs` raises deadlines by step, such as `{ prove: 3_600_000 }`; its key
+   * `member` raises the setting `memberMs`.
+   */
   resume(
     because: string,
     options?: RolloutOptions & {

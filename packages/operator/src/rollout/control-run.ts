@@ -6,7 +6,10 @@ import {
   type Deadlines,
   findCatchUpRisk,
   findInvalidDeadline,
+  findInvalidMemberMs,
   type Journal,
+  type MemberTimeoutRequest,
+  spanText,
 } from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { runnerClock } from '../program/runner-clock.js';
@@ -18,8 +21,8 @@ import { resumeRun } from './run-rollout.js';
 
 /** A request to pause, resume or abort a run, with the reason for the journal. */
 export interface ControlRequest extends Pick<Ask, 'kind' | 'because'> {
-  /** With `resume`: higher deadlines for the rest of the run. */
-  readonly deadlinesMs?: Deadlines | undefined;
+  /** With `resume`: higher deadlines for the rest of the run. `member` raises the setting `memberMs`. */
+  readonly deadlinesMs?: Readonly<Partial<Record<keyof Deadlines | 'member', number>>> | undefined;
 }
 
 /**
@@ -29,15 +32,32 @@ export interface ControlRequest extends Pick<Ask, 'kind' | 'because'> {
 export async function controlRun(cluster: ManagedCluster, request: ControlRequest): Promise<ExitCode> {
   const { runner, records } = cluster;
   const { kind, record, cluster: admitted } = await decideAction(request.kind, cluster);
-  const deployment = await raiseDeadlines(cluster, record, request);
+  const { member: memberMs, ...deadlinesMs } = request.deadlinesMs ?? {};
+  const { because } = request;
+  if (memberMs !== undefined) refuseInvalidMemberMs(cluster, memberMs);
+  const deployment = await raiseDeadlines(cluster, record, { ...request, deadlinesMs });
+  if (memberMs !== undefined) {
+    await recordControl(runner, journalOf(records, record.run), {
+      kind: 'raise-member-timeout',
+      memberMs,
+      because,
+    });
+    runner.say(`the new memberMs is recorded: ${spanText(memberMs)}`);
+  }
   if (kind !== 'resume') {
     if (request.kind === 'abort') await cluster.checkAbort?.();
     await recordControl(runner, journalOf(records, record.run), request);
-    runner.say(`${request.kind} is recorded: ${request.because}`);
+    runner.say(`${request.kind} is recorded: ${because}`);
   }
-  if (kind !== 'record') return resumeRun(admitted, record, deployment);
+  const isAborting = request.kind === 'abort' || cluster.situation.kind === 'aborting';
+  if (kind !== 'record') return resumeRun(admitted, record, deployment, isAborting);
   runner.say('the runner stops at its next safe point');
   return 0;
+}
+
+function refuseInvalidMemberMs({ last }: ManagedCluster, memberMs: number): void {
+  const invalid = findInvalidMemberMs({ plan: runToResume(last).plan, progress: last.progress }, memberMs);
+  if (invalid !== null) throw CommandFailed.of('invalid-input', 1, invalid);
 }
 
 /**
@@ -74,7 +94,7 @@ async function raiseDeadlines(
 export async function recordControl(
   { holder, hints }: Pick<Runner, 'hints' | 'holder'>,
   journal: Journal,
-  request: ControlRequest | Omit<DeadlineRequest, 'by'>,
+  request: ControlRequest | Omit<DeadlineRequest, 'by'> | Omit<MemberTimeoutRequest, 'by'>,
 ): Promise<void> {
   const answer = await ask({ journal, clock: runnerClock() }, { ...request, by: holder });
   if (answer.kind === 'recorded') return;

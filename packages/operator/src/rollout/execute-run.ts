@@ -1,10 +1,16 @@
 import type { TestWrites } from '@moult/report';
 import {
+  ask,
   type Check,
   errorMessage,
+  findMemberMs,
   type Journal,
+  maxRaisedMemberMs,
+  nothingYet,
   type Plan,
   type Ports,
+  type Progress,
+  replay,
   run,
   type RunEnd,
   type ServiceRules,
@@ -14,6 +20,7 @@ import { waitForStaleLease } from '../account/stale-lease.js';
 import { configuredChecks } from '../checks/runner-checks.js';
 import { sayDetails } from '../program/say.js';
 import { linesFor, nothingShown, type Shown } from '../render/run-lines.js';
+import { describeOtherRunner, RunNotices } from '../render/run-notices.js';
 import { ShortProgress } from '../render/short-progress.js';
 import { withInitialization } from './initialize-members.js';
 import type { Deployment, Runner } from './managed-cluster.js';
@@ -93,18 +100,49 @@ async function runEngine(
     { ...ports, journal: journal ?? ports.journal, checks: checksFor(runner, what) },
     { plan: journal === undefined ? null : plan, holder, stop: interrupts, leaseMs: plan.settings.leaseMs },
   );
+  if (journal === undefined) await raiseToConfiguredMemberMs(runner, ports, plan);
+  const notices = new RunNotices(plan, runner.hints);
   let shown: Shown = { ...nothingShown, forms: plan.forms };
   for (;;) {
     const next = await events.next();
     if (next.done === true) {
       const end = next.value;
       const isFreeNow = end.kind === 'busy' && (await waitForStaleLease(end, say, interrupts.first));
-      return isFreeNow ? runEngine(runner, ports, what, follow) : end;
+      if (isFreeNow) return runEngine(runner, ports, what, follow);
+      await explainBusyEnd(end, ports, say);
+      return end;
     }
     follow?.(next.value);
     runner.onEvent?.(next.value);
     const printed = linesFor(shown, next.value);
     shown = printed.shown;
     sayDetails(say, printed.lines, what.short.render(next.value, printed.lines));
+    for (const line of notices.render(next.value)) say(line);
   }
+}
+
+/** Journals a configured `memberMs` that is higher than that of a resumed run, so that it also reaches a runner that is still alive. */
+async function raiseToConfiguredMemberMs(
+  { settings, holder }: Runner,
+  ports: Ports,
+  plan: Plan,
+): Promise<void> {
+  const configured = settings?.['memberMs'];
+  if (typeof configured !== 'number' || !Number.isInteger(configured)) return;
+  const memberMs = Math.min(configured, maxRaisedMemberMs);
+  if (memberMs <= findMemberMs({ plan, progress: await readProgress(ports) })) return;
+  // If the journal refuses because the run has ended, the engine reports that end.
+  await ask(ports, { kind: 'raise-member-timeout', memberMs, because: 'raised in the settings', by: holder });
+}
+
+/** If another process is executing this run, prints what it does with the operator's requests. */
+async function explainBusyEnd(end: RunEnd, ports: Ports, say: Runner['say']): Promise<void> {
+  if (end.kind !== 'busy') return;
+  // The journal only improves the message, so the run's end is reported even if it cannot be read.
+  const progress = await readProgress(ports).catch(() => nothingYet);
+  for (const line of describeOtherRunner(end.by, progress)) say(line);
+}
+
+async function readProgress({ journal }: Ports): Promise<Progress> {
+  return replay(nothingYet, await journal.read(0));
 }

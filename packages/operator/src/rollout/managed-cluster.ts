@@ -117,6 +117,8 @@ export interface Runner {
   readonly writeProbe: 'on' | 'off';
   /** Whether each run ends with a report. */
   readonly report: 'on' | 'off';
+  /** The configured engine settings, not yet validated. A resumed run takes only a higher `memberMs` from them. */
+  readonly settings?: Readonly<Record<string, unknown>> | undefined;
   /** The configured hooks, alarms, approval and maintenance windows; absent if there are none. */
   readonly checks?: CheckSetup;
   readonly onEvent?: ((event: RunEvent) => void) | undefined;

@@ -76,8 +76,10 @@ export async function resumeRun(
   cluster: AdmittedCluster,
   record: RunRecord,
   opened?: Deployment,
+  isAborting: boolean = cluster.situation.kind === 'aborting',
 ): Promise<ExitCode> {
-  cluster.runner.say(`resuming ${nameRun(record)} to ${record.release}, begun ${record.since}`);
+  if (!isAborting)
+    cluster.runner.say(`resuming ${nameRun(record)} to ${record.release}, begun ${record.since}`);
   return runToEnd(cluster, opened ?? (await cluster.resume(record)), {
     ...runToResume(cluster.last),
     record,

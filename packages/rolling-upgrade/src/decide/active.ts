@@ -6,6 +6,7 @@ import type { Halt } from '../journal/halt.js';
 import type { Verdict } from '../journal/verdict.js';
 import { hasPassed, subjectOf } from '../journal/progress.js';
 import { isLeftToRollback } from './abort-root.js';
+import { isCreationAbandoned } from './abort-wait.js';
 import { halfConverted, nodeWithoutMachine } from './data-site.js';
 import { isWithdrawn } from './membership.js';
 import { isSafePoint } from './safe-point.js';
@@ -178,10 +179,9 @@ function whileAborting(situation: Situation): readonly Active[] {
   const begun = left
     .filter((move) => subjectOf(progress, move.node).stage !== 'before')
     .filter((move) => !isLeftToRollback(nodeSite(situation, move)));
-  if (begun.length > 0 && stuckAt === null) {
+  if (begun.length > 0 && stuckAt === null && !isCreationAbandoned(situation)) {
     if (!hasPassed(progress, opening, 'set-guard')) return [clusterEnd(situation, opening)];
-    // An abort during cluster creation still finishes every node: members become healthy only together, and no later plan could complete a
-    // partial cluster.
+    // An abort during cluster creation still starts every node, because members become healthy only together.
     return (plan.forms === 'yes' ? left : begun).flatMap((move) => whole(situation, move));
   }
   // Resolve launches with an unknown outcome first, or their instances could not be cleaned up.

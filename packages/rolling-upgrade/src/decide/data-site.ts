@@ -21,7 +21,13 @@ export function versionNow({ plan, progress }: Pick<Situation, 'plan' | 'progres
  * A run never stops in that state, because the members cannot form a cluster.
  */
 export function halfConverted(situation: Situation): Subject | null {
-  const { plan, progress } = situation;
+  const phase = findOpenConversion(situation);
+  const { conversion } = situation.plan;
+  return conversion?.way === 'forth' && phase !== null && isUndone(situation, conversion.from) ? null : phase;
+}
+
+/** The phase in which the journal shows a data conversion or its rollback as begun but not complete; otherwise null. */
+export function findOpenConversion({ plan, progress }: Pick<Situation, 'plan' | 'progress'>): Subject | null {
   if (plan.conversion === undefined) return null;
   const isBegun = (subject: Subject, step: DataStep): boolean => {
     const state = subjectOf(progress, subject).steps[step];
@@ -30,7 +36,7 @@ export function halfConverted(situation: Situation): Subject | null {
   if (plan.conversion.way === 'back')
     return isBegun(opening, 'restore-data') && !hasPassed(progress, opening, 'restore-data') ? opening : null;
   if (!isBegun(closing, 'convert-data') || hasPassed(progress, closing, 'copy-data')) return null;
-  return isUndone(situation, plan.conversion.from) ? null : closing;
+  return closing;
 }
 
 /**

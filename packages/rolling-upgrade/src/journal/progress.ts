@@ -74,6 +74,8 @@ export interface Progress {
   readonly fixedAt?: number;
   /** The deadlines that an operator has raised above the plan's. */
   readonly deadlinesMs?: Deadlines;
+  /** The setting `memberMs`, if an operator has raised it above the plan's. */
+  readonly memberMs?: number;
   /** The state of each check, by `checkKey`. Omitted until a check has a result. */
   readonly checks?: Readonly<Record<string, CheckState>>;
   /** The service's calls that must still be undone, oldest first. Omitted if there never were any. */

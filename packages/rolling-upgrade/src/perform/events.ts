@@ -1,3 +1,4 @@
+import type { AbortWait } from '../decide/abort-wait.js';
 import type { Wait } from '../decide/decision.js';
 import type { Effect } from '../journal/effect.js';
 import type { Entry } from '../journal/fact.js';
@@ -10,7 +11,15 @@ import type { Outcome } from './outcome.js';
 /** A progress event of a run, which the caller may display or ignore. */
 export type RunEvent =
   /** The latest observation of the members, including the leader, term and voters. */
-  | { readonly kind: 'looked'; readonly at: number; readonly service: ServiceSeen }
+  | {
+      readonly kind: 'looked';
+      readonly at: number;
+      readonly service: ServiceSeen;
+      /** Present while the run is being aborted. */
+      readonly abort?: AbortWait;
+      /** The settings (ms) in effect, once an operator has raised `memberMs`. */
+      readonly raised?: { readonly memberMs: number; readonly freshMs: number };
+    }
   | { readonly kind: 'recorded'; readonly entry: Entry }
   | { readonly kind: 'waiting'; readonly at: number; readonly waits: readonly Wait[] }
   | {

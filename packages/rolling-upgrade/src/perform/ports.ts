@@ -111,6 +111,8 @@ export interface Ports {
   readonly rebuildMember?: (effect: EffectOf<'rebuild-member'>, call: Call) => Promise<Outcome>;
   /** Adds a member without a vote, promotes it, or removes one; must be idempotent. Without it, a resize halts. */
   readonly changeMember?: (effect: EffectOf<'change-member'>, call: Call) => Promise<Outcome>;
+  /** Makes the driver use a raised `memberMs` from now on; must be idempotent. Without it, the driver keeps its deadlines. */
+  readonly setMemberMs?: (ms: number) => void;
   /** The runner's checks. A run pauses between nodes if one that its plan names is missing. */
   readonly checks?: readonly Check[];
   readonly journal: Journal;

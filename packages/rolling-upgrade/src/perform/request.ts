@@ -1,5 +1,6 @@
 import { IllegalFact } from '../journal/illegal-fact.js';
 import type { Fact } from '../journal/fact.js';
+import { encodeMemberMs } from '../journal/member-timeout.js';
 import type { Deadlines } from '../model/settings.js';
 import type { Ports } from './ports.js';
 import { Recorder } from './recorder.js';
@@ -17,6 +18,12 @@ export interface DeadlineRequest extends Omit<Ask, 'kind'> {
   readonly deadlinesMs: Deadlines;
 }
 
+/** A request for a higher `memberMs`. Validate it first with `findInvalidMemberMs`. */
+export interface MemberTimeoutRequest extends Omit<Ask, 'kind'> {
+  readonly kind: 'raise-member-timeout';
+  readonly memberMs: number;
+}
+
 /** Whether a request was recorded, or why it was refused. */
 export type Asked = { readonly kind: 'recorded' } | { readonly kind: 'refused'; readonly because: string };
 
@@ -26,7 +33,7 @@ const collisions = 20;
 /** Records an operator's request in the journal. An active runner reads it before its next step. */
 export async function ask(
   ports: Pick<Ports, 'journal' | 'clock'>,
-  wish: Ask | DeadlineRequest,
+  wish: Ask | DeadlineRequest | MemberTimeoutRequest,
 ): Promise<Asked> {
   if (wish.because.trim() === '') return { kind: 'refused', because: `${wish.kind} needs a reason` };
   const recorder = new Recorder(ports, wish.by);
@@ -43,11 +50,13 @@ export async function ask(
   return { kind: 'refused', because: 'other writers kept appending to the journal; try again' };
 }
 
-function factOf(wish: Ask | DeadlineRequest): Fact {
+function factOf(wish: Ask | DeadlineRequest | MemberTimeoutRequest): Fact {
   const { because } = wish;
   switch (wish.kind) {
     case 'raise-deadlines':
       return { kind: 'deadlines-raised', deadlinesMs: wish.deadlinesMs, because };
+    case 'raise-member-timeout':
+      return encodeMemberMs(wish.memberMs, because);
     case 'pause':
       return { kind: 'paused', because };
     case 'resume':

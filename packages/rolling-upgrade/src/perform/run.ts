@@ -1,6 +1,7 @@
 import { decide } from '../decide/decide.js';
 import type { Decision, Wait, Watch } from '../decide/decision.js';
 import { pauseMs } from '../decide/pause.js';
+import { applyMemberMs } from '../decide/raise-member-timeout.js';
 import { rootsInProgress } from '../decide/root-site.js';
 import { keyOf, nodesInHand, nodesOut, chooseScope, type Situation } from '../decide/site.js';
 import { IllegalFact } from '../journal/illegal-fact.js';
@@ -18,11 +19,13 @@ import { factOf } from './fact-of.js';
 import { gather } from './gather.js';
 import { leaseForObservation } from './hold-lease.js';
 import { type LastAnswer, repeatsRejectedAttach, tooOld, withAnswer } from './last-answer.js';
+import { buildLookedEvent } from './looked-event.js';
 import { Monitor } from './monitor.js';
 import { notifyStop } from './notify-stop.js';
 import type { Outcome } from './outcome.js';
 import type { Ports } from './ports.js';
 import { Recorder } from './recorder.js';
+import { toRunEnd } from './run-end.js';
 import type { RunRequest } from './run-request.js';
 import { WaveTurns } from './wave-turns.js';
 
@@ -111,11 +114,12 @@ class Run {
         const overtaken = await this.#checkOwnership();
         if (overtaken !== null) return overtaken;
         const { progress } = this.#recorder;
+        if (progress.memberMs !== undefined) this.#ports.setMemberMs?.(progress.memberMs);
         const { nodes, members, focus } = chooseScope(progress, observation);
         const scope = { nodes, members, focus, ...rootsInProgress(progress) };
         observation = await gather(this.#ports, this.#plan(), nodesInHand(progress), scope);
         this.#observingMs = this.#ports.clock.now() - observation.at;
-        yield { kind: 'looked', at: observation.at, service: observation.service };
+        yield buildLookedEvent({ plan: this.#plan(), progress, observation });
         end = yield* this.#decideOn(observation);
         blind = 0;
       } catch (cause) {
@@ -163,7 +167,7 @@ class Run {
     const step = this.checks.before(situation, decision);
     if (step === 'wait') return yield* this.#wait([], situation);
     if (step !== 'clear') return yield* this.#recordDecided(step);
-    if (decision.kind === 'stop') return this.#stopped(decision.because);
+    if (decision.kind === 'stop') return toRunEnd(decision, situation);
     if (decision.kind === 'wait') return yield* this.#wait(decision.waits, situation);
     if (decision.kind === 'act') return yield* this.#act(decision, situation);
     return yield* this.#recordDecided(factOf(withAnswer(decision, this.#lastAnswer)));
@@ -278,21 +282,13 @@ class Run {
     return null;
   }
 
-  #stopped(because: (Decision & { kind: 'stop' })['because']): RunEnd {
-    const { phase } = this.#recorder.progress;
-    if (phase.kind === 'finished') return phase;
-    if (phase.kind === 'halted') return { kind: 'halted', halt: phase.halt };
-    if (because === 'paused' && phase.kind === 'paused') return phase;
-    return { kind: 'interrupted', at: this.#hasNodeOut() ? 'now' : 'safe-point' };
-  }
-
   #hasNodeOut(): boolean {
     return nodesOut({ plan: this.#plan(), progress: this.#recorder.progress }).length > 0;
   }
 
   #plan(): Plan {
-    const { plan } = this.#recorder.progress;
+    const { plan, memberMs } = this.#recorder.progress;
     if (plan === null) throw new Error('The run cannot start, because its journal has no plan.');
-    return plan;
+    return applyMemberMs(plan, memberMs);
   }
 }

@@ -4,6 +4,7 @@ const abort = 'decide/abort-root.ts';
 const deadline = 'decide/deadline.ts';
 const effects = 'decide/steps/replace-root-effect.ts';
 const limits = 'proof/way-back-limits.test.ts';
+const slow = 'proof/slow-members.test.ts';
 const tests = 'proof/way-back.test.ts';
 
 /** The rules for a service that fails on a new image, and for the rollback to the old root volume. */
@@ -252,5 +253,33 @@ export const wayBackRules: readonly Mutation[] = [
     find: "plannedSnapshotState(here) === 'pending'",
     put: 'false',
     test: [limits, 'rejects the kept volume'],
+  },
+  {
+    rule: 'the abort of a creation starts every member',
+    file: 'decide/abort-wait.ts',
+    find: 'if (!provedSince.every((at) => at !== undefined)) return false;',
+    put: 'if (provedSince.includes(undefined)) return true;',
+    test: [slow, 'starts every member'],
+  },
+  {
+    rule: 'only the abort of a creation stops waiting for a node that is out',
+    file: 'decide/abort-wait.ts',
+    find: "if (plan.intent !== 'create') return false;",
+    put: '',
+    test: [slow, 'waits for its slow node'],
+  },
+  {
+    rule: 'the lease outlasts the calls that a raised memberMs allows',
+    file: 'decide/raise-member-timeout.ts',
+    find: 'Math.max(settings.leaseMs, 2 * callMs)',
+    put: 'settings.leaseMs',
+    test: [slow, 'lengthens the lease'],
+  },
+  {
+    rule: 'a run follows the settings of a raised memberMs',
+    file: 'perform/run.ts',
+    find: 'return applyMemberMs(plan, memberMs);',
+    put: 'return plan;',
+    test: [slow, 'act on observations that take that long'],
   },
 ];

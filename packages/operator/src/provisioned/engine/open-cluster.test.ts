@@ -1,8 +1,9 @@
 import { newClients } from '@moult/aws';
 import { expect, test } from 'vitest';
 import { consulLoopback } from '@moult/consul-probe/service';
+import { noMembersSeen } from '../../rollout/members.js';
 import { description } from '../../testing/test-session.js';
-import { SshPools, type ClusterTarget } from './open-cluster.js';
+import { openCluster, SshPools, type ClusterTarget } from './open-cluster.js';
 
 const way: ClusterTarget = {
   clients: newClients({ region: 'us-east-1' }),
@@ -25,4 +26,12 @@ test('another cluster and another account have sessions of their own', async () 
   const other = sshPools.to({ ...way, description: { ...description, environment: 'staging' } });
   const root = sshPools.to({ ...way, login: { ...way.login, user: 'root' } });
   expect(new Set([sshPools.to(way), other, root]).size).toBe(3);
+});
+
+test("a raised memberMs reaches the connection of a run's driver", async () => {
+  const rules = consulLoopback.rules(noMembersSeen, '1.20.0');
+  await using opened = openCluster({ ...way, memberMs: 3_000, rules, run: 'run-a', snapshots: '/nowhere' });
+  expect(opened.reach.memberMs).toBe(3_000);
+  opened.ports.setMemberMs?.(8_000);
+  expect(opened.reach.memberMs).toBe(8_000);
 });

@@ -42,7 +42,7 @@ export interface ClusterTarget {
   readonly tags: Readonly<Record<string, string>>;
   /** Shared SSH sessions. Omit to open and close separate ones. */
   readonly sshPools?: SshPools;
-  /** The engine setting `memberMs`. A run uses that of its plan instead. */
+  /** The engine setting `memberMs`. A run uses that of its plan instead, or a raised one. */
   readonly memberMs?: number | undefined;
 }
 
@@ -109,8 +109,8 @@ export function clusterPrefix(of: { readonly environment: string; readonly clust
 export function openCluster(access: RunTarget): OpenCluster {
   const { clients, description, stateBucket: bucket, service } = access;
   const prefix = clusterPrefix(description);
-  const { memberMs } = access.plan?.settings ?? access;
-  const { parts, sshPool, observer, reach, clock, close } = connectCluster({ ...access, memberMs });
+  let { memberMs } = access.plan?.settings ?? access;
+  const { parts, sshPool, observer, reach, clock, close } = connectCluster(access, () => memberMs);
   const guests = new SshGuests(parts, sshPool, service.name, { requireMark: true });
   const basic: Ports = {
     machines: new Ec2Machines(parts),
@@ -118,6 +118,7 @@ export function openCluster(access: RunTarget): OpenCluster {
     guests,
     driver: service.driver({ connection: reach, rules: access.rules, snapshots: access.snapshots }),
     eyes: observer,
+    setMemberMs: (ms) => void (memberMs = ms),
     journal: new S3Journal(clients.s3, { bucket, prefix: `${prefix}journal/${access.run}/` }),
     lease: openLease({ s3: clients.s3, place: { bucket, prefix } }, () => clock.now()),
     clock,
@@ -148,8 +149,8 @@ export function openForObservation(way: ClusterTarget): ObservedCluster {
   };
 }
 
-/** EC2's view of a cluster, and the SSH sessions to its machines. */
-function connectCluster(way: ClusterTarget) {
+/** EC2's view of a cluster, and the SSH sessions to its machines. `readMemberMs` is called for each query. */
+function connectCluster(way: ClusterTarget, readMemberMs = () => way.memberMs) {
   const { clients, description, service, sshPools } = way;
   const { ec2, ec2Reads } = clients;
   const clock = runnerClock();
@@ -172,7 +173,9 @@ function connectCluster(way: ClusterTarget) {
       runScript(await sessionOf(await observer.instanceOf(node, sameMomentMs)), script),
     now,
     roundTripMs: () => sshPool.roundTripMs(),
-    memberMs: way.memberMs,
+    get memberMs() {
+      return readMemberMs();
+    },
     extraMs,
   };
   const close = async (): Promise<void> => {

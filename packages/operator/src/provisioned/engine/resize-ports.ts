@@ -33,6 +33,9 @@ export function createResizePorts(
   // Services cache their sessions by connection, so each size has one for the whole run.
   const connections = connection.nodes.map((_, at) => ({
     ...connection,
+    get memberMs() {
+      return connection.memberMs;
+    },
     nodes: connection.nodes.slice(0, at + 1).filter((node) => !down.includes(node)),
   }));
   return {

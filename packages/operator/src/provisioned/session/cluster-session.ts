@@ -164,6 +164,7 @@ export function runnerOf(session: ClusterSession): Runner {
     now,
     writeProbe,
     report,
+    settings: session.config.settings,
     onEvent,
     frontend,
   };

@@ -5,6 +5,7 @@ import { adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
 import { isRollbackDue, rollBackAutomatically } from './automatic-rollback.js';
 import { controlRun } from './control-run.js';
 import { currentRun } from '../operations/current-run.js';
+import { assignCluster } from './admit-action.js';
 import type { ManagedCluster } from './managed-cluster.js';
 import { planCluster } from './plan.js';
 import { upgradeRequest } from './plan-rollout.js';
@@ -46,7 +47,9 @@ test('plan lists the checks, upgrade exits with 3 after the canary, and resume a
 test('a command that confirms every prompt, as with --yes, approves no node', async () => {
   const { read, lines, stopped } = await cluster();
   const managed = await read(canary);
-  expect(await rollOut(managed, upgradeRequest(managed), () => Promise.resolve(true))).toBe(3);
+  expect(
+    await rollOut(assignCluster(managed, 'upgrade'), upgradeRequest(managed), () => Promise.resolve(true)),
+  ).toBe(3);
   expect(lines).toContain('reason: approval-required');
   expect(new Set(stopped).size).toBe(1);
 });

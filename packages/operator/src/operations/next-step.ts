@@ -44,9 +44,7 @@ const abandonRun: Step = { ...abort, command: 'abandon-run' };
 /** The steps of an operation, the best one first. */
 function listSteps(operation: Operation, request: OperationRequest): readonly Step[] {
   if (operation.kind === 'resize')
-    return request.command === 'read'
-      ? [{ command: 'resize', name: 'apply' }, abandonRun]
-      : [abort, abandonRun];
+    return request.command === 'read' ? [findFinishingStep(operation), abandonRun] : [abort, abandonRun];
   const run = runOf(operation);
   return run === null ? [findFinishingStep(operation)] : listRunSteps(run, operation, request);
 }
@@ -61,8 +59,10 @@ function findFinishingStep(operation: Operation): Step {
     case 'rollback':
       return { command: 'rollback', name: 'rollback' };
     case 'resize':
+      return { command: 'resize', name: 'apply' };
     case 'resize-cleanup':
-      return { command: 'upgrade', name: 'apply' };
+      // `apply` would also roll out every edit, such as an upgrade that was rolled back.
+      return { command: 'plan', name: 'plan' };
     case 'rotation':
       return { command: 'rotate', name: 'renew-certificates', args: operation.option };
     case 'restore':

@@ -64,7 +64,7 @@ interface Blocker {
 export async function finalizeCluster(cluster: ManagedCluster, confirm: Confirm): Promise<ExitCode> {
   const { runner, records, context, last, scope } = assignCluster(cluster, 'finalize');
   await admitCommand(scope, { last });
-  if (cluster.situation.kind !== 'created' && cluster.situation.kind !== 'aborted-incomplete') {
+  if (['nothing-yet', 'stack-unfinished', 'stack-lost', 'no-machines'].includes(cluster.situation.kind)) {
     const because = `There is no cluster in ${context.environment} to finalize.`;
     throw CommandFailed.of('no-cluster', 4, because, runner.hints.other('status'));
   }

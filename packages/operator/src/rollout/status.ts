@@ -83,11 +83,12 @@ function listUnfinished(
   }));
 }
 
-/** Lists the unfinished operations. The first one becomes the next command if no run or member needs one. A finalization has its own advice. */
+/** Lists the unfinished operations. The first one becomes the next command if no run or member needs one. A finalization has its own advice, and a cleanup can wait for the next apply. */
 function adviseUnfinished(all: readonly UnfinishedStatus[], isIdle: boolean): Outcome {
   const hasOwnAdvice = all.some(({ kind }) => kind === 'finalization');
   const lines = all.map(({ kind, message }) => `unfinished (${kind}): ${message}`);
-  return { lines, next: isIdle && !hasOwnAdvice ? all[0]?.next : undefined };
+  const urgent = all.find(({ kind }) => kind !== 'resize-cleanup');
+  return { lines, next: isIdle && !hasOwnAdvice ? urgent?.next : undefined };
 }
 
 /**

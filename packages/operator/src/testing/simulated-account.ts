@@ -4,6 +4,7 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import { type Ports, defaultSettings } from '@moult/rolling-upgrade';
 import type { Hands, Scenario } from '@moult/rolling-upgrade/simulator';
 import { MemoryJournal } from '@moult/rolling-upgrade/testing';
+import { basename } from 'node:path/posix';
 import { onTestFinished, vi } from 'vitest';
 import type { Config } from '../config/config.js';
 import * as clocks from '../program/runner-clock.js';
@@ -170,6 +171,9 @@ export class SimulatedAccount {
   /** Keeps journals in memory, because reading them from the bucket would take most of the time. */
   #shortenReads(): void {
     const journals = new Map<string, MemoryJournal>();
+    vi.spyOn(aws, 'listRuns').mockImplementation(() =>
+      Promise.resolve([...journals.keys()].map((prefix) => basename(prefix))),
+    );
     vi.spyOn(aws, 'S3Journal').mockImplementation(function (_: unknown, { prefix }: { prefix: string }) {
       journals.set(prefix, journals.get(prefix) ?? new MemoryJournal());
       return journals.get(prefix);

@@ -28,6 +28,8 @@ export interface CommandEnd {
   /** The printed lines, and the error's message. */
   readonly said: string;
   readonly status?: ClusterStatus;
+  /** The method's result. */
+  readonly result?: unknown;
 }
 
 const quiet = { writes: false };
@@ -49,6 +51,7 @@ const methods: Readonly<Record<string, (cluster: ClusterCommands, args: string[]
   resume: (cluster) => cluster.resume('advice', quiet),
   abort: (cluster) => cluster.abort('advice', quiet),
   status: (cluster) => cluster.status(),
+  journal: (cluster) => cluster.journal(),
   outputs: (cluster) => cluster.outputs(),
   access: (cluster) => cluster.enableAuthentication(),
   backup: (cluster, [verb]) => (verb === 'list' ? cluster.listBackups() : cluster.backup()),
@@ -128,6 +131,7 @@ export class SimulatedOperator {
       const status = name === 'status' ? (result as ClusterStatus) : undefined;
       return {
         exitCode: 0,
+        result,
         reasons: [],
         next: formatStep(status?.next ?? null),
         said: lines.join('\n'),

@@ -7,10 +7,14 @@ import type { PlannedChange } from '../provisioned/terraform/messages.js';
 import { stateKey, terraformState } from './recorded-session.js';
 import type { SimulatedAccount } from './simulated-account.js';
 
+const names = { zoneId: 'Z1', domain: 'consul.example', cluster: 'consul.example', nodes: {} };
+
 /** Stands in for Terraform itself, so that the lease, the checks and the steps around an apply are the real ones. */
 export class SimulatedTerraform {
   /** The stack as it was last applied. */
   stack: ClusterDescription;
+  /** Whether the stack has DNS records from its next apply on. */
+  hasDns = false;
   readonly #scenario: Scenario;
   readonly #account: SimulatedAccount;
   #userData = '#!/bin/sh\n';
@@ -60,7 +64,15 @@ export class SimulatedTerraform {
     const all = this.#account.describe('1');
     const nodes = all.nodes.slice(0, spec.nodes);
     const launchTemplate = { ...all.launchTemplate, version };
-    this.stack = { ...all, release, imageId, launchTemplate, nodes, ...(resize && { resize }) };
+    this.stack = {
+      ...all,
+      release,
+      imageId,
+      launchTemplate,
+      nodes,
+      ...(resize && { resize }),
+      ...(this.hasDns && { names }),
+    };
     this.#userData = spec.userData;
     this.#account.releases.set(version, release);
     this.#account.store.objects.set(stateKey, terraformState(this.stack));

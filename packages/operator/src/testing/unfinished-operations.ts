@@ -1,4 +1,6 @@
 import { breakNode } from '@moult/rolling-upgrade/simulator';
+import type { Operation } from '../operations/operation.js';
+import { recordCleanup } from '../operations/records.js';
 import { writeSecretsNote, readSecretsNote } from '../operations/secrets-note.js';
 import { recordsOf } from '../provisioned/session/cluster-session.js';
 import { type CommandEnd, SimulatedOperator } from './simulated-operator.js';
@@ -48,12 +50,19 @@ export async function runUntilHalt(operator: SimulatedOperator, line: string): P
 }
 
 /** Leaves an operation unfinished on a cluster of {@link createUpgradedCluster}. */
-export type Interruption = (operator: SimulatedOperator) => Promise<unknown>;
+type Interruption = (operator: SimulatedOperator) => Promise<unknown>;
 
 /** One way to leave each operation unfinished. A resize needs a cluster with room for five nodes. */
-export const interruptions: Readonly<Record<string, Interruption>> = {
+export const interruptions: Readonly<Record<Operation['kind'], Interruption>> = {
+  creation: (operator) => {
+    const { cloud, time, profile } = operator.scenario.world;
+    for (const machine of cloud.machines.values()) cloud.end(machine);
+    time.pass(4 * (profile.stopMs + profile.staleMs));
+    return runUntil(operator, 'apply', 'attach-volume');
+  },
+  'resize-cleanup': ({ account }) => recordCleanup(recordsOf(account.session), 'pending'),
   upgrade: (operator) => {
-    operator.edit({ instanceType: 't3.large' });
+    operator.edit({ version: '3' });
     return runUntil(operator, 'apply', 'retire-old');
   },
   rollback: (operator) => runUntil(operator, 'rollback', 'retire-old'),
@@ -83,14 +92,20 @@ export const interruptions: Readonly<Record<string, Interruption>> = {
 const maxCommands = 10;
 
 /** Runs a command, and then only what is advised, or `status` if nothing is, until `status` advises nothing. Returns a line per command. */
-export async function followAdvice(operator: SimulatedOperator, first: string): Promise<readonly string[]> {
+export async function followAdvice(
+  operator: SimulatedOperator,
+  first: string,
+  afterFirst?: (exitCode: number) => void,
+): Promise<readonly string[]> {
   const log: string[] = [];
   for (let line = first; log.length < maxCommands;) {
     const { exitCode, next, said } = await operator.run(line);
     log.push(`${line}: ${String(exitCode)}`);
+    if (log.length === 1) afterFirst?.(exitCode);
     if (line === 'status' && next === null) return log;
     if (log.length === maxCommands) log.push(said.slice(-600));
-    line = next ?? 'status';
+    // After an abandoned restore, the operator chooses one of the listed backups.
+    line = next ?? (line === 'backup list' ? 'restore' : 'status');
   }
   throw new Error(`the advice does not end:\n${log.join('\n')}`);
 }

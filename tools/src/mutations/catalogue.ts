@@ -23,6 +23,7 @@ import { mongodbInvariants } from './data/mongodb.js';
 import { roleInvariants } from './data/roles.js';
 import { newNodeInvariants } from './data/new-nodes.js';
 import { newerRecordInvariants } from './data/newer-records.js';
+import { operationInvariants } from './data/operations.js';
 import { postgresInvariants } from './data/postgres.js';
 import { remedyInvariants } from './data/remedies.js';
 import { removalInvariants } from './data/removal.js';
@@ -74,6 +75,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...volumeInvariants,
   ...formattingInvariants,
   ...removalInvariants,
+  ...operationInvariants,
   ...leaseInvariants,
   ...secretInvariants,
   ...rotationInvariants,

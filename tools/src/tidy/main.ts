@@ -5,6 +5,7 @@ import { evidence } from './evidence.js';
 import { folderCircles } from './folder-circles.js';
 import { links } from './links.js';
 import { manifests } from './manifests.js';
+import { oneMechanism } from './one-mechanism.js';
 import { places } from './places.js';
 import { rootCommands } from './root-commands.js';
 import type { SourceFile } from './rule.js';
@@ -17,7 +18,17 @@ const root = resolve(process.argv[2] ?? join(import.meta.dirname, '../../..'));
 const binary = /\.(png|ico|gz)$/;
 
 const files = await readRepository(root);
-const rules = [sizes, links, evidence, manifests, folderCircles, serviceNames, rootCommands, places(root)];
+const rules = [
+  sizes,
+  links,
+  evidence,
+  manifests,
+  folderCircles,
+  serviceNames,
+  oneMechanism,
+  rootCommands,
+  places(root),
+];
 const violations = rules.flatMap((rule) => rule(files));
 for (const { path, line, message } of violations) {
   process.stderr.write(`${path}:${String(line)}  ${message}\n`);

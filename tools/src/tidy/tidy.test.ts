@@ -3,6 +3,7 @@ import { evidence } from './evidence.js';
 import { folderCircles } from './folder-circles.js';
 import { links } from './links.js';
 import { manifests } from './manifests.js';
+import { oneMechanism } from './one-mechanism.js';
 import { places } from './places.js';
 import { rootCommands } from './root-commands.js';
 import type { SourceFile } from './rule.js';
@@ -192,4 +193,19 @@ describe('manifests', () => {
       'LICENSE: absent or not the text of the root LICENSE',
     ]);
   });
+});
+
+test.each([
+  ['await refuseDuringBackup(session);', 'backup/backup.ts', 'backup/backup.test.ts'],
+  ['return withLease(lease, who, work);', 'backup/backup.ts', 'operations/with-operation.ts'],
+  ['new S3Lease(s3, place, now)', 'backup/backup.ts', 'operations/lease.ts'],
+  ["const names = ['secrets.json'];", 'provisioned/commands/remove-environment.ts', 'operations/records.ts'],
+  ['summarizeOutput(lines)', 'cluster/command.ts', 'compat/summarize-output.ts'],
+  ['say(`next: ${again}`);', 'cluster/command.ts', 'program/outcome.ts'],
+  ['await session.beforeApply?.();', 'backup/backup.ts', 'compat/session.ts'],
+  ['const lasting = new Set();', 'cluster/command.ts', 'testing/commands.ts'],
+  ["import { create } from '../compat/session.js';", 'cluster/command.ts', 'index.ts'],
+])('a second mechanism is reported: %s', (text, refused, allowed) => {
+  const files = [refused, allowed].map((name) => ({ path: `packages/operator/src/${name}`, text }));
+  expect(oneMechanism(files).map(({ path }) => path)).toEqual([files[0]?.path]);
 });

@@ -15,7 +15,7 @@ const recovery = target(`${scripts}-recovery.sh`, scriptTests);
 const role = target('infra/cluster-stack/src/instance-role.ts', 'infra/cluster-stack/src/stack-extras');
 const stages = target(`${operator}/backup/archive-data.ts`, `${operator}/backup/point-in-time`);
 const restarts = target(`${order}.ts`, order);
-const steps = target(`${operator}/defined/cluster-settings.ts`, `${operator}/defined/cluster-settings`);
+const steps = target(`${operator}/defined/settings-restarts.ts`, `${operator}/defined/cluster-settings`);
 
 /** Invariants of point-in-time recovery and of cluster-wide settings. */
 export const archiveInvariants: readonly DataInvariant[] = [

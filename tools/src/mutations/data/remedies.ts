@@ -92,7 +92,7 @@ export const remedyInvariants: readonly DataInvariant[] = [
     rules: [
       backup(
         'a conversion is recognized',
-        'cluster-state.ts',
+        '../operations/unfinished.ts',
         ["'convert-data' in steps", 'false'],
         'once a conversion has begun',
       ),
@@ -106,8 +106,8 @@ export const remedyInvariants: readonly DataInvariant[] = [
     callSites: [
       backup(
         'a conversion refuses',
-        'cluster-state.ts',
-        ['isConverting(cluster.last.progress)', 'false'],
+        '../operations/rules.ts',
+        ['runOf(operation)?.isConverting === true', 'false'],
         'once a conversion has begun',
       ),
       backup(

@@ -12,21 +12,21 @@ export const rotationInvariants: readonly DataInvariant[] = [
     rules: [
       {
         rule: 'only a repair may run meanwhile',
-        file: `${provisioned}/rollout/unfinished-passwords.ts`,
-        find: "intent === 'heal'",
-        put: 'true',
+        file: 'packages/operator/src/operations/rules.ts',
+        find: 'hasLostInstance || all.some(',
+        put: 'true || all.some(',
         test: [`${command}.test.ts`, 'blocks every run'],
       },
       {
         rule: 'no rotation begins during a run',
-        file: `${provisioned}/commands/renew-passwords.ts`,
-        find: 'isOngoing((await readProvisioned(session)).situation)',
-        put: 'false',
+        file: 'packages/operator/src/operations/rules.ts',
+        find: 'runOf(operation) === null || hasOwnPasswordRecord === true',
+        put: 'true',
         test: [`${command}.test.ts`, 'a stopped run blocks'],
       },
       {
         rule: 'new passwords are stored first',
-        file: `${provisioned}/stack/next-passwords.ts`,
+        file: 'packages/operator/src/provisioned/session/next-passwords.ts',
         find: 'await operators.replace(secret, JSON.stringify(passwords));',
         put: '',
         test: [`${command}.test.ts`, 'resumes with the same passwords'],
@@ -49,16 +49,16 @@ export const rotationInvariants: readonly DataInvariant[] = [
     callSites: [
       {
         rule: 'a rollout checks for a rotation',
-        file: `${provisioned}/rollout/provisioned-cluster.ts`,
-        find: 'await refuseDuringPasswordRotation(',
-        put: 'void (',
+        file: 'packages/operator/src/rollout/admit-action.ts',
+        find: 'await admitCommand(cluster.scope, { last })',
+        put: 'await admitCommand(cluster.scope, { kinds: [] })',
         test: [`${command}.test.ts`, 'blocks every run'],
       },
       {
         rule: 'replace checks for a rotation',
-        file: `${provisioned}/commands/replace.ts`,
-        find: 'await refuseDuringPasswordRotation(',
-        put: 'void (',
+        file: 'packages/operator/src/provisioned/session/admit-session.ts',
+        find: 'await isRotatingPasswords(service, secretsOf(session))',
+        put: 'false',
         test: [`${command}.test.ts`, 'blocks every run'],
       },
       {

@@ -18,7 +18,7 @@ function mutate(
 }
 
 const [choice, recovery] = ['backup/survivor-choice', 'backup/survivor-recovery'];
-const blocker = 'provisioned/session/unfinished-restore';
+const blocker = 'operations/restore-record';
 const [wins, advice, abandoned] = [
   'the more advanced survivor wins',
   'the advice finishes',
@@ -146,7 +146,7 @@ export const survivorInvariants: readonly DataInvariant[] = [
       mutate(
         'status names the restore',
         'provisioned/rollout/provisioned-cluster',
-        ['restoring !== null', 'false'],
+        ['blocked !== null', 'false'],
         abandoned,
       ),
     ],

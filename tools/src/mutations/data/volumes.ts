@@ -81,7 +81,7 @@ export const volumeInvariants: readonly DataInvariant[] = [
       {
         rule: 'data is deleted only on request',
         file: operator.destroy,
-        find: "request.deleteData || session.lifetime.kind === 'throwaway'",
+        find: "request.deleteData || given.lifetime.kind === 'throwaway'",
         put: 'true',
         test: [operator.keptDataTest, 'destroy keeps volumes'],
       },

@@ -1,0 +1,179 @@
+import type { DataInvariant } from '../mutation.js';
+
+const operator = 'packages/operator/src';
+const admission = `${operator}/cluster/admission.test.ts`;
+const collisions = `${operator}/cluster/collisions.test.ts`;
+const settings = `${operator}/defined/settings-change.test.ts`;
+const published = `${operator}/provisioned/rollout/publish-resize.test.ts`;
+
+/** Invariants of operations that meet on one cluster. The cells of the admission table are covered by the simulated operator. */
+export const operationInvariants: readonly DataInvariant[] = [
+  {
+    id: 'admission',
+    rules: [
+      {
+        rule: 'a command is admitted again under its lease',
+        file: `${operator}/operations/with-operation.ts`,
+        find: 'await admitCommand(scope, { isLeased: true }); return',
+        put: 'return',
+        test: [admission, 'admitted again under the lease'],
+      },
+      {
+        rule: 'an old rotation is recognized',
+        file: `${operator}/operations/unfinished.ts`,
+        find: 'note === null || isSettled(note) ?',
+        put: 'true ?',
+        test: [admission, 'without its purpose'],
+      },
+      {
+        rule: 'a later finalization is abandoned only for older data',
+        file: `${operator}/operations/finalization-record.ts`,
+        find: 'Date.parse(from) >= Date.parse(begun.at)',
+        put: 'false',
+        test: [collisions, 'from after the beginning'],
+      },
+      {
+        rule: 'an aborted rotation is not rolled back',
+        file: `${operator}/rollout/recovery-command.ts`,
+        find: '|| keepsVersion(record)) return',
+        put: ') return',
+        test: [collisions, 'after an aborted rotation'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'a run is admitted again under the lease of the engine',
+        file: `${operator}/rollout/run-rollout.ts`,
+        find: 'guardDeployment(cluster, deployment, rollout.plannedAfter)',
+        put: 'deployment',
+        test: [collisions, 'during the prompt of a rebuild'],
+      },
+      {
+        rule: 'a restore fences earlier plans',
+        file: `${operator}/backup/restore-run.ts`,
+        find: 'await fenceRuns(',
+        put: 'void (',
+        test: [collisions, 'planned before a restore'],
+      },
+      {
+        rule: 'a restore updates the records of its data',
+        file: `${operator}/backup/restore-run.ts`,
+        find: 'await updateRestoredRecords(',
+        put: 'void (',
+        test: [collisions, 'from before an unfinished finalization'],
+      },
+      {
+        rule: 'a halt of a rotation advises no rollback',
+        file: `${operator}/rollout/run-rollout.ts`,
+        find: 'omitRollback(end, record)',
+        put: 'end',
+        test: [collisions, 'a halted rotation'],
+      },
+      {
+        rule: 'enabling authentication takes the lease',
+        file: `${operator}/provisioned/commands/access.ts`,
+        find: "withClusterLease(session, () => given.enable(place, 'now'))",
+        put: "given.enable(place, 'now')",
+        test: [admission, 'admitted again under the lease'],
+      },
+    ],
+  },
+  {
+    id: 'settings-gates',
+    rules: [
+      {
+        rule: 'the window is checked again after hooks',
+        file: `${operator}/defined/settings-gates.ts`,
+        find: '[...due, ...expiring]',
+        put: 'due',
+        test: [settings, 'outlasted it'],
+      },
+      {
+        rule: 'a resume approves one restart',
+        file: `${operator}/operations/settings-record.ts`,
+        find: '|| isUsed ?',
+        put: '?',
+        test: [settings, 'each resume approves one restart'],
+      },
+      {
+        rule: 'members are observed again after the checks',
+        file: `${operator}/defined/settings-restarts.ts`,
+        find: 'gates.length === 0 ? step',
+        put: 'true ? step',
+        test: [settings, 'failed during the checks'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'apply passes the checks',
+        file: `${operator}/defined/provisioned-change.ts`,
+        find: "isNew ? 'exempt' : 'planned'",
+        put: "'exempt'",
+        test: [settings, 'a closed window'],
+      },
+      {
+        rule: 'the checks after a restart run',
+        file: `${operator}/defined/settings-restarts.ts`,
+        find: 'await verifyRestart(restarting, gates, step === null)',
+        put: 'true',
+        test: [settings, 'a killed change'],
+      },
+      {
+        rule: 'a rollback is exempt',
+        file: `${operator}/defined/recover.ts`,
+        find: "'exempt'",
+        put: "'planned'",
+        test: [settings, 'restarts of a rollback'],
+      },
+      {
+        rule: 'a restore is exempt',
+        file: `${operator}/defined/restore.ts`,
+        find: "'exempt'",
+        put: "'planned'",
+        test: [settings, 'restarts of a restore'],
+      },
+    ],
+  },
+  {
+    id: 'published-members',
+    rules: [
+      {
+        rule: 'a leaving node is published until it has stopped',
+        file: `${operator}/provisioned/rollout/published-nodes.ts`,
+        find: 'to + remaining.length',
+        put: 'to',
+        test: [published, 'withdraws no address'],
+      },
+      {
+        rule: 'a node that can lead is published before it joins',
+        file: `${operator}/provisioned/rollout/published-nodes.ts`,
+        find: 'needsLeader ? subjects',
+        put: 'false ? subjects',
+        test: [published, 'every member that runs'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'the first apply withdraws no DNS record',
+        file: `${operator}/defined/resize-change.ts`,
+        find: 'published: stack.nodes.length,',
+        put: 'published: wanted.definition.nodes,',
+        test: [published, 'keeps every DNS record'],
+      },
+      {
+        rule: 'the parameters follow the run',
+        file: `${operator}/provisioned/rollout/stack-target.ts`,
+        find: 'publishMembers(session, description, opened.ports)',
+        put: 'opened.ports',
+        test: [published, 'every member that runs'],
+      },
+      {
+        rule: 'a stopped resize updates its DNS records',
+        file: `${operator}/provisioned/rollout/stack-target.ts`,
+        find: 'await publishStoppedResize(session, description);',
+        put: ';',
+        test: [published, 'pauses half-way'],
+      },
+    ],
+  },
+];

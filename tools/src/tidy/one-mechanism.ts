@@ -1,0 +1,56 @@
+import { matches, type Rule } from './rule.js';
+
+/** Code that may occur only in some files. */
+interface Confined {
+  readonly pattern: RegExp;
+  /** The files that may have it. */
+  readonly except?: RegExp;
+  /** The only files that are checked. Default: all of the command line and the operator. */
+  readonly only?: RegExp;
+  readonly instead: string;
+}
+
+const sources = /^packages\/(cli|moult|operator)\/src\/.*\.ts$/;
+const tests = /\.test\.ts$|\/testing\//;
+
+const confined: readonly Confined[] = [
+  { pattern: /\brefuseDuring\w*/g, instead: 'add a cell to the table in operations/admit.ts' },
+  {
+    pattern: /\bwithLease\b/g,
+    except: /\/(account\/held-lease|operations\/with-operation)\.ts$/,
+    instead: 'use withOperation, which admits the command under the lease',
+  },
+  { pattern: /\bnew S3Lease\b/g, except: /\/operations\/lease\.ts$/, instead: 'use openLease' },
+  {
+    pattern: /'[\w-]+(\.json|\/)'/g,
+    only: /\/remove-environment\.ts$/,
+    instead: 'list the record in operations/records.ts',
+  },
+  {
+    pattern: /\b(summarizeOutput|parseReasons|sayReasons)\(|`next: \$/g,
+    except: /\/compat\/|\/program\/outcome\.ts$/,
+    instead: 'pass reasons and next steps as values, with reportOutcome',
+  },
+  {
+    pattern:
+      /\bsession\.(beforeApply|afterApply|beforeRollout|resize|onResized|keepsVolumes|hasShownPlan|renewal)\b/g,
+    except: /\/compat\//,
+    instead: 'pass a StackRequest',
+  },
+  { pattern: /\bconst lasting\b/g, instead: 'add the command to cluster/command-traits.ts' },
+  {
+    pattern: /'[./]+\/compat\/[^']*'/g,
+    except: /\/src\/(index|errors|deprecated|cluster-commands|command-line\/release-program)\.ts$/,
+    instead: 'only entry files import superseded code',
+  },
+];
+
+/** Finds a second mechanism for something that has one place: admission, the lease, records, outcomes and the traits of commands. */
+export const oneMechanism: Rule = (files) => {
+  const checked = files.filter(({ path }) => sources.test(path) && !tests.test(path));
+  return confined.flatMap(({ pattern, except, only = sources, instead }) =>
+    checked
+      .filter(({ path }) => only.test(path) && except?.test(path) !== true)
+      .flatMap((file) => matches(file, pattern, (found) => `${found}: ${instead}`)),
+  );
+};

@@ -1,6 +1,6 @@
 import { ClusterError } from '@moult/operator/api';
-import { recordFailure, say, toFailure, reportOutcome } from '@moult/operator/errors';
-import { type ExitCode, reasonLines } from '@moult/service';
+import { recordFailure, say, toFailure, reportOutcome, formatOutcome } from '@moult/operator/errors';
+import type { ExitCode } from '@moult/service';
 
 /** Prints an error and returns its exit code. */
 export function sayError(thrown: unknown): number {
@@ -24,6 +24,6 @@ export function formatError(error: unknown): {
   const { exitCode, sentences, reasons, next } = toFailure(error);
   return {
     exitCode,
-    lines: [...sentences, ...reasonLines(...reasons), ...(next === undefined ? [] : [`next: ${next}`])],
+    lines: formatOutcome({ lines: sentences, reasons, next }),
   };
 }

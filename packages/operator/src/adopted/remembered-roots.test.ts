@@ -1,6 +1,7 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { knownRoots } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
+import { openLease } from '../operations/lease.js';
 import { assignCluster } from '../rollout/admit-action.js';
 import { controlRun } from '../rollout/control-run.js';
 import { planRollout } from '../rollout/plan-rollout.js';
@@ -17,6 +18,7 @@ import { imageFor } from './choose-image.js';
 import { listAdopted, type MemberNode } from './cluster/record.js';
 import { readRootHistory, rootHistoryKey } from './cluster/root-history.js';
 import { releaseAdopted } from './commands.js';
+import { runRecordsOf } from './managed-adopted.js';
 import { openPins } from './remembered-roots.js';
 
 const blob = Buffer.concat([Buffer.from([0, 0, 0, 11]), Buffer.from('ssh-ed25519'), Buffer.alloc(36)]);
@@ -238,4 +240,14 @@ test('revoking an image does not block the rollback from it', async () => {
   expect(await upgrade()).toBe(3);
   ec2.Images = [revoked];
   expect(await rollBack()).toBe(0);
+});
+
+test('release deletes no record while another command holds the lease', async () => {
+  const { session } = await createWorld();
+  const records = runRecordsOf(session.account, session.cluster);
+  await openLease(records, Date.now).acquire('grace', 60_000);
+  await expect(releaseAdopted(session.account, session.cluster, 'keep')).rejects.toMatchObject({
+    reasons: ['busy'],
+  });
+  expect(await openLease(records, Date.now).holder()).toBe('grace');
 });

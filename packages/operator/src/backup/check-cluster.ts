@@ -34,8 +34,7 @@ export async function checkCluster(
   const { situation } = await readProvisioned(session);
   const releases = situation.kind === 'created' ? situation.releases : [];
   const other = [stack.release, ...releases].find((one) => one !== release.name);
-  const { stage = 'create' } = (await readRestoreBlocker(recordsOf(session))) ?? {};
-  const hasBegun = stage !== 'create' && stage !== 'prepare';
+  const hasBegun = await hasStoppedMembers(session);
   if (other !== undefined && !hasBegun) {
     const because = `The cluster runs ${other}. Restore it with that release, finish its upgrade first, or destroy it without --delete-data and restore again.`;
     throw CommandFailed.of('other-release', 4, because, typed.other('status'));
@@ -54,4 +53,9 @@ export async function checkCluster(
     ({ tags }) => (tagOf(tags, tagKeys.release) ?? release.name) !== release.name,
   );
   return isMixed ? { serviceVersion, images: [image.id] } : { serviceVersion };
+}
+
+async function hasStoppedMembers(session: ClusterSession): Promise<boolean> {
+  const entry = await readRestoreBlocker(recordsOf(session));
+  return entry !== null && entry.stage !== 'create' && entry.stage !== 'prepare';
 }

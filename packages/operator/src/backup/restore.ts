@@ -113,8 +113,7 @@ async function restoreBackup(
     return reportDeclined(session);
   const backup = { environment: manifest.environment, id: manifest.id };
   const job = { ...content, ...chosen, backup, restore: unfinished?.restore ?? `restore-${randomUUID()}` };
-  if (stack !== null) await recreateVolumes(session, stack, losses);
-  if (stack !== null && stack.release !== session.release.name) await applyStack(session);
+  if (stack !== null) await prepareStack(session, stack, losses);
   if (creator === null) await openSsh(session);
   else {
     await withClusterLease(session, (leased) => recordStage(leased.session, job, 'create'));
@@ -132,6 +131,16 @@ async function restoreBackup(
   await sayApplicationSteps(session, manifest, job.restore);
   sayServiceSteps(session, cautions);
   return 0;
+}
+
+/** Lets Terraform replace lost volumes, and return to the release of a restore that another one has interrupted. */
+async function prepareStack(
+  session: ClusterSession,
+  stack: ClusterDescription,
+  losses: readonly string[],
+): Promise<void> {
+  if (stack.release === session.release.name) await recreateVolumes(session, stack, losses);
+  else await applyStack(session);
 }
 
 async function sayEffects(

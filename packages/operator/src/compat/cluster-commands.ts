@@ -17,6 +17,7 @@ export function createClusterCommands(caller: ClusterCaller): ClusterCommands {
   const commands = current.createClusterCommands(caller);
   return {
     ...commands,
+    // oxlint-disable-next-line typescript/no-deprecated -- Released programs call it.
     runAccess: async (words, options, answer) => commands.manageAccess(accessRequest(words, options), answer),
   };
 }

@@ -40,10 +40,15 @@ export async function restartForSettings(
   const stack = await readRunningStack(leased.session);
   const restarting = { leased, stack, serviceVersion: (await findRecordedVersion(leased)) ?? '' };
   const before = await readChange(leased);
-  if (before !== null && before.phase !== 'running') {
-    if (gates === null) await finishChange(leased, 'superseded by a rollback, a restore or a creation');
-    else return before.phase === 'paused' ? readPause(leased) : endChange(restarting, gates, 'aborted');
-  }
+  if (before === null || before.phase === 'running') return runChange(restarting, gates ?? []);
+  if (gates !== null)
+    return before.phase === 'paused' ? readPause(leased) : endChange(restarting, gates, 'aborted');
+  await finishChange(leased, 'superseded by a rollback, a restore or a creation');
+  return runChange(restarting, []);
+}
+
+async function runChange(restarting: Restarting, gates: readonly Gate[]): Promise<SettingsEnd> {
+  const { leased, stack } = restarting;
   await using opened = await openObservedCluster(leased.session, stack);
   const findStep = (deadlineMs = healthyMs): Promise<Step> =>
     waitForStep({ leased, opened, stack }, deadlineMs);
@@ -55,22 +60,17 @@ export async function restartForSettings(
       says: JSON.stringify(leased.session.release.clusterSettings),
     });
     await rewriteDeployment(leased);
-    await notifyHooks(restarting, gates ?? [], { at: 'run-start' });
+    await notifyHooks(restarting, gates, { at: 'run-start' });
   }
-  const isDone = await performSteps(restarting, gates ?? [], { first, findStep }).catch(
-    async (error: unknown) => {
-      const end = { kind: 'blind', because: errorMessage(error) } as const;
-      await notifyHooks(restarting, gates ?? [], { at: 'run-halt', end }).catch(() => undefined);
-      throw error;
-    },
-  );
-  if (isDone || (await readChange(leased))?.phase === 'aborting')
-    return endChange(restarting, gates ?? [], isDone ? 'done' : 'aborted');
-  const pause = await readPause(leased);
-  await notifyHooks(restarting, gates ?? [], {
-    at: 'run-halt',
-    end: { kind: 'paused', because: pause.because },
+  const isDone = await performSteps(restarting, gates, { first, findStep }).catch(async (error: unknown) => {
+    const end = { kind: 'blind', because: errorMessage(error) } as const;
+    await notifyHooks(restarting, gates, { at: 'run-halt', end }).catch(() => undefined);
+    throw error;
   });
+  if (isDone) return await endChange(restarting, gates, 'done');
+  if ((await readChange(leased))?.phase === 'aborting') return await endChange(restarting, gates, 'aborted');
+  const pause = await readPause(leased);
+  await notifyHooks(restarting, gates, { at: 'run-halt', end: { kind: 'paused', because: pause.because } });
   return pause;
 }
 

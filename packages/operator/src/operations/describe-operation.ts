@@ -4,7 +4,15 @@ import { CommandFailed, type Reason } from '@moult/service';
 import type { CommandHints } from '../render/command-hints.js';
 import { describeUnfinished } from './finalization-record.js';
 import { chooseStep, formatStep } from './next-step.js';
-import { type Operation, type OperationOf, type OperationRequest, runOf } from './operation.js';
+import {
+  type Operation,
+  type OperationOf,
+  type OperationRequest,
+  runOf,
+  applyByKind,
+  type ByKind,
+  type UnfinishedRun,
+} from './operation.js';
 
 /** The name of a run's operation, such as `upgrade`. */
 export function nameRun({ intent, purpose }: Pick<RunRecord, 'intent' | 'purpose'>): string {
@@ -16,33 +24,30 @@ export function describeRun(record: RunRecord): string {
   return `${nameRun(record)} to ${record.release}, begun ${record.since},`;
 }
 
+const descriptions: ByKind<string> = {
+  creation: describePlainRun,
+  repair: describePlainRun,
+  upgrade: describePlainRun,
+  rollback: describePlainRun,
+  resize: describeResize,
+  rotation: ({ says }) => `The rotation of certificates and keys is not finished: ${says}.`,
+  restore: ({ entry }) => describeRestore(entry),
+  finalization: ({ entry }) =>
+    `The ${describeUnfinished(entry)}. The cluster must stay on ${entry.serviceVersion} until it is finished.`,
+  passwords: () =>
+    'Finish the rotation of passwords first. If a broken member prevents that, stop its instance.',
+  'expired-certificates': () => 'Not every member has loaded the certificates that replace the expired ones.',
+  settings: describeSettings,
+  'resize-cleanup': () => 'An aborted resize has skipped its cleanup, which the next apply runs.',
+};
+
 /** Describes an unfinished operation in whole sentences. Pure. */
 export function describeOperation(operation: Operation): string {
-  switch (operation.kind) {
-    case 'creation':
-    case 'repair':
-    case 'upgrade':
-    case 'rollback': {
-      const { record, phase } = operation.run;
-      return `${describeRun(record)} is ${phase === 'paused' || phase === 'halted' ? phase : 'under way'}.`;
-    }
-    case 'resize':
-      return describeResize(operation);
-    case 'rotation':
-      return `The rotation of certificates and keys is not finished: ${operation.says}.`;
-    case 'restore':
-      return describeRestore(operation.entry);
-    case 'finalization':
-      return `The ${describeUnfinished(operation.entry)}. The cluster must stay on ${operation.entry.serviceVersion} until it is finished.`;
-    case 'passwords':
-      return 'Finish the rotation of passwords first. If a broken member prevents that, stop its instance.';
-    case 'expired-certificates':
-      return 'Not every member has loaded the certificates that replace the expired ones.';
-    case 'settings':
-      return describeSettings(operation);
-    case 'resize-cleanup':
-      return 'An aborted resize has skipped its cleanup, which the next apply runs.';
-  }
+  return applyByKind(descriptions, operation);
+}
+
+function describePlainRun({ run: { record, phase } }: { readonly run: UnfinishedRun }): string {
+  return `${describeRun(record)} is ${phase === 'paused' || phase === 'halted' ? phase : 'under way'}.`;
 }
 
 function describeResize({ sizes }: OperationOf<'resize'>): string {

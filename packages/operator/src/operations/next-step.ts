@@ -6,6 +6,8 @@ import {
   type OperationRequest,
   runOf,
   type UnfinishedRun,
+  applyByKind,
+  type ByKind,
 } from './operation.js';
 
 /** A command that finishes or ends an operation. */
@@ -44,46 +46,37 @@ const abandonRun: Step = { ...abort, command: 'abandon-run' };
 /** The steps of an operation, the best one first. */
 function listSteps(operation: Operation, request: OperationRequest): readonly Step[] {
   if (operation.kind === 'resize')
-    return request.command === 'read' ? [findFinishingStep(operation), abandonRun] : [abort, abandonRun];
+    return request.command === 'read'
+      ? [applyByKind(finishingSteps, operation), abandonRun]
+      : [abort, abandonRun];
   const run = runOf(operation);
-  return run === null ? [findFinishingStep(operation)] : listRunSteps(run, operation, request);
+  return run === null ? [applyByKind(finishingSteps, operation)] : listRunSteps(run, operation, request);
 }
 
-function findFinishingStep(operation: Operation): Step {
-  switch (operation.kind) {
-    case 'creation':
-    case 'repair':
-      return { command: 'create', name: 'create', release: operation.run.record.release };
-    case 'upgrade':
-      return { command: 'upgrade', name: 'upgrade', release: operation.run.record.release };
-    case 'rollback':
-      return { command: 'rollback', name: 'rollback' };
-    case 'resize':
-      return { command: 'resize', name: 'apply' };
-    case 'resize-cleanup':
-      // `apply` would also roll out every edit, such as an upgrade that was rolled back.
-      return { command: 'plan', name: 'plan' };
-    case 'rotation':
-      return { command: 'rotate', name: 'renew-certificates', args: operation.option };
-    case 'restore':
-      // Only the operator can choose the source that replaces an abandoned one.
-      return operation.entry.stage === 'abandoned'
-        ? { command: 'restore', name: 'backup', args: 'list' }
-        : { command: 'restore', name: 'restore' };
-    case 'finalization':
-      return { command: 'finalize', name: 'finalize' };
-    case 'passwords':
-      return { command: 'rotate-passwords', name: 'renew-certificates', args: '--passwords' };
-    case 'expired-certificates':
-      return { command: 'replace-expired', name: 'renew-certificates' };
-    case 'settings':
-      return {
-        command: 'settings',
-        name: operation.change.phase === 'aborting' ? 'abort' : 'resume',
-        args: reasonPlaceholder,
-      };
-  }
-}
+/** The command that continues each operation to its end. */
+const finishingSteps: ByKind<Step> = {
+  creation: ({ run }) => ({ command: 'create', name: 'create', release: run.record.release }),
+  repair: ({ run }) => ({ command: 'create', name: 'create', release: run.record.release }),
+  upgrade: ({ run }) => ({ command: 'upgrade', name: 'upgrade', release: run.record.release }),
+  rollback: () => ({ command: 'rollback', name: 'rollback' }),
+  resize: () => ({ command: 'resize', name: 'apply' }),
+  rotation: ({ option }) => ({ command: 'rotate', name: 'renew-certificates', args: option }),
+  // Only the operator can choose the source that replaces an abandoned one.
+  restore: ({ entry }) =>
+    entry.stage === 'abandoned'
+      ? { command: 'restore', name: 'backup', args: 'list' }
+      : { command: 'restore', name: 'restore' },
+  finalization: () => ({ command: 'finalize', name: 'finalize' }),
+  passwords: () => ({ command: 'rotate-passwords', name: 'renew-certificates', args: '--passwords' }),
+  'expired-certificates': () => ({ command: 'replace-expired', name: 'renew-certificates' }),
+  settings: ({ change }) => ({
+    command: 'settings',
+    name: change.phase === 'aborting' ? 'abort' : 'resume',
+    args: reasonPlaceholder,
+  }),
+  // `apply` would also roll out every edit, such as an upgrade that was rolled back.
+  'resize-cleanup': () => ({ command: 'plan', name: 'plan' }),
+};
 
 /** The commands that are needed when a run cannot continue, so that a stopped one is ended for them. */
 const remedies: readonly OperationCommand[] = ['create', 'replace', 'restore'];
@@ -106,5 +99,9 @@ function listRunSteps(
     return [{ command: 'pause', name: 'pause', args: reasonPlaceholder }];
   // A rollback targets the previous release, but is a command of the newer one.
   const isForeign = operation.kind === 'rollback' && previous !== release;
-  return [command === 'resume' || isForeign ? resume : findFinishingStep(operation), resume, ...ends];
+  return [
+    command === 'resume' || isForeign ? resume : applyByKind(finishingSteps, operation),
+    resume,
+    ...ends,
+  ];
 }

@@ -43,6 +43,14 @@ export type Operation =
 /** The operation of one kind. */
 export type OperationOf<Kind extends Operation['kind']> = Extract<Operation, { readonly kind: Kind }>;
 
+/** A function for every kind of operation. */
+export type ByKind<Value> = { readonly [Kind in Operation['kind']]: (operation: OperationOf<Kind>) => Value };
+
+/** Calls the function for an operation's kind. */
+export function applyByKind<Value>(functions: ByKind<Value>, operation: Operation): Value {
+  return functions[operation.kind](operation as never);
+}
+
 /** The work that a command is about to do. `apply` is a `create`, an `upgrade` or a `resize`, and then `settings`. */
 export type OperationCommand =
   | 'read'

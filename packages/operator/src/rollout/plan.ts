@@ -3,9 +3,10 @@ import { sayDetails } from '../program/say.js';
 import { cautionLine, idleLines, planLines, shortPlanLines } from '../render/plan-lines.js';
 import { runUnderWay } from '../operations/current-run.js';
 import { describeUnfinished } from '../operations/finalization-record.js';
+import type { Operation } from '../operations/operation.js';
 import { reportOutcome } from '../program/outcome.js';
 import { expectedLine } from './expected.js';
-import type { ManagedCluster } from './managed-cluster.js';
+import type { ManagedCluster, Runner } from './managed-cluster.js';
 import { decideAction, admitVersion } from './admit-action.js';
 import { readPlanNames } from './plan-names.js';
 import { planRollout, upgradeRequest } from './plan-rollout.js';
@@ -21,13 +22,7 @@ export async function planCluster(given: ManagedCluster, answer: (plan: unknown)
   const { hasChanges, result, target } = await cluster.preview();
   const planned = target === null ? null : await planRollout(target, request);
   await admitVersion(cluster, planned);
-  for (const one of unfinished)
-    if (one.kind === 'finalization')
-      runner.say(
-        cautionLine(
-          `The ${describeUnfinished(one.entry)}. Finish it with: ${runner.hints.other('finalize')}`,
-        ),
-      );
+  sayFinalization(runner, unfinished);
   if (target !== null && planned?.kind === 'planned') {
     const { plan, seen } = planned;
     const names = await readPlanNames(target.deployment, plan, seen);
@@ -40,4 +35,10 @@ export async function planCluster(given: ManagedCluster, answer: (plan: unknown)
   if (isIdle) for (const line of idleLines(planned)) runner.say(line);
   answer({ ...result, roll: null, ...(isIdle ? { cautions: planned.cautions } : {}) });
   return hasChanges ? 2 : 0;
+}
+
+function sayFinalization({ say, hints }: Runner, unfinished: readonly Operation[]): void {
+  const begun = unfinished.find((one) => one.kind === 'finalization');
+  if (begun !== undefined)
+    say(cautionLine(`The ${describeUnfinished(begun.entry)}. Finish it with: ${hints.other('finalize')}`));
 }

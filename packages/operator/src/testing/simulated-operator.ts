@@ -36,6 +36,7 @@ const quiet = { writes: false };
 
 const methods: Readonly<Record<string, (cluster: ClusterCommands, args: string[]) => Promise<unknown>>> = {
   plan: (cluster) => cluster.plan(),
+  // oxlint-disable-next-line prefer-spread -- This is the command, not Function.prototype.apply.
   apply: (cluster, args) => cluster.apply(undefined, { ...quiet, backup: args.includes('--backup') }),
   rollback: (cluster) => cluster.rollback(quiet),
   repair: (cluster) => cluster.repair(quiet),

@@ -37,7 +37,8 @@ export class SimulatedService {
   /** `beforeStep` may throw, which fails the step. */
   constructor(scenario: Scenario, beforeStep: (step: string) => void) {
     [this.#scenario, this.#beforeStep] = [scenario, beforeStep];
-    const { keyValue: _, ...base } = consul;
+    const base = { ...consul };
+    delete base.keyValue;
     const { rules } = scenario;
     const wayBack: typeof rules.wayBack = (way) =>
       this.format === '1' ? { kind: 'allowed' } : rules.wayBack(way);
@@ -75,11 +76,9 @@ export class SimulatedService {
   }
 
   #buildProvisioning(): Provisioning {
-    const {
-      sharedSecret: _,
-      missingFeatures: __,
-      ...provisioning
-    } = requireCapability(consul, 'provisioning');
+    const provisioning = { ...requireCapability(consul, 'provisioning') };
+    delete provisioning.sharedSecret;
+    delete provisioning.missingFeatures;
     return {
       ...provisioning,
       operatorSecrets: [],

@@ -42,7 +42,7 @@ export class SimulatedTerraform {
       keepTainted: () => Promise.resolve(),
       plan: () => Promise.resolve({ changes: this.#plan(spec), outputs: [] }),
       explained: (plan: object) => Promise.resolve(plan),
-      apply: () => Promise.resolve(this.#apply(spec)),
+      apply: () => Promise.resolve(spec).then((applied) => this.#apply(applied)),
       [Symbol.asyncDispose]: () => Promise.resolve(),
     };
   }

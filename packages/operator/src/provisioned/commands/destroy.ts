@@ -65,8 +65,7 @@ export interface DestroyRequest {
 export async function destroy(given: ClusterSession, request: DestroyRequest): Promise<ExitCode> {
   const label = clusterLabel(given.config);
   const deleteData = request.deleteData || given.lifetime.kind === 'throwaway';
-  const session = await admitSession(given, deleteData ? 'delete-data' : 'destroy');
-  if (!deleteData) await refuseKeepingPartialSize(session);
+  const session = await admitDestroy(given, deleteData);
   const remains = await listOwnResources(session);
   const { going, staying } = splitForDestroy(remains, deleteData);
   for (const line of listByKind('to be removed:', going)) session.say(line);
@@ -87,6 +86,13 @@ export async function destroy(given: ClusterSession, request: DestroyRequest): P
   if (deleteData) await removeLocalSnapshots(copies);
   await sayKept(session, deleteData);
   return 0;
+}
+
+async function admitDestroy(given: ClusterSession, deleteData: boolean): Promise<ClusterSession> {
+  if (deleteData) return admitSession(given, 'delete-data');
+  const session = await admitSession(given, 'destroy');
+  await refuseKeepingPartialSize(session);
+  return session;
 }
 
 /**

@@ -14,9 +14,10 @@ function createResizing(from: number, to: number, writes: 'leader' | 'any' = 'le
   operator.terraform.hasDns = true;
   operator.edit({ nodes: to });
   const published: number[] = [];
-  vi.spyOn(aws, 'publishOutputs').mockImplementation((_, __, { addresses = '' }) =>
-    Promise.resolve(void published.push(addresses.split(',').length)),
-  );
+  vi.spyOn(aws, 'publishOutputs').mockImplementation((_, __, { addresses = '' }) => {
+    published.push(addresses.split(',').length);
+    return Promise.resolve([]);
+  });
   const count = async () => {
     const { addresses } = (await operator.run('outputs')).result as ClusterOutputs;
     const { nodes, resize } = operator.terraform.stack;
@@ -37,6 +38,18 @@ test('a shrink that waits for its window withdraws no address', async () => {
   expect(said).toContain('(kv-5, now the leader)');
   expect(await count()).toEqual({ ssm: 5, outputs: 5, dns: 5 });
   expect(Math.min(...published)).toBe(5);
+});
+
+test('the first apply of a shrink keeps every DNS record', async () => {
+  const { operator } = createResizing(5, 3);
+  const published: unknown[] = [];
+  await runUntil(
+    operator,
+    'apply',
+    'save-snapshot',
+    () => void published.push(operator.terraform.stack.resize?.published),
+  );
+  expect(published).toEqual([5]);
 });
 
 test.each([

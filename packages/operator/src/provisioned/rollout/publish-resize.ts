@@ -7,6 +7,7 @@ import { updateOutputs } from './update-outputs.js';
 
 /** Wraps the ports of a resize, so that the SSM parameters follow its journal: before a member changes, and before an instance is terminated. */
 export function publishMembers(session: ClusterSession, stack: ClusterDescription, ports: Ports): Ports {
+  if (stack.resize === undefined) return ports;
   const { machines, changeMember } = ports;
   let published: number | undefined;
   const publish = async (): Promise<void> => {

@@ -17,8 +17,11 @@ export async function readPublishedStack(
 }
 
 /** Whether only the leader accepts writes. The drivers of such a database get all members in a connection string, and find it themselves. */
-function isLeaderOnly({ client, rules }: ServiceDefinition): boolean {
-  return client?.served?.buildConnectionString !== undefined && hasLeader(rules(noMembersSeen, '').traits);
+function isLeaderOnly(service: ServiceDefinition): boolean {
+  return (
+    service.client?.served?.buildConnectionString !== undefined &&
+    hasLeader(service.rules(noMembersSeen, '').traits)
+  );
 }
 
 /**

@@ -229,7 +229,7 @@ async function executeOnStack(
   const rules = rulesForRun(service, plan);
   await using opened = await openRun(session, { description: launched, rules, run, plan });
   const end = await work({
-    ports: plan.resize === undefined ? opened.ports : publishMembers(session, description, opened.ports),
+    ports: publishMembers(session, description, opened.ports),
     writer: service.keyValue?.bind(service, opened.reach),
     initialize: service.provisioning?.initialize?.bind(service.provisioning, opened.reach, description),
   });

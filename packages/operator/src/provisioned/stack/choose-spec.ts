@@ -47,7 +47,7 @@ interface SpecRequest extends Pick<StackRequest, 'resize'> {
 export async function chooseSpec(
   session: ClusterSession,
   existing: ClusterDescription | null,
-  { kept = { block: null }, ...request }: SpecRequest = {},
+  request: SpecRequest = {},
 ): Promise<ChosenSpec> {
   const { config, release, lifetime, stateBucket } = session;
   const { resize, marked } = chooseResize(request, existing);
@@ -74,7 +74,7 @@ export async function chooseSpec(
   const { instanceType, keyPair, nodes, dataVolumeGiB, strategy, operator } = settled;
   const { cautions, ...place } = await choosePlacement(
     context,
-    { current: existing, kept, nodes },
+    { current: existing, kept: findKept(request), nodes },
     { cloud: session.cloud.kind, account: session.account, calls: listAwsCalls(release) },
   );
   const living = zonesIn(place, settled);
@@ -115,6 +115,10 @@ export async function chooseSpec(
     cautions: [...cautions, ...secondaryBlockCautions(image, place.network)],
     isSshBlocked: isClosedTo(operator.cidr, existing),
   };
+}
+
+function findKept({ kept = { block: null } }: SpecRequest): KnownPlacement {
+  return kept;
 }
 
 /** The resize that determines the number of nodes. The stack is marked with it until it ends. */

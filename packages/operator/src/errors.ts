@@ -5,7 +5,7 @@ export { toFailure } from './cluster/to-failure.js';
 // oxlint-disable-next-line typescript/no-deprecated -- Released programs import it.
 export { summarizeOutput } from './compat/summarize-output.js';
 export { findLastMessage, mergeOutcome, mergeResult, noOutcome } from './program/command-output.js';
-export { formatOutcome, reportOutcome } from './program/outcome.js';
+export { reportOutcome } from './program/outcome.js';
 export {
   printJson,
   printText,

@@ -1,6 +1,5 @@
 import { ClusterError } from '@moult/operator/api';
-import { recordFailure, say, toFailure, reportOutcome, formatOutcome } from '@moult/operator/errors';
-import type { ExitCode } from '@moult/service';
+import { recordFailure, say, toFailure, reportOutcome } from '@moult/operator/errors';
 
 /** Prints an error and returns its exit code. */
 export function sayError(thrown: unknown): number {
@@ -14,16 +13,4 @@ export function sayError(thrown: unknown): number {
   // Stack lines are indented, so that text quoted in them cannot be mistaken for Moult's own output.
   for (const line of stack === '' ? [] : stack.split('\n')) say(`  ${line}`);
   return exitCode;
-}
-
-/** The message lines and the exit code for an error. Pure. */
-export function formatError(error: unknown): {
-  readonly exitCode: ExitCode;
-  readonly lines: readonly string[];
-} {
-  const { exitCode, sentences, reasons, next } = toFailure(error);
-  return {
-    exitCode,
-    lines: formatOutcome({ lines: sentences, reasons, next }),
-  };
 }

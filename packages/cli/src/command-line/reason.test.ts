@@ -1,45 +1,11 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { BuildRefused } from '@moult/image-builder';
 import type { RunEnd } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
-import { formatError } from './error-report.js';
 import { commandHints, describeRunEnd } from '@moult/operator';
 import { CommandFailed, parseReasons, type Reason, reasonCodes } from '@moult/service';
 
 const root = join(import.meta.dirname, '../../../..');
-
-test('a failure prints each of its codes once, after the message and before the next command', () => {
-  const error = CommandFailed.of(
-    ['version-path', 'version-path', 'disk-full'],
-    4,
-    'Refused.',
-    'moult status',
-  );
-  expect(formatError(error)).toEqual({
-    exitCode: 4,
-    lines: ['Refused.', 'reason: version-path', 'reason: disk-full', 'next: moult status'],
-  });
-});
-
-test('a failure that another program constructs without a code prints none', () => {
-  expect(formatError(new CommandFailed(4, 'Refused.', 'mine status')).lines).toEqual([
-    'Refused.',
-    'next: mine status',
-  ]);
-});
-
-test('the kind of a refused build is its code', () => {
-  expect(formatError(new BuildRefused('image-test', 'Failed.')).lines).toEqual([
-    'Failed.',
-    'reason: image-test',
-  ]);
-});
-
-test('a probe’s error about missing secrets keeps its code', () => {
-  const error = Object.assign(new Error('Missing.'), { reason: 'secret-missing' });
-  expect(formatError(error).lines).toEqual(['Missing.', 'reason: secret-missing']);
-});
 
 test.each<[RunEnd, readonly Reason[]]>([
   [{ kind: 'finished', outcome: 'done', left: [] }, []],

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { RunEnd } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
 import { commandHints, describeRunEnd } from '@moult/operator';
-import { CommandFailed, parseReasons, type Reason, reasonCodes } from '@moult/service';
+import { parseReasons, type Reason, reasonCodes } from '@moult/service';
 
 const root = join(import.meta.dirname, '../../../..');
 

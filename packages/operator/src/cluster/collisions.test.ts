@@ -5,6 +5,7 @@ import { SimulatedOperator } from '../testing/simulated-operator.js';
 import {
   createUpgradedCluster,
   followAdvice,
+  interruptions,
   readVersions,
   runUntil,
   runUntilHalt,
@@ -121,3 +122,40 @@ async function recordMixedRestore({ account: { session, store } }: SimulatedOper
     at: '2026-01-02T03:04:05.000Z',
   });
 }
+
+test('an apply does not finish a resize to another size that begins during its prompt', async () => {
+  const operator = new SimulatedOperator(5, 7);
+  operator.edit({ nodes: 7 });
+  operator.onPrompt = () => {
+    operator.edit({ nodes: 3 });
+    return runUntil(operator, 'apply', 'remove-member');
+  };
+  expect(await operator.run('apply')).toMatchObject({ exitCode: 4, reasons: ['resize-unfinished'] });
+  expect(operator.terraform.stack.nodes).toHaveLength(5);
+});
+
+test.each([false, true])(
+  'an edited definition does not finish a repair that begins during its prompt (after a repair: %s)',
+  async (wasRepaired) => {
+    const operator = await createUpgradedCluster();
+    if (wasRepaired) await operator.run('replace kv-1');
+    const theirs = operator.definition;
+    operator.edit({ clusterSettings: { limit: 3 } });
+    operator.onPrompt = () => {
+      operator.definition = theirs;
+      return interruptions.repair(operator);
+    };
+    expect(await operator.run('apply')).toMatchObject({ exitCode: 4, reasons: ['under-way'] });
+    expect(operator.service.steps).toEqual([]);
+  },
+);
+
+test('an apply that rolls out the secrets of an aborted rotation is not rolled back', async () => {
+  const operator = await createUpgradedCluster();
+  await runUntil(operator, 'renew-certificates', 'retire-old');
+  expect((await operator.run('abort')).next).toBe('renew-certificates');
+  await runUntil(operator, 'apply', 'retire-old');
+  expect((await operator.run('rollback')).reasons).toContain('renewal-under-way');
+  await followAdvice(operator, 'status');
+  expect(await readVersions(operator)).toEqual(allOf('2'));
+});

@@ -107,6 +107,11 @@ test.each(selectCases(prompting))(
     };
     const log = await followAdvice(operator, command in edits ? 'apply' : command);
     expect(operator.onPrompt).toBeUndefined();
+    // An apply that succeeds has made its own change.
+    const isApplied = command in edits && log[0] === 'apply: 0';
+    const stored = String(operator.account.store.objects.get('moult/prod/consul/definition.json'));
+    const { version: _, ...edit } = isApplied ? (edits[command] ?? {}) : {};
+    expect(JSON.parse(stored)).toMatchObject({ current: { definition: edit } });
     await expectHealth(operator, kind, command, log);
   },
 );

@@ -11,6 +11,7 @@ import {
   clusterId,
   type ClusterSession,
   readCurrentStackState,
+  recordsOf,
 } from '../provisioned/session/cluster-session.js';
 import type { StackState } from '../provisioned/session/stack-state.js';
 import { cautionLine } from '../render/plan-lines.js';
@@ -26,6 +27,7 @@ import {
   type Deployed,
   type DeploymentRecord,
   isCurrent,
+  readDeployment,
   releaseName,
   settledDeployment,
 } from './deployment-record.js';
@@ -143,15 +145,14 @@ function createUpgradeChange(given: Upgrading): Change {
       const request = { ...hooks, volumes: 'modified', hasShownPlan: !isResume } as const;
       const cautions =
         override === undefined || (hasArrived && upgrade === null) ? [] : [overrideCaution(override)];
-      if (isCreation)
-        return applyMemberChanges(
-          given,
-          await create(assignCommand(session, 'create'), undefined, cautions, request),
-        );
+      // The record is read again, because another definition may have been applied during the prompt.
+      const hasOtherDefinition = !isCurrent(await readDeployment(recordsOf(session)), wanted);
+      const applying = assignCommand(session, isCreation ? 'create' : 'upgrade', { hasOtherDefinition });
+      if (isCreation) return applyMemberChanges(given, await create(applying, undefined, cautions, request));
       await session.login();
       return applyMemberChanges(
         given,
-        await upgradeCluster(await readProvisioned(session, { request }), cautions),
+        await upgradeCluster(await readProvisioned(applying, { request }), cautions),
       );
     },
     finish: (): Promise<ExitCode> => {

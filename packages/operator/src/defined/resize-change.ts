@@ -5,6 +5,7 @@ import { backUpBeforeChange } from '../backup/backup.js';
 import { reasonPlaceholder } from '../render/command-hints.js';
 import { countKeptNodes, endResize } from '../provisioned/rollout/end-resize.js';
 import { type ProvisionedCluster, readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
+import { countDnsNodes } from '../provisioned/rollout/published-nodes.js';
 import {
   type ClusterSession,
   readCurrentStackState,
@@ -50,7 +51,7 @@ export async function readResizeChange(given: Resizing): Promise<Change> {
     to: wanted.definition.nodes,
     after: last.pointer.record?.run ?? '',
     // Safety rule: the first apply precedes every check, so it withdraws no address.
-    published: stack.nodes.length,
+    published: countDnsNodes(session.release.service, { to: wanted.definition.nodes }, stack.nodes.length),
   };
   const request: StackRequest = { resize, volumes: 'modified', onResized: recordSize };
   const isResume = stack.resize !== undefined;
@@ -97,7 +98,7 @@ export async function readResizeChange(given: Resizing): Promise<Change> {
 
 async function refuseResize(given: Resizing, resize: StackResize, hasRun: boolean): Promise<void> {
   const { session, managed, stack, from, wanted } = given;
-  await admitSession(session, 'resize', { hasOtherDefinition: resize.to !== wanted.definition.nodes });
+  await admitSession(session, 'resize', { nodes: wanted.definition.nodes });
   const mixed = findMixedEdits(from.definition, wanted.definition, [
     ...(from.imageId === wanted.imageId ? [] : ['the image']),
     ...(stack.choices?.keyPair === session.config.keyPair ? [] : ['the key pair']),

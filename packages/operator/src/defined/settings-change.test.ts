@@ -201,3 +201,41 @@ test('the restarts of a restore are exempt, and end a paused change', async () =
   expect((await operator.run('restore')).exitCode).toBe(0);
   expect([operator.service.steps, readVersion(operator)]).toEqual([['load', 'store', ...restarts], 1]);
 });
+
+test('a failed restart halts the change, and no advice repeats it', async () => {
+  const operator = createOperator({});
+  operator.onStep = (step) => {
+    if (step.startsWith('restart')) throw new Error('kv-1 did not restart.');
+  };
+  expect((await operator.run('apply')).exitCode).toBe(3);
+  expect(await operator.run('status')).toMatchObject({
+    next: 'abort',
+    said: expect.stringContaining('halted: kv-1 did not restart') as string,
+  });
+  operator.onStep = () => undefined;
+  operator.edit({ clusterSettings: { limit: 3 } });
+  expect((await operator.run('apply')).exitCode).toBe(0);
+  expect([...operator.service.limits.values()]).toEqual([3, 3, 3]);
+});
+
+test.each(['rollback', 'apply'])('%s warns of a setting that it drops half-way', async (command) => {
+  const operator = new SimulatedOperator();
+  const before = operator.definition;
+  await createOperator({ approval: 'every-node' }, operator).run('apply');
+  operator.definition = before;
+  const { exitCode, said } = await operator.run(command);
+  expect([exitCode, operator.service.steps]).toEqual([0, ['store', 'restart kv-1']]);
+  expect(said).toMatch(/no longer names limit.*previous value/);
+  expect(said).not.toContain('every member has the cluster settings');
+  expect((await operator.run('status')).status?.unfinished).toEqual([]);
+});
+
+test('an abort reaches a change that waits for a member', async () => {
+  const operator = createOperator({});
+  const records = recordsOf(operator.account.session);
+  const end = await runUntil(operator, 'apply', 'restart kv-1', () => {
+    breakNode(operator.scenario, 'kv-2', 'service-stopped');
+    void recordSettingsEvent(records, { kind: 'aborted', says: 'kv-2 is down', by: 'ada', at: '' });
+  });
+  expect(end.reasons).toEqual(['aborted']);
+});

@@ -4,9 +4,14 @@ import { type ClusterSettingsSupport, CommandFailed, poll, type Reason } from '@
 import { observeMembers, readRunningStack } from '../backup/cluster-state.js';
 import { approvalName } from '../checks/approval.js';
 import type { Gate } from '../checks/gate.js';
-import { readSettingsChange } from '../operations/settings-record.js';
+import { readSettingsChange, type SettingsChange } from '../operations/settings-record.js';
 import { openObservedCluster } from '../provisioned/rollout/open-run.js';
-import { type LeasedSession, recordsOf } from '../provisioned/session/cluster-session.js';
+import {
+  type ClusterSession,
+  type LeasedSession,
+  recordsOf,
+} from '../provisioned/session/cluster-session.js';
+import { cautionLine } from '../render/plan-lines.js';
 import type { ObservedCluster } from '../provisioned/engine/open-cluster.js';
 import { appliedDeployment, readDeployment, writeDeployment } from './deployment-record.js';
 import {
@@ -19,12 +24,13 @@ import {
   type Restarting,
 } from './settings-gates.js';
 
-/** How a change of cluster settings has ended for now. `unchanged`: every member already had the settings. */
+/** How a change of cluster settings has ended for now. `unchanged`: every member already had the settings, or none are wanted. */
 export type SettingsEnd =
   | { readonly kind: 'unchanged' | 'done' | 'aborted' }
   | { readonly kind: 'paused'; readonly because: string; readonly reasons: readonly Reason[] };
 
-type Step = Awaited<ReturnType<ClusterSettingsSupport['findStep']>>;
+/** Null once every member has the settings. `stopped`: an operator has asked to stop the change while it waited for the members. */
+type Step = Awaited<ReturnType<ClusterSettingsSupport['findStep']>> | 'stopped';
 
 /** How long the members may take to become healthy between two steps (ms). */
 const healthyMs = 900_000;
@@ -40,11 +46,39 @@ export async function restartForSettings(
   const stack = await readRunningStack(leased.session);
   const restarting = { leased, stack, serviceVersion: (await findRecordedVersion(leased)) ?? '' };
   const before = await readChange(leased);
-  if (before === null || before.phase === 'running') return runChange(restarting, gates ?? []);
-  if (gates !== null)
-    return before.phase === 'paused' ? readPause(leased) : endChange(restarting, gates, 'aborted');
+  if (before === null) return runChange(restarting, gates ?? []);
+  warnOfDropped(leased.session, before);
+  if (gates !== null) return continueChange(restarting, gates, before);
   await finishChange(leased, 'superseded by a rollback, a restore or a creation');
   return runChange(restarting, []);
+}
+
+async function continueChange(
+  restarting: Restarting,
+  gates: readonly Gate[],
+  { phase }: SettingsChange,
+): Promise<SettingsEnd> {
+  const { leased } = restarting;
+  if (phase === 'aborting') return endChange(restarting, gates, 'aborted');
+  if (leased.session.release.clusterSettings === undefined) {
+    await endChange(restarting, gates, 'aborted');
+    return { kind: 'unchanged' };
+  }
+  if (phase === 'paused') return readPause(leased);
+  if (phase === 'halted')
+    await recordEvent(leased, { kind: 'resumed', says: 'the settings are applied again' });
+  return runChange(restarting, gates);
+}
+
+/** A setting that the definition omits keeps its stored value, which only some members may have yet. */
+function warnOfDropped({ release, say }: ClusterSession, { parameters }: SettingsChange): void {
+  const dropped = parameters.filter((name) => !Object.hasOwn(release.clusterSettings ?? {}, name));
+  if (dropped.length > 0)
+    say(
+      cautionLine(
+        `clusterSettings no longer names ${dropped.join(', ')}, whose change is unfinished. A member that has not restarted takes the new value at its next start. To undo the change, name the previous value and apply it.`,
+      ),
+    );
 }
 
 async function runChange(restarting: Restarting, gates: readonly Gate[]): Promise<SettingsEnd> {
@@ -89,6 +123,7 @@ async function performSteps(
     attempts <= maxAttempts;
     [step, attempts] = [await findStep(), attempts + 1]
   ) {
+    if (step === 'stopped') return false;
     if (!(await verifyRestart(restarting, gates, step === null))) return false;
     if (step === null) return true;
     const { node } = step;
@@ -98,14 +133,34 @@ async function performSteps(
     // Safety rule: the checks may have taken long, so the members are observed again. Waiting for them now could outlast the window.
     const current = gates.length === 0 ? step : await findStep(0).catch(() => null);
     if ((await readChange(leased))?.phase !== 'running') return false;
-    if (current === null || current.node !== node) continue;
-    leased.signals.leave.throwIfAborted();
-    await recordEvent(leased, { kind: 'step', says: current.says, ...where });
-    await leased.still();
-    leased.session.say(`cluster settings: ${current.says}`);
-    await current.perform();
+    await performIfDue(leased, step, current);
   }
-  throw new Error('The members still have other values after their restarts.');
+  throw await recordHalt(leased, new Error('The members still have other values after their restarts.'));
+}
+
+/** Performs the current step, unless the checks were passed for another node. */
+async function performIfDue(
+  leased: LeasedSession,
+  checked: { readonly node?: string },
+  current: Step,
+): Promise<void> {
+  if (current === null || current === 'stopped' || current.node !== checked.node) return;
+  const { says, node } = current;
+  const parameters = Object.keys(leased.session.release.clusterSettings ?? {});
+  leased.signals.leave.throwIfAborted();
+  await recordEvent(leased, { kind: 'step', says, parameters, ...(node !== undefined && { node }) });
+  await leased.still();
+  leased.session.say(`cluster settings: ${says}`);
+  await current.perform().catch(async (error: unknown) => {
+    throw await recordHalt(leased, error);
+  });
+}
+
+/** Journals a failure, and returns it. An interrupt is no failure, and an operator's request to stop stays in force. */
+async function recordHalt(leased: LeasedSession, error: unknown): Promise<unknown> {
+  if (!leased.signals.leave.aborted && (await readChange(leased))?.phase === 'running')
+    await recordEvent(leased, { kind: 'halted', says: errorMessage(error) });
+  return error;
 }
 
 /** Passes the checks that follow the last restart, also if another process has begun it. All members are healthy. */
@@ -137,11 +192,15 @@ function waitForStep(
   const support = service.provisioning?.clusterSettings;
   if (wanted === undefined || support === undefined) return Promise.resolve(null);
   const isFatal = (error: unknown): boolean => error instanceof CommandFailed;
-  return poll(
+  return poll<Step>(
     async () => {
       const healthy = (await observeMembers(opened.eyes, stack)).filter((one) => one.healthy);
-      if (healthy.length < stack.nodes.length) return { kind: 'not-yet', because: 'not all are healthy' };
-      return { kind: 'done', value: await support.findStep(opened.reach, wanted) };
+      if (healthy.length === stack.nodes.length)
+        return { kind: 'done', value: await support.findStep(opened.reach, wanted) };
+      const { phase = 'running' } = (await readChange(leased)) ?? {};
+      return phase === 'running'
+        ? { kind: 'not-yet', because: 'not all are healthy' }
+        : { kind: 'done', value: 'stopped' };
     },
     { what: 'the members', everyMs: 1_000, deadlineMs, signal: leased.signals.leave, isFatal },
   );

@@ -27,7 +27,7 @@ const variants: { [Kind in Operation['kind']]: Operation[] } = {
   finalization: [{ kind: 'finalization', entry: { serviceVersion: '2' } as never }],
   passwords: [false, true].map((hasLostInstance) => ({ kind: 'passwords', hasLostInstance })),
   'expired-certificates': [{ kind: 'expired-certificates' }],
-  settings: ['running', 'paused', 'aborting'].map((phase) => ({
+  settings: ['running', 'paused', 'halted', 'aborting'].map((phase) => ({
     kind: 'settings',
     change: { phase } as never,
   })),

@@ -71,9 +71,10 @@ function describeSettings({ change: { begun, phase, because, restarted } }: Oper
   const state = {
     running: 'unfinished',
     paused: `paused: ${because}`,
+    halted: `halted: ${because.replace(/\.$/, '')}. Correct clusterSettings and apply them, or abort the change`,
     aborting: `being aborted: ${because}`,
   }[phase];
-  return `The change of cluster settings, begun ${begun.at} by ${begun.by}, is ${state}. Restarted: ${restarted.join(', ') || 'no member'}.`;
+  return `The change of cluster settings, begun ${begun.at} by ${begun.by}, is ${state}. Restarted: ${[...new Set(restarted)].join(', ') || 'no member'}.`;
 }
 
 const reasons: Readonly<Record<Operation['kind'], Reason>> = {

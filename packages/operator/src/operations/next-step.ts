@@ -71,7 +71,8 @@ const finishingSteps: ByKind<Step> = {
   'expired-certificates': () => ({ command: 'replace-expired', name: 'renew-certificates' }),
   settings: ({ change }) => ({
     command: 'settings',
-    name: change.phase === 'aborting' ? 'abort' : 'resume',
+    // Resuming a halted change would stop a member for the same values again.
+    name: change.phase === 'aborting' || change.phase === 'halted' ? 'abort' : 'resume',
     args: reasonPlaceholder,
   }),
   // `apply` would also roll out every edit, such as an upgrade that was rolled back.

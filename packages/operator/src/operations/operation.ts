@@ -88,6 +88,8 @@ export interface OperationRequest {
   readonly previous?: string | undefined;
   /** Whether the working tree's definition differs from the one that an unfinished change applies. */
   readonly hasOtherDefinition?: boolean;
+  /** The number of nodes that a resize asks for. */
+  readonly nodes?: number;
   /** The service version of the command's plan, once it has one. */
   readonly serviceVersion?: string;
   /** Whether the service records its own password rotation, so that Moult cannot tell whether one is unfinished. */

@@ -33,9 +33,10 @@ export const sameFile: Condition = {
 };
 
 /** A resize ends at its own size, or is aborted. */
-export const sameSize: Condition = {
+export const sameSize: Condition<OperationOf<'resize'>> = {
   says: 'Resumes with the same number of nodes, and is refused with another.',
-  decide: (_, { hasOtherDefinition }) => (hasOtherDefinition === true ? 'refused' : 'resumes'),
+  decide: ({ sizes }, { nodes }) =>
+    sizes === null || nodes === undefined || nodes === sizes.to ? 'resumes' : 'refused',
 };
 
 /** Between its runs, a rotation may wait for applications for days. */

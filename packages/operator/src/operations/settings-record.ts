@@ -4,13 +4,15 @@ import { currentRun, type RunRecords } from './current-run.js';
 /** A change of cluster settings that has begun and not finished. */
 export interface SettingsChange {
   readonly begun: SettingsEntry;
-  readonly phase: 'running' | 'paused' | 'aborting';
-  /** The reason for the pause or the abort. */
+  readonly phase: 'running' | 'paused' | 'halted' | 'aborting';
+  /** The reason for the pause, the halt or the abort. */
   readonly because: string;
   /** The check that has paused the change, and the request that has resumed it since. Null once a check has run again. */
   readonly resumed: { readonly check: string; readonly by: string; readonly because: string } | null;
   /** The nodes whose restart has begun, in order. A node may restart twice. */
   readonly restarted: readonly string[];
+  /** The names of the settings that its steps have begun to apply. */
+  readonly parameters: readonly string[];
   /** The node whose restart has not passed the checks that follow it. */
   readonly unverified: string | null;
 }
@@ -27,22 +29,29 @@ function selectUnfinished(entries: readonly SettingsEntry[]): readonly SettingsE
   return entries.slice(entries.findLastIndex(({ kind }) => kind === 'finished') + 1);
 }
 
+const phaseAfter: Readonly<Partial<Record<SettingsEntry['kind'], SettingsChange['phase']>>> = {
+  paused: 'paused',
+  halted: 'halted',
+  resumed: 'running',
+  aborted: 'aborting',
+};
+
 /** The state of a change after its events. Null if there are none. Pure. */
 export function replaySettings([begun, ...later]: readonly SettingsEntry[]): SettingsChange | null {
   if (begun === undefined) return null;
   const request =
-    later.find(({ kind }) => kind === 'aborted') ??
-    later.findLast(({ kind }) => kind === 'paused' || kind === 'resumed');
+    later.find(({ kind }) => kind === 'aborted') ?? later.findLast(({ kind }) => kind in phaseAfter);
   const restarts = later.filter(
     ({ kind, node }) => node !== undefined && (kind === 'step' || kind === 'verified'),
   );
   const last = restarts.at(-1);
   return {
     begun,
-    phase: request?.kind === 'aborted' ? 'aborting' : request?.kind === 'paused' ? 'paused' : 'running',
+    phase: (request && phaseAfter[request.kind]) ?? 'running',
     because: request?.says ?? '',
     resumed: findResumedCheck(later),
     restarted: restarts.flatMap(({ kind, node = '' }) => (kind === 'step' ? [node] : [])),
+    parameters: [...new Set(later.flatMap(({ parameters = [] }) => parameters))],
     unverified: last?.kind === 'step' ? (last.node ?? null) : null,
   };
 }

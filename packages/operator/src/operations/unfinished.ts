@@ -145,8 +145,14 @@ export const purposeByIntent: Readonly<Record<RunRecord['intent'], RunPurpose>> 
   scale: 'resize',
 };
 
-/** Earlier versions record no purpose, and their finalization erases it. Their rotation is an upgrade that keeps the image while secrets change. */
-async function findPurpose(record: RunRecord, readNote: Reading['readNote']): Promise<RunPurpose> {
+/**
+ * The purpose of a run. If it has none yet, or an earlier version has omitted it, an upgrade that keeps the image while secrets change is a
+ * rotation, whichever command has begun it.
+ */
+export async function findPurpose(
+  record: Pick<RunRecord, 'intent' | 'keepsImage' | 'purpose'>,
+  readNote: Reading['readNote'],
+): Promise<RunPurpose> {
   if (record.purpose !== undefined) return record.purpose;
   const note = record.intent === 'upgrade' && record.keepsImage === true ? await readNote() : null;
   return note === null || isSettled(note) ? purposeByIntent[record.intent] : 'rotation';

@@ -25,17 +25,13 @@ import {
   runToResume,
 } from '../operations/current-run.js';
 import { nameRun } from '../operations/describe-operation.js';
-import { purposeByIntent } from '../operations/unfinished.js';
-import { guardLease } from '../operations/with-operation.js';
+import { chooseStep, formatStep } from '../operations/next-step.js';
+import { readSecretsNote } from '../operations/secrets-note.js';
+import { findPurpose, readUnfinished } from '../operations/unfinished.js';
+import { guardLease, type OperationScope } from '../operations/with-operation.js';
 import { executeRun, type RunToExecute } from './execute-run.js';
 import { sayPending } from './finalization-state.js';
-import type {
-  Deployment,
-  ManagedCluster,
-  PlannedRollout,
-  Target,
-  AdmittedCluster,
-} from './managed-cluster.js';
+import type { Deployment, PlannedRollout, Target, AdmittedCluster } from './managed-cluster.js';
 import { readPlanNames } from './plan-names.js';
 import { findUndecidedNodes, recoveryCommand, omitRollback } from './recovery-command.js';
 import { verifyConverged } from './verify-converged.js';
@@ -60,13 +56,10 @@ export async function startRun(
   await confirmWriteLoss(plan, confirm);
   const names = await readPlanNames(target.deployment, plan, seen);
   sayDetails(runner.say, runPlanLines(plan, seen, names), shortPlanLines(plan, seen, names));
-  const purpose = cluster.scope.request.command === 'rotate' ? 'rotation' : purposeByIntent[plan.intent];
-  const record = {
-    intent: plan.intent,
-    purpose,
-    release: plan.release,
-    ...(await target.origin?.(plan, last)),
-  };
+  const begun = { intent: plan.intent, release: plan.release, ...(await target.origin?.(plan, last)) };
+  const isRotation = cluster.scope.request.command === 'rotate';
+  const purpose = isRotation ? 'rotation' : await findPurpose(begun, () => readSecretsNote(records));
+  const record = { ...begun, purpose };
   const next = newRun(runner, records, { ...record, after: last });
   return runToEnd(cluster, target.deployment, { ...next, plan, record, before: seen, plannedAfter: last });
 }
@@ -178,7 +171,7 @@ function guardDeployment({ scope }: AdmittedCluster, deployment: Deployment, las
 
 /** Verifies a completed run, or prints why it stopped. */
 async function conclude(
-  cluster: ManagedCluster,
+  cluster: AdmittedCluster,
   deployment: Deployment,
   { end, run, plan, record, precedesRollback }: CurrentRollout & { readonly end: RunEnd },
 ): Promise<{ readonly code: ExitCode; readonly after?: Observation }> {
@@ -208,7 +201,7 @@ async function conclude(
 
 /** Prints the end of an aborted run. The nodes are observed first, because the journal knows only those that the run has stopped. */
 async function concludeAbort(
-  { runner, records, context }: ManagedCluster,
+  { runner, records, context, scope }: AdmittedCluster,
   deployment: Deployment,
   {
     end,
@@ -228,6 +221,18 @@ async function concludeAbort(
   if (others.length > 0) runner.say(`unhealthy or unreachable: ${others.join(', ')}`);
   for (const line of undoLines(progress.undos, 'The next upgrade or rollback undoes it')) runner.say(line);
   const isClear = others.length === 0 && findUndecidedNodes(progress, diagnosis).length === 0;
-  const next = end.left.length === 0 ? runner.hints.other('plan') : recoveryCommand(record, context);
+  const next =
+    end.left.length === 0 ? await adviseAfterAbort(scope, record) : recoveryCommand(record, context);
   return { code: reportRunEnd(runner, end, isClear ? next : status), after };
+}
+
+/** The abort of a rotation's run leaves the rotation unfinished. */
+async function adviseAfterAbort(
+  scope: OperationScope,
+  { purpose }: CurrentRollout['record'],
+): Promise<string> {
+  const all = purpose === 'rotation' ? await readUnfinished(scope).catch(() => []) : [];
+  const rotation = all.find(({ kind }) => kind === 'rotation');
+  if (rotation === undefined) return scope.hints.other('plan');
+  return formatStep(chooseStep(rotation, scope.request, all), scope.hints);
 }

@@ -42,6 +42,27 @@ export const operationInvariants: readonly DataInvariant[] = [
     ],
     callSites: [
       {
+        rule: 'an apply resumes only a run of its own definition',
+        file: `${operator}/provisioned/rollout/provisioned-cluster.ts`,
+        find: 'command, { hasOtherDefinition })',
+        put: 'command)',
+        test: [collisions, 'does not finish a repair'],
+      },
+      {
+        rule: 'an apply resumes only a resize to its own size',
+        file: `${operator}/provisioned/rollout/provisioned-cluster.ts`,
+        find: ', { nodes: resize.to })',
+        put: ')',
+        test: [collisions, 'resize to another size'],
+      },
+      {
+        rule: 'an apply that rolls out new secrets is a rotation',
+        file: `${operator}/rollout/run-rollout.ts`,
+        find: '() => readSecretsNote(records)',
+        put: '() => Promise.resolve(null)',
+        test: [collisions, 'aborted rotation is not rolled back'],
+      },
+      {
         rule: 'a run is admitted again under the lease of the engine',
         file: `${operator}/rollout/run-rollout.ts`,
         find: 'guardDeployment(cluster, deployment, rollout.plannedAfter)',
@@ -105,6 +126,13 @@ export const operationInvariants: readonly DataInvariant[] = [
     ],
     callSites: [
       {
+        rule: 'a failed restart halts the change',
+        file: `${operator}/defined/settings-restarts.ts`,
+        find: 'throw await recordHalt(leased, error);',
+        put: 'throw error;',
+        test: [settings, 'a failed restart'],
+      },
+      {
         rule: 'apply passes the checks',
         file: `${operator}/defined/provisioned-change.ts`,
         find: "isNew ? 'exempt' : 'planned'",
@@ -156,9 +184,9 @@ export const operationInvariants: readonly DataInvariant[] = [
       {
         rule: 'the first apply withdraws no DNS record',
         file: `${operator}/defined/resize-change.ts`,
-        find: 'published: stack.nodes.length,',
-        put: 'published: wanted.definition.nodes,',
-        test: [published, 'keeps every DNS record'],
+        find: '{ to: wanted.definition.nodes }, stack.nodes.length',
+        put: '{ to: wanted.definition.nodes }, wanted.definition.nodes',
+        test: [published, 'every possible leader'],
       },
       {
         rule: 'the parameters follow the run',

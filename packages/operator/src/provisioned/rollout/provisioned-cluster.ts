@@ -2,6 +2,7 @@ import { clusterInstances, type RunRecord, tagKeys, tagOf } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { requireCapability } from '@moult/service';
 import { currentRun, isRunnerGone } from '../../operations/current-run.js';
+import type { OperationCommand } from '../../operations/operation.js';
 import type {
   Deployment,
   Described,
@@ -35,7 +36,7 @@ import { chooseRollbackSession, sessionOfRun } from './rollback-session.js';
 import { rollbackImage, type RunOrigin } from './run-origin.js';
 import { createStackDeployment, stackTarget } from './stack-target.js';
 import type { AccountCheck } from '../preflight/account-findings.js';
-import { assignCommand } from '../session/admit-session.js';
+import { assignCommand, type CommandSession } from '../session/admit-session.js';
 import type { StackRequest } from '../stack/stack-request.js';
 import { adviseWhileBlocked } from './blocked-repair.js';
 import { stackFinalizer } from './stack-finalizer.js';
@@ -109,8 +110,7 @@ function buildCluster(
       typed,
     },
     forCommand: (command) => {
-      const isResize = command === 'upgrade' && options.request?.resize !== undefined;
-      const assigned = assignCommand(session, isResize ? 'resize' : command);
+      const assigned = assignRollout(session, command, options.request);
       return { ...buildCluster(assigned, facts, options), scope: assigned.operations };
     },
     ...rolloutSteps(session, known, options),
@@ -131,6 +131,19 @@ function buildCluster(
     finalizer: () => Promise.resolve(stack === null ? null : stackFinalizer(session, stack)),
   };
   return cluster;
+}
+
+/** Safety rule: the command keeps what its caller knows about its target, so that it resumes no operation with another one. */
+function assignRollout(
+  session: ClusterSession,
+  command: OperationCommand,
+  { resize }: StackRequest = {},
+): CommandSession {
+  if (command === 'upgrade' && resize !== undefined)
+    return assignCommand(session, 'resize', { nodes: resize.to });
+  const own = session.operations?.request;
+  const hasOtherDefinition = own?.command === command && own.hasOtherDefinition === true;
+  return assignCommand(session, command, { hasOtherDefinition });
 }
 
 async function describeCluster(

@@ -40,26 +40,29 @@ test('a shrink that waits for its window withdraws no address', async () => {
   expect(Math.min(...published)).toBe(5);
 });
 
-test('the first apply of a shrink keeps every DNS record', async () => {
-  const { operator } = createResizing(5, 3);
+test.each([
+  [5, 3],
+  [3, 5],
+])('the first apply from %d to %d has a DNS record for every possible leader', async (from, to) => {
+  const { operator } = createResizing(from, to);
   const published: unknown[] = [];
   await runUntil(
     operator,
     'apply',
-    'save-snapshot',
+    to < from ? 'save-snapshot' : 'attach-volume',
     () => void published.push(operator.terraform.stack.resize?.published),
   );
   expect(published).toEqual([5]);
 });
 
 test.each([
-  [5, 3],
-  [3, 5],
-])('a resize from %d to %d that pauses half-way publishes its four members', async (from, to) => {
+  [5, 3, 4],
+  [3, 5, 5],
+])('a resize from %d to %d that pauses half-way publishes its four members', async (from, to, dns) => {
   const { operator, count } = createResizing(from, to);
   operator.checks = { approval: 'every-node' };
   expect((await operator.run('apply')).reasons).toContain('approval-required');
-  expect(await count()).toEqual({ ssm: 4, outputs: 4, dns: 4 });
+  expect(await count()).toEqual({ ssm: 4, outputs: 4, dns });
   expect((await operator.run('resume')).exitCode).toBe(0);
   expect(await count()).toEqual({ ssm: to, outputs: to, dns: to });
 });

@@ -2,7 +2,7 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import { errorMessage, type Ports } from '@moult/rolling-upgrade';
 import type { ClusterSession } from '../session/cluster-session.js';
 import { applyStack } from './apply-stack.js';
-import { readPublishedStack } from './published-nodes.js';
+import { countDnsNodes, readPublishedStack } from './published-nodes.js';
 import { updateOutputs } from './update-outputs.js';
 
 /** Wraps the ports of a resize, so that the SSM parameters follow its journal: before a member changes, and before an instance is terminated. */
@@ -36,8 +36,10 @@ export async function publishStoppedResize(
   const { resize, names } = stack;
   try {
     await updateOutputs(session, stack);
-    const published = (await readPublishedStack(session, stack)).nodes.length;
-    if (resize === undefined || names === undefined || published === resize.published) return;
+    if (resize === undefined || names === undefined) return;
+    const { nodes } = await readPublishedStack(session, stack);
+    const published = countDnsNodes(session.release.service, resize, nodes.length);
+    if (published === resize.published) return;
     // The first interrupt has stopped the run, so only a second one stops Terraform.
     const { interrupts } = session;
     const patient = {

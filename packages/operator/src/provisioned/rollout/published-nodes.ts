@@ -16,6 +16,18 @@ export async function readPublishedStack(
   return { ...stack, nodes: stack.nodes.slice(0, count) };
 }
 
+/**
+ * The number of nodes that have DNS records during a resize that has `members` published nodes. Safety rule: the records cannot change while
+ * the run is executing, so where clients must reach the leader, they list the new nodes from the start. Pure.
+ */
+export function countDnsNodes(
+  service: ServiceDefinition,
+  { to }: { readonly to: number },
+  members: number,
+): number {
+  return isLeaderOnly(service) ? Math.max(members, to) : members;
+}
+
 /** Whether only the leader accepts writes. The drivers of such a database get all members in a connection string, and find it themselves. */
 function isLeaderOnly(service: ServiceDefinition): boolean {
   return (

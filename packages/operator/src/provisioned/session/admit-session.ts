@@ -22,7 +22,7 @@ import { isResizing } from './resize-state.js';
 export type CommandSession = ClusterSession & { readonly operations: OperationScope };
 
 /** The facts about a command that only its caller knows. */
-type CommandFacts = Pick<OperationRequest, 'hasOtherDefinition'>;
+type CommandFacts = Pick<OperationRequest, 'hasOtherDefinition' | 'nodes'>;
 
 /**
  * Checks a command against the unfinished operations of a provisioned cluster, and returns its session.

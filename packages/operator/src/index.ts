@@ -26,7 +26,6 @@ export { sources } from './config/sources.js';
 export { childEnvironment, type ChildProgram } from './program/child-environment.js';
 export { confirmer, type Terminal, terminalOf } from './program/confirm.js';
 export { type Interrupts, neverInterrupted, onSignals } from './program/interrupts.js';
-export { policyToPrint } from './program/policy-parts.js';
 export { readSaved } from './program/read-saved.js';
 export { findingLines } from './adopted/survey/finding.js';
 export { printJson, say } from './program/say.js';
@@ -46,7 +45,7 @@ export type { Created } from './provisioned/commands/create.js';
 export { destroy, type DestroyRequest } from './provisioned/commands/destroy.js';
 export { status, type Status } from './provisioned/commands/operate.js';
 export { outputs } from './provisioned/commands/outputs.js';
-export { policy, type PolicyRequest } from './provisioned/commands/policy.js';
+export { policy, type PolicyRequest, policyToPrint } from './compat/policy.js';
 export { preflight } from './provisioned/commands/preflight.js';
 export { type RemovalTarget, removeEnvironment } from './provisioned/commands/remove-environment.js';
 export {

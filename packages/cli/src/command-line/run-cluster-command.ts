@@ -36,6 +36,7 @@ import {
 import { findProjectFolder } from '@moult/operator/flags';
 import type { ClusterCommandName, MoultInvocation } from './cluster-commands.js';
 import { printLogLine, withProcessStreams } from './node-streams.js';
+import { parseCount } from './parse-count.js';
 import { CommandFailed, type ExitCode } from '@moult/service';
 
 /** The invocation of a command for an adopted cluster. */
@@ -127,7 +128,8 @@ const adoptedWorks: Readonly<Record<ClusterCommandName, Does>> = {
   resume: control('resume'),
   abort: control('abort'),
   journal: (account, cluster, options) => journal(account, runRecordsOf(account, cluster), options),
-  policy: async (account, cluster, { checkImage: isChecked, part }) => {
+  policy: async (account, cluster, { checkImage: isChecked, part: text }) => {
+    const part = parseCount('--part', text);
     printJson(
       policyToPrint(await policyFor(account, cluster, isChecked === true ? 'checked' : 'unchecked'), part),
     );

@@ -23,10 +23,10 @@ import {
 } from '@moult/operator/cluster';
 import { printJson, recordResult, say } from '@moult/operator/errors';
 import { findProjectFolder } from '@moult/operator/flags';
-import { CommandFailed } from '@moult/service';
 import type { DefinedCommandName } from './defined-commands.js';
 import { sayError } from './error-report.js';
 import { printLogLine, withProcessStreams } from './node-streams.js';
+import { parseCount } from './parse-count.js';
 import { withProjectDescriptions } from './services.js';
 
 /** The options, as Commander parses them. */
@@ -95,12 +95,6 @@ type Run = (cluster: ClusterCommands, options: Options, operands: readonly strin
 /** Prints a result if `--json` is given, and otherwise records it for `--events`. */
 function show({ json }: Options, result: unknown): void {
   (json === true ? printJson : recordResult)(result);
-}
-
-function parseCount(flag: string, text: string | undefined): number | undefined {
-  if (text === undefined) return undefined;
-  if (/^[1-9]\d*$/.test(text)) return Number(text);
-  throw CommandFailed.of('invalid-input', 1, `${flag}: ${text} is not a positive whole number.`);
 }
 
 const commands: Readonly<Record<DefinedCommandName, Run>> = {

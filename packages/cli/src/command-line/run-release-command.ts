@@ -37,6 +37,7 @@ import {
 import { control, findStartTraits, manageBackups, parseBackupCommand } from '@moult/operator/cluster';
 import { recordResult } from '@moult/operator/errors';
 import type { ExitCode } from '@moult/service';
+import { parseCount } from './parse-count.js';
 import { selectRenewalMode } from './run-defined-command.js';
 
 /** A boolean option, as Commander parses it. */
@@ -208,9 +209,11 @@ const works: Readonly<Record<ReleaseCommandName, Work>> = {
   sweep: onSessionOptions(throwaway, (parts, { dryRun, ...typed }: Json & { dryRun: Flag }) =>
     sweepAll(parts, { dryRun: dryRun === true, answer: createResultPrinter(typed) }),
   ),
-  policy: onSessionOptions({}, (parts, { account, part }: { account?: string; part?: string }) =>
-    policy(parts, { ...(account === undefined ? {} : { account }), part, answer: printJson }),
-  ),
+  policy: async (invocation) => {
+    const { account, part } = invocation.options as { account?: string; part?: string };
+    const request = { ...(account === undefined ? {} : { account }), part: parseCount('--part', part) };
+    return onSessionOptions({}, (parts) => policy(parts, { ...request, answer: printJson }))(invocation);
+  },
 };
 
 /** Runs a command of a release and returns its exit code. */

@@ -172,11 +172,7 @@ function createReadCommands(
       ),
     policy: ({ account, part, ...options } = {}) =>
       runner.ask('policy', options, (command, answer) =>
-        buildPolicy(
-          command,
-          { ...(account === undefined ? {} : { account }), part: part?.toString() },
-          answer,
-        ),
+        buildPolicy(command, { ...(account === undefined ? {} : { account }), part }, answer),
       ),
   };
 }

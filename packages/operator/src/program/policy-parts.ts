@@ -20,10 +20,10 @@ export function policyParts({ Version, Statement }: PolicyDocument): readonly Po
 }
 
 /**
- * Returns the document that `policy` prints: the part that `--part` names, or else the whole policy.
+ * Returns the document that `policy` prints: the part with this number, from 1, or else the whole policy.
  * @throws {CommandFailed} (1) if the whole policy is too large for IAM, or the part does not exist.
  */
-export function policyToPrint(policy: PolicyDocument, part: string | undefined): PolicyDocument {
+export function policyToPrint(policy: PolicyDocument, part: number | undefined): PolicyDocument {
   const parts = policyParts(policy);
   const flags = parts.map((_, index) => `--part ${String(index + 1)}`);
   if (part === undefined) {
@@ -41,12 +41,12 @@ export function policyToPrint(policy: PolicyDocument, part: string | undefined):
         `Run this command with ${flags.join(', then with ')}, and attach all ${String(parts.length)} policies.`,
     );
   }
-  const chosen = parts[flags.indexOf(`--part ${part}`)];
+  const chosen = parts[part - 1];
   if (chosen !== undefined) return chosen;
   throw CommandFailed.of(
     'invalid-input',
     1,
-    `--part: this policy has no part ${part}. Use ${flags.join(' or ')}.`,
+    `--part: this policy has no part ${String(part)}. Use ${flags.join(' or ')}.`,
   );
 }
 

@@ -6,7 +6,7 @@ import { policy } from './policy.js';
 /** Runs the command without AWS credentials, and returns the policy and the messages. */
 async function printed(
   account?: string,
-  { part, config }: { part?: string; config?: object } = {},
+  { part, config }: { part?: number; config?: object } = {},
 ): Promise<{ resources: readonly string[]; said: readonly string[] }> {
   const said: string[] = [];
   const answers: PolicyDocument[] = [];
@@ -53,17 +53,15 @@ test('a policy that is too large for IAM is printed in parts only', async () => 
   await expect(printed(account, { config })).rejects.toThrow(
     'Run this command with --part 1, then with --part 2, and attach all 2 policies.',
   );
-  const first = await printed(account, { config, part: '1' });
-  const second = await printed(account, { config, part: '2' });
+  const first = await printed(account, { config, part: 1 });
+  const second = await printed(account, { config, part: 2 });
   expect(first.resources[0]).toBe('*');
   expect(second.resources.at(-1)).toContain('consul-outputs');
-  await expect(printed(account, { config, part: '3' })).rejects.toThrow(
-    'no part 3. Use --part 1 or --part 2.',
-  );
+  await expect(printed(account, { config, part: 3 })).rejects.toThrow('no part 3. Use --part 1 or --part 2.');
 });
 
 test('a policy that fits is its own first part', async () => {
-  expect(await printed('123456789012', { part: '1' })).toEqual(await printed('123456789012'));
+  expect(await printed('123456789012', { part: 1 })).toEqual(await printed('123456789012'));
 });
 
 test('the policy of a named cluster names no resource of the default cluster', async () => {

@@ -21,7 +21,7 @@ export interface PolicyRequest {
   /** The twelve-digit AWS account id. Default: that of the current credentials, or a wildcard if there are none. */
   readonly account?: string;
   /** Number of the part to print, from 1. Omit for the whole policy. */
-  readonly part?: string | undefined;
+  readonly part?: number | undefined;
   readonly answer: (policy: PolicyDocument) => void;
 }
 

@@ -1,7 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { parseEnv } from 'node:util';
@@ -12,7 +14,7 @@ import {
   type OpenClusterOptions,
   type RehearseOptions,
 } from '@moult/operator/api';
-import { summarizeOutput } from '@moult/operator/errors';
+import { noOutcome, outcomeFileVariable, readOutcomeFile, type SavedOutcome } from '@moult/operator/errors';
 
 /** Opens a cluster with all of its commands. */
 export async function openCluster(options: OpenClusterOptions): Promise<Cluster> {
@@ -35,41 +37,57 @@ function readFoundTools(folder: string, home = ''): object {
   return existsSync(found) ? parseEnv(readFileSync(found, 'utf8')) : {};
 }
 
+type Place = OpenClusterOptions & Required<Pick<OpenClusterOptions, 'folder' | 'name' | 'variables'>>;
+
 /** Runs `moult rehearse`. A cancellation interrupts it as Ctrl-C does, so that it removes its resources. */
 async function rehearse(
-  {
-    folder,
-    environment,
-    name,
-    variables,
-    io,
-  }: OpenClusterOptions & Required<Pick<OpenClusterOptions, 'folder' | 'name' | 'variables'>>,
+  place: Place,
   { from, scenario, record, hooks = false }: RehearseOptions,
   signal: AbortSignal,
 ): Promise<void> {
-  const result = { runs: [], reports: [] };
+  const flags = Object.entries({
+    cluster: place.name,
+    from,
+    scenario,
+    record: record && resolve(record),
+  }).flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}=${value}`]));
+  const args = ['rehearse', place.environment, ...flags, ...(hooks ? ['--hooks'] : [])];
+  const temporary = await mkdtemp(join(tmpdir(), 'moult-outcome-'));
+  try {
+    const file = join(temporary, 'outcome.json');
+    // The file is created here, so that it stays readable if the child writes it as root.
+    await writeFile(file, '');
+    const variables = { ...place.variables, [outcomeFileVariable]: file };
+    const code = await runMoult({ ...place, variables }, args, signal);
+    if (code !== 0) throw createFailure(code, await readOutcomeFile(file));
+  } finally {
+    await rm(temporary, { recursive: true, force: true });
+  }
+}
+
+/** Runs the `moult` command, passes its messages to `io`, and returns its exit code. */
+async function runMoult(
+  { folder, variables, io }: Place,
+  args: readonly string[],
+  signal: AbortSignal,
+): Promise<number> {
   if (signal.aborted)
-    throw new ClusterError('rehearse was cancelled before it began.', {
+    throw createFailure(130, {
       reasons: ['interrupted'],
-      exitCode: 130,
+      message: 'rehearse was cancelled before it began.',
       next: null,
-      result,
+      report: null,
     });
-  const flags = Object.entries({ cluster: name, from, scenario, record: record && resolve(record) }).flatMap(
-    ([flag, value]) => (value === undefined ? [] : [`--${flag}=${value}`]),
-  );
-  const args = [findMain(), 'rehearse', environment, ...flags, ...(hooks ? ['--hooks'] : [])];
-  const child = spawn(process.execPath, args, {
+  const child = spawn(process.execPath, [findMain(), ...args], {
     cwd: folder,
     env: variables,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   const interrupt = (): void => void child.kill('SIGINT');
   signal.addEventListener('abort', interrupt);
-  const [lines, thrown]: [string[], unknown[]] = [[], []];
+  const thrown: unknown[] = [];
   for (const input of [child.stdout, child.stderr])
     createInterface({ input }).on('line', (line) => {
-      lines.push(line);
       // An exception would be uncaught here, and leave the rehearsal's resources behind.
       notifyListener(
         () => io?.onMessage?.(line),
@@ -81,20 +99,19 @@ async function rehearse(
   const [code] = (await once(child, 'close')) as [number | null];
   signal.removeEventListener('abort', interrupt);
   if (thrown.length > 0) throw toClusterError(thrown[0]);
-  if (code === 0) return;
-  const { message, reasons, next } = summarizeOutput(lines);
-  const failure = {
+  return code ?? 130;
+}
+
+function createFailure(exitCode: number, outcome: SavedOutcome | null): ClusterError {
+  const { reasons, message, next, report } = outcome ?? { ...noOutcome, report: null };
+  // A rehearsal that was judged has neither a message nor a reason code; its report has the causes.
+  const verdict = `The rehearsal did not pass.${report === null ? '' : ` report: ${report}`}`;
+  return new ClusterError(message ?? verdict, {
     reasons,
-    exitCode: code ?? 130,
+    exitCode,
     next: next === null ? null : { command: null, args: [], text: next },
-    result,
-  };
-  // A rehearsal that was judged ends with its verdict and has no reason code; its report has the causes.
-  const verdict = [
-    'The rehearsal did not pass.',
-    ...lines.filter((line) => line.startsWith('report: ')),
-  ].join(' ');
-  throw new ClusterError(reasons.length === 0 ? verdict : (message ?? verdict), failure);
+    result: { runs: [], reports: [] },
+  });
 }
 
 /** The bundled `moult` command: at the root of the installed package, or in `dist` of a checkout. */

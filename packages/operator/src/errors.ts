@@ -5,6 +5,12 @@ export { toFailure } from './cluster/to-failure.js';
 // oxlint-disable-next-line typescript/no-deprecated -- Released programs import it.
 export { summarizeOutput } from './compat/summarize-output.js';
 export { findLastMessage, mergeOutcome, mergeResult, noOutcome } from './program/command-output.js';
+export {
+  outcomeFileVariable,
+  readOutcomeFile,
+  type SavedOutcome,
+  writeOutcomeFile,
+} from './program/outcome-file.js';
 export { reportOutcome } from './program/outcome.js';
 export {
   printJson,

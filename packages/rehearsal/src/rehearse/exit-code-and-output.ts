@@ -1,4 +1,5 @@
 import { CommandFailed, type Reason, reasonLines } from '@moult/cli';
+import { noOutcome, type SavedOutcome } from '@moult/operator/errors';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { type Leftovers, describeLeftovers } from '../leftovers/leftovers.js';
 import type { RehearsalOutcome } from '../report/outcome-schema.js';
@@ -13,6 +14,8 @@ export interface Output {
   readonly out: string;
   /** Messages for standard error. */
   readonly err: readonly string[];
+  /** The outcome for a program that has started the command. Omit if there is none, or if the command repeated under sudo has saved it. */
+  readonly outcome?: SavedOutcome;
 }
 
 /** Options for printing a result. */
@@ -36,6 +39,7 @@ export function outputOf(result: RehearsalResult, { json, again, verbose = false
         code,
         out: out(outcome),
         err: verdictLines(result, { verbose, ...(log === undefined ? {} : { log }) }),
+        outcome: { ...noOutcome, report: outcome.report.html },
       };
     }
     case 'stopped': {
@@ -44,6 +48,7 @@ export function outputOf(result: RehearsalResult, { json, again, verbose = false
         code: 130,
         out: out({ outcome: 'stopped', error, next: again, left: result.left }),
         err: [`rehearsal: interrupted; ${describeLeftovers(result.left)}`, ...reasonLines('interrupted')],
+        outcome: { reasons: ['interrupted'], message: error, next: null, report: null },
       };
     }
     case 'failed': {
@@ -52,6 +57,7 @@ export function outputOf(result: RehearsalResult, { json, again, verbose = false
         code: 1,
         out: out({ outcome: 'failed', ...describeFailure(result.error), left: result.left }),
         err: [`rehearsal: ${sentence}`, ...rest, describeLeftovers(result.left), ...logLines],
+        outcome: toOutcome(result.error),
       };
     }
   }
@@ -66,6 +72,7 @@ export function refusalOutput(because: readonly string[], json: boolean): Output
     code: 1,
     out: json ? formatOutcome({ outcome: 'failed', error, next, left }) : '',
     err: [...because, ...reasonLines('invalid-input')],
+    outcome: { reasons: ['invalid-input'], message: error, next: null, report: null },
   };
 }
 
@@ -75,6 +82,7 @@ export function notStartedOutput(thrown: unknown, json: boolean): Output {
   return {
     ...refusalOutput(next === null ? [error] : [error, `next: ${next}`], json),
     err: failureLines(thrown),
+    outcome: toOutcome(thrown),
   };
 }
 
@@ -82,6 +90,11 @@ export function notStartedOutput(thrown: unknown, json: boolean): Output {
 export function failureLines(thrown: unknown): readonly [string, ...string[]] {
   const { error, next } = describeFailure(thrown);
   return [error, ...reasonLines(...reasonsOf(thrown)), ...(next === null ? [] : [`next: ${next}`])];
+}
+
+function toOutcome(thrown: unknown): SavedOutcome {
+  const { error, next } = describeFailure(thrown);
+  return { reasons: [...new Set(reasonsOf(thrown))], message: error, next, report: null };
 }
 
 function reasonsOf(thrown: unknown): readonly Reason[] {

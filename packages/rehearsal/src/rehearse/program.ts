@@ -1,3 +1,10 @@
+import {
+  mergeOutcome,
+  noOutcome,
+  outcomeFileVariable,
+  recordOutput,
+  writeOutcomeFile,
+} from '@moult/operator/errors';
 import { Command, CommanderError } from 'commander';
 import type { Invoked, Subject, TypedOptions } from '../own/own-rehearsal.js';
 import { scenarios } from '../scenario/scenarios.js';
@@ -34,9 +41,11 @@ type AccountCommand = (
 
 /** Runs the `rehearse` command and returns its exit code. */
 export async function runProgram(args: readonly string[], parts: ProgramParts): Promise<number> {
-  const { code, out, err } = await runCommandLine(args, parts);
+  const { code, out, err, outcome } = await runCommandLine(args, parts);
   for (const line of err) parts.err(`${line}\n`);
   if (out !== '') parts.out(out);
+  const file = parts.environment[outcomeFileVariable];
+  if (file !== undefined && outcome !== undefined) await writeOutcomeFile(file, outcome);
   return code;
 }
 
@@ -55,11 +64,27 @@ async function runCommandLine(args: readonly string[], parts: ProgramParts): Pro
       kind: 'rehearsal',
       request: read.request,
     };
-    if (subject.kind === 'adopted') return { code: await subject.check(), out: '', err: [] };
+    if (subject.kind === 'adopted') return await checkAdopted(subject.check);
     return await runRehearsal(subject.request, parts);
   } catch (error) {
     return earlyExitOutput(error, read.request);
   }
+}
+
+/** Checks the image of an adopted cluster. The check prints its own messages. */
+async function checkAdopted(check: () => Promise<number>): Promise<Output> {
+  let outcome = noOutcome;
+  const ignore = (): void => undefined;
+  using _ = recordOutput({
+    onOutcome: (later) => (outcome = mergeOutcome(outcome, later)),
+    onMessage: ignore,
+    onFailure: ignore,
+    onData: ignore,
+    onEvent: ignore,
+    onDocument: ignore,
+  });
+  const code = await check();
+  return { code, out: '', err: [], outcome: { ...outcome, report: null } };
 }
 
 async function runRehearsal(request: RehearsalRequest, parts: ProgramParts): Promise<Output> {

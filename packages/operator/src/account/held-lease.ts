@@ -15,6 +15,8 @@ const retrySpeedup = 10;
 /** The process that acquires a lease, and the commands that its error messages suggest. */
 export interface LeaseHolder {
   readonly holder: string;
+  /** The lease's name in messages. Default: `lease`. */
+  readonly title?: string | undefined;
   /** Aborts the wait for a dead holder's lease. */
   readonly signal: AbortSignal;
   readonly say: (line: string) => void;
@@ -48,7 +50,7 @@ export async function withLease<Value>(
   const answer = await lease.acquire(who.holder, leaseMs);
   if (answer.kind === 'taken') {
     if (await waitForStaleLease(answer, who.say, who.signal)) return withLease(lease, who, work);
-    throw CommandFailed.of('busy', 3, takenLine(answer), who.again);
+    throw CommandFailed.of('busy', 3, takenLine(answer, who.title), who.again);
   }
   const holding = new Holding(lease, answer.held, who);
   const beating = holding.beat();
@@ -68,10 +70,10 @@ export async function withLease<Value>(
  * Formats the message that another process holds the lease. It includes the holder's start time, which helps to tell a stuck run from a
  * recent one.
  */
-function takenLine({ by, until }: { readonly by: string; readonly until: number }): string {
+function takenLine({ by, until }: { readonly by: string; readonly until: number }, title = 'lease'): string {
   const started = heldSince(by);
   const since = started === null ? '' : ` since ${dateTimeText(started.getTime())}`;
-  return `${by} holds the lease of this cluster${since}, until ${clockText(until)} at least.`;
+  return `${by} holds the ${title} of this cluster${since}, until ${clockText(until)} at least.`;
 }
 
 /** Keeps an acquired lease alive. */

@@ -1,26 +1,21 @@
-import { type BackupManifest, clusterInstances, keepImageUntil, tagKeys, tagOf } from '@moult/aws';
+import { isDeepStrictEqual } from 'node:util';
+import type { BackupManifest } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { errorMessage } from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode, requireCapability } from '@moult/service';
 import { reportDeclined } from '../program/outcome.js';
-import type { ObservedCluster } from '../provisioned/engine/open-cluster.js';
-import { openObservedCluster } from '../provisioned/rollout/open-run.js';
-import { admitSession, assignCommand } from '../provisioned/session/admit-session.js';
+import { admitSession, assignCommand, type CommandSession } from '../provisioned/session/admit-session.js';
 import {
-  clusterId,
   clusterLabel,
   type ClusterSession,
-  secretsOf,
+  readCurrentStackState,
 } from '../provisioned/session/cluster-session.js';
-import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
+import { withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
 import { columnLines } from '../render/column-lines.js';
-import { takeSnapshot } from './backup-content.js';
-import { chooseBackupSource, openSsh, readOriginalSettings, readRunningStack } from './cluster-state.js';
-import { runningMembers } from './members.js';
+import { withBackupLease } from './backup-leases.js';
+import { openSsh, readRunningStack } from './cluster-state.js';
 import { backupsOf, deleteBackups, findBackup } from './stored-backups.js';
-import { readBackupPosition } from './survivor-choice.js';
-import { timeId, upgradeCopies } from './upgrade-copies.js';
-import { backUpVolumes } from './volume-backup.js';
+import { takeBackup } from './take-backup.js';
+import { upgradeCopies } from './upgrade-copies.js';
 
 /** A parsed request of `backup`. */
 export type BackupCommand =
@@ -35,7 +30,6 @@ export interface BackupDialog {
   readonly answer: (data: unknown) => void;
 }
 
-const dayMs = 86_400_000;
 const defaultKeepDays = 30;
 
 /** Takes a backup, lists the backups, or deletes one. */
@@ -52,99 +46,40 @@ export async function manageBackups(
     throw CommandFailed.of('invalid-input', 1, '--keep-days must be a whole number from 1 to 9999.');
   const session = await admitSession(given, 'backup');
   await openSsh(session);
-  const manifest = await withClusterLease(session, async (leased) =>
-    storeBackup(leased, await readRunningStack(leased.session), keepDays),
-  );
+  const manifest = await takeBackup(session, {
+    keepDays,
+    readStack: readRunningStack,
+    reopenSsh: async () => {
+      // Terraform must not be applied to a cluster that has been destroyed.
+      await readRunningStack(session);
+      await openSsh(session);
+    },
+  });
   session.say(`done: ${storedLine(manifest)}`);
   dialog.answer(manifest);
   return 0;
 }
 
-/** Takes the backup of `apply --backup`. The caller has opened SSH. */
+/**
+ * Takes the backup of `apply --backup`, and resolves once it is stored. The caller has opened SSH.
+ * @throws {CommandFailed} (4) if another command has changed the Terraform stack meanwhile, which the caller's rollout relies on.
+ */
 export async function backUpBeforeChange(session: ClusterSession, stack: ClusterDescription): Promise<void> {
-  const manifest = await withClusterLease(assignCommand(session, 'backup'), (leased) =>
-    storeBackup(leased, stack, defaultKeepDays),
-  );
-  session.say(storedLine(manifest));
-}
-
-/** Takes and verifies a backup, then deletes expired ones. */
-function storeBackup(
-  leased: LeasedSession,
-  stack: ClusterDescription,
-  keepDays: number,
-): Promise<BackupManifest> {
-  return leased.session.interrupts.until('when the backup is stored', async () => {
-    const taken = await take(leased, stack, keepDays);
-    await deleteExpired(leased.session);
-    return taken;
+  const readApplied = async (): Promise<unknown> => (await readCurrentStackState(session))?.description;
+  const applied = await readApplied();
+  const manifest = await takeBackup(assignCommand(session, 'backup'), {
+    keepDays: defaultKeepDays,
+    readStack: () => Promise.resolve(stack),
   });
+  session.say(storedLine(manifest));
+  if (isDeepStrictEqual(await readApplied(), applied)) return;
+  const because =
+    'Another command has changed the cluster during the backup, so this one has replaced no node.';
+  throw CommandFailed.of('stale-plan', 4, because, session.typed.other('plan'));
 }
 
 function storedLine({ id, expires }: BackupManifest): string {
   return `backup ${id} is stored and verified, and is kept until ${expires}`;
-}
-
-async function take(leased: LeasedSession, stack: ClusterDescription, days: number): Promise<BackupManifest> {
-  const { session } = leased;
-  const { service } = session.release;
-  const support = requireCapability(service, 'backup');
-  await using opened = await openObservedCluster(session, stack);
-  const now = session.now();
-  const { node, version } = await chooseBackupSource(session, opened.eyes, stack);
-  // Records the leader's own image and release, because before an upgrade, and after an aborted one, the Terraform stack names others.
-  const leader = (await runningMembers(opened.eyes, stack)).find(({ name }) => name === node);
-  const imageId = leader?.image ?? stack.imageId;
-  const instances = await clusterInstances(session.clients.ec2Reads, clusterId(session));
-  const release = tagOf(instances.find((one) => one.id === leader?.instance)?.tags, tagKeys.release);
-  const id = timeId(now);
-  const { nodes: secrets, operators } = secretsOf(session);
-  const position = await readBackupPosition(leased, stack, leader, version);
-  const originalSettings = await readOriginalSettings(session);
-  await using snapshot = await takeSnapshot(session, opened.reach, node);
-  const manifest: BackupManifest = {
-    version: 1,
-    id,
-    environment: stack.environment,
-    service: service.name,
-    serviceVersion: version,
-    release: release ?? stack.release,
-    imageId,
-    requiresLogin: await support.requiresLogin({ secrets, operators }),
-    at: now.toISOString(),
-    ...position,
-    ...(originalSettings === null ? {} : { originalSettings }),
-    expires: new Date(now.getTime() + days * dayMs).toISOString(),
-    ...(support.method === 'volume'
-      ? await backUpVolumes(leased, stack, support, { id, node })
-      : { data: { kind: 'snapshot', bytes: snapshot.size } }),
-  };
-  await backupsOf(session).upload(manifest, snapshot, await support.secrets({ secrets, operators }));
-  await warnOfAlarms(session, opened);
-  // Protects the backup's image from `image prune`. A failure is only a warning, because any image of the same minor version can restore
-  // the backup.
-  await keepImageUntil(session.clients.ec2Reads, imageId, manifest.expires).catch((error: unknown) => {
-    session.say(`warning: ${imageId} is not protected from image prune: ${errorMessage(error)}`);
-  });
-  return manifest;
-}
-
-async function warnOfAlarms({ say }: ClusterSession, { eyes, reach }: ObservedCluster): Promise<void> {
-  const alarms = (await eyes.driver.look(reach.nodes)).unsafe.filter(({ setting }) => setting === 'alarm');
-  for (const [name, because] of new Map(alarms.map((one) => [one.value, one.because])))
-    say(
-      `warning: the backup was taken during the alarm ${name}, and a restore brings its cause back: ${because}`,
-    );
-}
-
-/** Deletes expired and incomplete backups. It runs only after a new backup is stored, so that the last one is never deleted. */
-async function deleteExpired(session: ClusterSession): Promise<void> {
-  const { complete, incomplete } = await backupsOf(session).list();
-  const expired = complete.filter(({ expires }) => Date.parse(expires) < session.now().getTime());
-  const ids = [...incomplete, ...expired.map((one) => one.id)];
-  await deleteBackups(session, ids);
-  for (const id of ids)
-    session.say(`deleted the ${incomplete.includes(id) ? 'incomplete' : 'expired'} backup ${id}`);
 }
 
 async function list(session: ClusterSession, answer: BackupDialog['answer']): Promise<ExitCode> {
@@ -170,11 +105,13 @@ function table(title: string, backups: readonly BackupManifest[]): readonly stri
   return rows.length === 0 ? [] : columnLines([[title, 'version', 'image', 'data', 'expires'], ...rows]);
 }
 
-async function remove(session: ClusterSession, id: string, { confirm }: BackupDialog): Promise<ExitCode> {
+async function remove(session: CommandSession, id: string, { confirm }: BackupDialog): Promise<ExitCode> {
   const found = await findBackup(session, { environment: session.config.environment, id });
   if (!(await confirm(`Delete the backup ${found.id} of ${clusterLabel(session.config)}?`)))
     return reportDeclined(session);
-  await withClusterLease(session, (leased) => deleteBackups(leased.session, [found.id]));
+  await withBackupLease(session, () =>
+    withClusterLease(session, (leased) => deleteBackups(leased.session, [found.id])),
+  );
   session.say(`deleted the backup ${found.id}`);
   return 0;
 }

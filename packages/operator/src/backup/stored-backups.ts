@@ -49,7 +49,7 @@ export async function findBackup(
   throw CommandFailed.of('backup-not-found', 4, because, next);
 }
 
-/** Deletes backups with their volume snapshots, and the snapshots that interrupted backups have left. Call it under the lease. */
+/** Deletes backups with their volume snapshots, and the snapshots that interrupted backups have left. Call it under the cluster's lease and the backup lease. */
 export async function deleteBackups(session: ClusterSession, ids: readonly string[]): Promise<void> {
   const store = backupsOf(session);
   for (const id of ids) await store.delete(id);

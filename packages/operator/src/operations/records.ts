@@ -35,6 +35,7 @@ export const clusterRecords: readonly ClusterRecord[] = [
   // `destroy` holds the lease, and needs the name of the service until its last step.
   { name: 'lease.json', ...deleted, onDestroy: 'kept' },
   { name: 'service', ...deleted, onDestroy: 'kept' },
+  { name: 'backup-lease.json', ...deleted },
   // A destroyed cluster can be restored.
   { name: 'backups/', ...deleted, onDestroy: 'kept' },
   { name: 'archive/', ...deleted, onDestroy: 'kept' },

@@ -63,7 +63,8 @@ export function withOperation<Value>(
   const clock = runnerClock();
   const now = (): number => clock.now();
   const { again } = scope.hints;
-  const who = { holder, say, signal: interrupts.first, again, look: scope.hints.other('status'), now };
+  const title = lease === 'backup-lease.json' ? 'backup lease' : undefined;
+  const who = { holder, title, say, signal: interrupts.first, again, look: scope.hints.other('status'), now };
   return withLease(openLease(scope.records, now, lease), who, async (held) => {
     await admitCommand(scope, { isLeased: true });
     return work(held);

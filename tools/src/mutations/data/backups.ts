@@ -7,6 +7,11 @@ function without(rule: string, file: string, [find, put = '']: readonly string[]
   return { rule, file: `${folder}/${file}`, find: find ?? '', put, test: [`${folder}/backup.test.ts`, test] };
 }
 
+/** Like {@link without}, for a rule that concerns the commands which run while a snapshot completes. */
+function duringWait(rule: string, file: string, change: readonly string[], test: string): Mutation {
+  return { ...without(rule, file, change, test), test: [`${folder}/concurrent-backup.test.ts`, test] };
+}
+
 const ordered = 'a restore verifies, stops every member';
 const notOwned = 'is not a resource of its cluster';
 
@@ -39,6 +44,15 @@ export const backupInvariants: readonly DataInvariant[] = [
         ['if (!encrypted)', 'if (false)'],
         'is not encrypted',
       ),
+      duringWait(
+        'a deleted snapshot is no backup',
+        'volume-backup.ts',
+        [
+          'const found = all.find(({ id }) => id === snapshot);',
+          'const found = { sizeGiB: 8, encrypted: true, ...all[0] };',
+        ],
+        'has deleted its completed snapshot',
+      ),
     ],
     callSites: [
       without(
@@ -52,6 +66,12 @@ export const backupInvariants: readonly DataInvariant[] = [
         'volume-backup.ts',
         ['support.verify(path)', 'path'],
         'if it is damaged',
+      ),
+      duringWait(
+        'apply stops if the stack has changed',
+        'backup.ts',
+        ['isDeepStrictEqual(await readApplied(), applied)', 'true'],
+        'after a resize',
       ),
     ],
   },
@@ -70,8 +90,18 @@ export const backupInvariants: readonly DataInvariant[] = [
         ['&& !kept.has(backup)'],
         'only a successful backup',
       ),
+      duringWait('the new backup remains', 'take-backup.ts', ['id !== stored && '], 'does not delete itself'),
     ],
     callSites: [
+      duringWait(
+        'a waiting backup keeps its snapshots',
+        'take-backup.ts',
+        [
+          'withBackupLease(session, () => backUpVolumes(session, support, job))',
+          'backUpVolumes(session, support, job)',
+        ],
+        'another backup and backup delete',
+      ),
       {
         rule: 'destroy does not see backups',
         file: 'packages/operator/src/provisioned/commands/cluster-resources.ts',

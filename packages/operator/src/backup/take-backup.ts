@@ -1,0 +1,161 @@
+import {
+  type BackupContent,
+  type BackupManifest,
+  clusterInstances,
+  keepImageUntil,
+  tagKeys,
+  tagOf,
+} from '@moult/aws';
+import type { ClusterDescription } from '@moult/cluster-stack';
+import { errorMessage } from '@moult/rolling-upgrade';
+import { type BackupSupport, requireCapability } from '@moult/service';
+import type { ObservedCluster } from '../provisioned/engine/open-cluster.js';
+import { openObservedCluster } from '../provisioned/rollout/open-run.js';
+import type { CommandSession } from '../provisioned/session/admit-session.js';
+import { clusterId, type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
+import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
+import { takeSnapshot } from './backup-content.js';
+import { whenLeaseIsFree, withBackupLease } from './backup-leases.js';
+import { chooseBackupSource, readOriginalSettings, readRunningStack } from './cluster-state.js';
+import { runningMembers } from './members.js';
+import { backupsOf, deleteBackups } from './stored-backups.js';
+import { readBackupPosition } from './survivor-choice.js';
+import { timeId } from './upgrade-copies.js';
+import { startSnapshots, verifySnapshots, waitForSnapshots } from './volume-backup.js';
+
+/** The options of one backup. */
+export interface BackupJob {
+  readonly keepDays: number;
+  /** Returns the cluster to back up. It runs under the lease. */
+  readonly readStack: (leased: ClusterSession) => Promise<ClusterDescription>;
+  /** Runs without the lease before volume snapshots are verified, because another command may have closed SSH to this machine. */
+  readonly reopenSsh?: () => Promise<void>;
+}
+
+/** The facts of a backup. Safety rule: they are read under the same lease as its data, because a later command may change them. */
+interface BackupFacts {
+  readonly node: string;
+  readonly fields: Omit<BackupManifest, 'data' | 'volumes'>;
+  readonly saved: BackupContent['saved'];
+}
+
+const dayMs = 86_400_000;
+
+/**
+ * Takes, verifies and stores a backup, then deletes expired ones. The cluster's lease is free while volume snapshots complete.
+ * @throws {CommandFailed} (3) if a lease is taken; (4) if the cluster's state allows no backup.
+ */
+export function takeBackup(session: CommandSession, job: BackupJob): Promise<BackupManifest> {
+  const support = requireCapability(session.release.service, 'backup');
+  return session.interrupts.until('when the backup is stored', () =>
+    support.method === 'volume'
+      ? withBackupLease(session, () => backUpVolumes(session, support, job))
+      : withClusterLease(session, (leased) => backUpSnapshot(leased, job)),
+  );
+}
+
+async function backUpSnapshot(leased: LeasedSession, job: BackupJob): Promise<BackupManifest> {
+  const { session } = leased;
+  const stack = await job.readStack(session);
+  await using opened = await openObservedCluster(session, stack);
+  const { node, fields, saved } = await readFacts(leased, stack, opened, job.keepDays);
+  await using snapshot = await takeSnapshot(session, opened.reach, node);
+  const manifest: BackupManifest = { ...fields, data: { kind: 'snapshot', bytes: snapshot.size } };
+  await backupsOf(session).upload(manifest, snapshot, saved);
+  await warnOfAlarms(session, opened);
+  return await finishBackup(session, manifest);
+}
+
+async function backUpVolumes(
+  session: CommandSession,
+  support: Extract<BackupSupport, { readonly method: 'volume' }>,
+  job: BackupJob,
+): Promise<BackupManifest> {
+  const { fields, saved, started } = await withClusterLease(session, async (leased) => {
+    const stack = await job.readStack(leased.session);
+    await using opened = await openObservedCluster(leased.session, stack);
+    const facts = await readFacts(leased, stack, opened, job.keepDays);
+    const snapshots = await startSnapshots(leased, stack, support, { id: facts.fields.id, node: facts.node });
+    await warnOfAlarms(session, opened);
+    return { ...facts, started: snapshots };
+  });
+  await waitForSnapshots(session, started);
+  return whenLeaseIsFree(session, async () => {
+    await job.reopenSsh?.();
+    return withClusterLease(session, async (leased) => {
+      // The cluster may have been resized or destroyed during the wait.
+      const current = await readRunningStack(leased.session);
+      const manifest = { ...fields, ...(await verifySnapshots(leased, current, support, started)) };
+      await backupsOf(leased.session).write(manifest, { snapshot: new Uint8Array(), saved });
+      return finishBackup(leased.session, manifest);
+    });
+  });
+}
+
+async function readFacts(
+  leased: LeasedSession,
+  stack: ClusterDescription,
+  opened: ObservedCluster,
+  days: number,
+): Promise<BackupFacts> {
+  const { session } = leased;
+  const { service } = session.release;
+  const support = requireCapability(service, 'backup');
+  const now = session.now();
+  const { node, version } = await chooseBackupSource(session, opened.eyes, stack);
+  // Records the leader's own image and release, because before an upgrade, and after an aborted one, the Terraform stack names others.
+  const leader = (await runningMembers(opened.eyes, stack)).find(({ name }) => name === node);
+  const imageId = leader?.image ?? stack.imageId;
+  const instances = await clusterInstances(session.clients.ec2Reads, clusterId(session));
+  const release = tagOf(instances.find((one) => one.id === leader?.instance)?.tags, tagKeys.release);
+  const { nodes: secrets, operators } = secretsOf(session);
+  const position = await readBackupPosition(leased, stack, leader, version);
+  const originalSettings = await readOriginalSettings(session);
+  const fields: BackupFacts['fields'] = {
+    version: 1,
+    id: timeId(now),
+    environment: stack.environment,
+    service: service.name,
+    serviceVersion: version,
+    release: release ?? stack.release,
+    imageId,
+    requiresLogin: await support.requiresLogin({ secrets, operators }),
+    at: now.toISOString(),
+    ...position,
+    ...(originalSettings === null ? {} : { originalSettings }),
+    expires: new Date(now.getTime() + days * dayMs).toISOString(),
+  };
+  return { node, fields, saved: await support.secrets({ secrets, operators }) };
+}
+
+async function warnOfAlarms({ say }: ClusterSession, { eyes, reach }: ObservedCluster): Promise<void> {
+  const alarms = (await eyes.driver.look(reach.nodes)).unsafe.filter(({ setting }) => setting === 'alarm');
+  for (const [name, because] of new Map(alarms.map((one) => [one.value, one.because])))
+    say(
+      `warning: the backup was taken during the alarm ${name}, and a restore brings its cause back: ${because}`,
+    );
+}
+
+/** Protects a stored backup's image, and deletes expired backups. Call it under the lease. */
+async function finishBackup(session: ClusterSession, manifest: BackupManifest): Promise<BackupManifest> {
+  const { imageId } = manifest;
+  // Protects the backup's image from `image prune`. A failure is only a warning, because any image of the same minor version can restore
+  // the backup.
+  await keepImageUntil(session.clients.ec2Reads, imageId, manifest.expires).catch((error: unknown) => {
+    session.say(`warning: ${imageId} is not protected from image prune: ${errorMessage(error)}`);
+  });
+  await deleteExpired(session, manifest.id);
+  return manifest;
+}
+
+/** Deletes expired and incomplete backups. Safety rule: the backup `stored` remains, even if it has expired while it was taken. */
+async function deleteExpired(session: ClusterSession, stored: string): Promise<void> {
+  const { complete, incomplete } = await backupsOf(session).list();
+  const expired = complete.filter(
+    ({ id, expires }) => id !== stored && Date.parse(expires) < session.now().getTime(),
+  );
+  const ids = [...incomplete, ...expired.map((one) => one.id)];
+  await deleteBackups(session, ids);
+  for (const id of ids)
+    session.say(`deleted the ${incomplete.includes(id) ? 'incomplete' : 'expired'} backup ${id}`);
+}

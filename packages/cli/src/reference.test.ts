@@ -59,7 +59,7 @@ async function sources(folders: readonly string[]): Promise<readonly string[]> {
 const pageOf = (name: string): Promise<string> =>
   readFile(new URL(`../../../docs/reference/${name}.md`, import.meta.url), 'utf8');
 
-/** Internal variables that need no documentation: Nx targets and the image builder set them for their own child processes. */
+/** Internal variables that need no documentation: Nx targets, the image builder and `Cluster` set them for their own child processes. */
 const internal = ['MOULT_OUTCOME_FILE', 'MOULT_NX', 'MOULT_IMAGE', 'MOULT_VERSION'];
 
 test('docs/reference/configuration.md names every variable that the commands and the image builder read', async () => {

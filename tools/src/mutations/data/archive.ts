@@ -35,6 +35,6 @@ export const archiveInvariants: readonly DataInvariant[] = [
       restarts('limits fall on the primary first', '!mustWait(name)', 'true', 'order of'),
       restarts('limits stay above their use', '< used', '< 0', 'below its use'),
     ],
-    callSites: [steps('restarts need health', 'healthy.length < stack.nodes.length', 'false', 'healthy')],
+    callSites: [steps('restarts need health', 'healthy.length === stack.nodes.length', 'true', 'healthy')],
   },
 ];

@@ -90,6 +90,7 @@ export const soakParts: Parts = {
     'e2e/src/own-cluster/restore.',
   ],
   maintenance: [
+    'e2e/src/own-cluster/closed-window.',
     'e2e/src/own-cluster/resize.',
     'e2e/src/own-cluster/resize-faults.',
     'e2e/src/own-cluster/rotation.',

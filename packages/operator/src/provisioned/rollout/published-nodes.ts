@@ -40,7 +40,7 @@ function isLeaderOnly(service: ServiceDefinition): boolean {
  * The number of nodes that are published during a resize. Safety rule: any member can become the leader, so a leaving node stays until its
  * service has stopped. Where clients must reach the leader, a new node is published before it joins; elsewhere, once it has its vote. Pure.
  */
-export function countPublishedNodes(
+function countPublishedNodes(
   { from, to, after }: NonNullable<ClusterDescription['resize']>,
   { pointer, progress }: Pick<RunSeen, 'pointer' | 'progress'>,
   needsLeader: boolean,

@@ -16,6 +16,10 @@ export interface Ended {
   readonly said: string;
 }
 
+function hasText(chunk: Buffer, text: string | RegExp): boolean {
+  return typeof text === 'string' ? chunk.includes(text) : text.test(chunk.toString());
+}
+
 /** The repository of a team that has only installed Moult. Commands get none of the checkout's variables. */
 export class TeamFolder implements AsyncDisposable {
   readonly path: string;
@@ -72,23 +76,28 @@ export class TeamFolder implements AsyncDisposable {
     const [program, ...first] = this.#moult;
     const child = this.#start(program, [...first, ...line.split(' ')]);
     child.all.on('data', (chunk: Buffer) => {
-      if (typeof at === 'string' ? chunk.includes(at) : at.test(chunk.toString())) child.kill('SIGKILL');
+      if (hasText(chunk, at)) child.kill('SIGKILL');
     });
     const { signal, all } = await child;
     expect(signal, `moult ${line}\n${all}`).toBe('SIGKILL');
   }
 
-  /** Runs `moult`, injects a fault as soon as it prints a text, and expects it to succeed. Returns the output. */
-  async disturbMoult(line: string, at: string, inject: () => Promise<void>): Promise<string> {
+  /** Runs `moult`, injects a fault as soon as it prints a text, and expects the exit code. Returns the output. */
+  async disturbMoult(
+    line: string,
+    at: string | RegExp,
+    inject: () => Promise<void>,
+    expected = 0,
+  ): Promise<string> {
     const [program, ...first] = this.#moult;
     const child = this.#start(program, [...first, ...line.split(' ')]);
     let injected: Promise<void> | undefined;
     child.all.on('data', (chunk: Buffer) => {
-      if (chunk.includes(at)) injected ??= inject();
+      if (hasText(chunk, at)) injected ??= inject();
     });
     const { exitCode, all } = await child;
     await injected;
-    expect([exitCode, injected !== undefined], `moult ${line}\n${all}`).toEqual([0, true]);
+    expect([exitCode, injected !== undefined], `moult ${line}\n${all}`).toEqual([expected, true]);
     return all;
   }
 

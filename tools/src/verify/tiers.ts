@@ -94,6 +94,7 @@ export const soakParts: Parts = {
     'e2e/src/own-cluster/resize.',
     'e2e/src/own-cluster/resize-faults.',
     'e2e/src/own-cluster/rotation.',
+    'e2e/src/released/',
   ],
   packaging: ['tools/', 'e2e/src/own-cluster/', 'e2e/src/bootstrap/'],
   scenarios: ['e2e/src/campaign/scenarios.'],

@@ -135,7 +135,10 @@ async function performSteps(
     if ((await readChange(leased))?.phase !== 'running') return false;
     await performIfDue(leased, step, current);
   }
-  throw await recordHalt(leased, new Error('The members still have other values after their restarts.'));
+  throw await recordHalt(
+    leased,
+    new Error('The members still have other values after their restarts, or do not stay healthy.'),
+  );
 }
 
 /** Performs the current step, unless the checks were passed for another node. */

@@ -37,6 +37,8 @@ test('the summary has the longest time without a write', () => {
     'writes during the run: 40 accepted, 1 failed, longest gap 3.4 s',
   );
   expect(writesSummaryLine({ kind: 'not-tried' })).toBeNull();
+  expect(writesSummaryLine(writes(0, 0))).toBeNull();
+  expect(writesSummaryLine(writes(0, 2_000))).toContain('0 accepted, 1 failed');
 });
 
 test('a member is looked up once, and again after a failure', async () => {

@@ -43,10 +43,11 @@ export function lineOnChange(
   return { line: said === 'not-taken' ? again : '       writes are accepted', said: 'taken' };
 }
 
-/** The final summary of the writes; null if none was tried. Pure. */
+/** The final summary of the writes; null if none was tried, or if the run ended during the search for a member that accepts them. Pure. */
 export function writesSummaryLine(writes: Writes, roundTripMs = 0): string | null {
   if (writes.kind === 'not-tried' || writes.acknowledged + writes.failed === 0) return null;
   const { acknowledged, failed, longestGapMs } = writes;
+  if (acknowledged === 0 && longestGapMs === 0) return null;
   const distance =
     roundTripMs < notableRoundTripMs ? '' : ` (includes round trips of ${String(roundTripMs)} ms)`;
   return `writes during the run: ${String(acknowledged)} accepted, ${String(failed)} failed, longest gap ${secondsText(longestGapMs)}${distance}`;

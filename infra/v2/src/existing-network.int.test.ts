@@ -75,11 +75,11 @@ test('nodes are replaced there, each under its address, with one SSH session eac
   const command = [v2, 'upgrade', '--strategy', 'replace', '--instance-type', 't3.medium'] as const;
   const end = await lab.type(command, { env });
   expect(end.code, end.said).toBe(0);
-  // Count the S3 reads. The object that names the current run, and that run's journal, are read before and after the upgrade, and the
-  // engine reads the journal once more. The Terraform state is read for planning, before and after the apply, and for the final check.
+  // Count the S3 reads. The object that names the current run is read before and after the upgrade. The previous run's journal is read
+  // whole, and the engine reads the new one. The Terraform state is read for planning, before and after the apply, and for the final check.
   // Admission reads the state at the start and under the engine's lease. It reads both the state and the pointer under the leases for the
   // apply, the secrets and the final check.
-  expect(await read()).toEqual({ sessions: 1, pointer: 2 + 3, journal: 3, state: 4 + 5 });
+  expect(await read()).toEqual({ sessions: 1, pointer: 2 + 3, journal: 2, state: 4 + 5 });
   expect((await lab.instances()).filter((id) => instances.includes(id))).toEqual([]);
   expect(await addresses()).toEqual(kept);
 });

@@ -3,14 +3,7 @@ import { type Entry, type Journal, nothingYet, replay } from '@moult/rolling-upg
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { MemoryObjects } from '../testing/memory-objects.js';
-import {
-  currentRun,
-  journalOf,
-  onceBegun,
-  runName,
-  type RunSeen,
-  runUnderWay,
-} from './current-run.js';
+import { currentRun, journalOf, onceBegun, runName, type RunSeen, runUnderWay } from './current-run.js';
 
 const record = (run: string): RunRecord => ({
   run,

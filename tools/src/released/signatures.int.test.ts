@@ -24,9 +24,15 @@ function isGrowth({ place, kind, type = '' }: Difference): boolean {
   return openUnions.includes(place) && kind === 'wider' && /^(readonly \[)?"/.test(type);
 }
 
+/** The exported `ClusterSession` keeps these fields. The session that internal commands and callbacks receive does not, as the compatibility page says. */
+function listSessionFields(...names: readonly string[]): readonly string[] {
+  return names.map((name) => `ClusterSession.${name}: removed`);
+}
+
 /** Changes that cannot be undone without breaking the programs of another released commit. Each entry needs its reason. */
 const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
   '8a8bce09': [
+    ...listSessionFields('renewal'),
     // A result has these sources only if the caller's definition does.
     'BuildResult.sources.kind: wider "conda"',
     'BuildResult.sources.kind: wider "maven"',
@@ -60,6 +66,7 @@ const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
     'ServiceClient.addresses: wider "leader"',
   ],
   eb48edb5: [
+    ...listSessionFields('beforeApply', 'renewal'),
     // No export takes an `AcceptedPlan`, and programs of 5c8f9523 may read `run`.
     'AcceptedPlan.run: required',
     // A description has these values only if its file uses syntax that this commit refused. The compatibility page shows the migration.
@@ -74,6 +81,8 @@ const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
     'RecoveryContext.finishRollback: wider string',
   ],
   '5c8f9523': [
+    ...listSessionFields('afterApply', 'beforeApply', 'beforeRollout', 'hasShownPlan'),
+    ...listSessionFields('keepsVolumes', 'onResized', 'renewal', 'resize'),
     // Programs of this commit supply a string, and those of eb48edb5 a function. Both work.
     'RecoveryContext.finishRollback: wider (release: string) => string',
   ],

@@ -1,11 +1,11 @@
 import { DeleteObjectsCommand, paginateListObjectsV2, type S3Client } from '@aws-sdk/client-s3';
 import type { ObjectLocation } from './objects.js';
 
-/** Deletes every object under a prefix except the key `keep`, in batches of a thousand, and returns their number. */
+/** Deletes every object under a prefix except the keys in `keep`, in batches of a thousand, and returns their number. */
 export async function removeObjects(
   s3: S3Client,
   { bucket: Bucket, prefix: Prefix }: ObjectLocation,
-  keep: string | readonly string[] = [],
+  keep?: string | readonly string[],
 ): Promise<number> {
   let removed = 0;
   for await (const { Contents = [] } of paginateListObjectsV2({ client: s3 }, { Bucket, Prefix })) {

@@ -15,7 +15,6 @@ import {
 import type { RenewalMode } from '@moult/operator/api';
 import {
   chooseScope,
-  type ClusterCommands,
   createClusterCommands,
   processFrontend,
   withAdopted,
@@ -90,7 +89,11 @@ export function selectRenewalMode(options: Partial<Record<RenewalFlag, true | un
 }
 
 /** Runs a command. If it resolves with a number, that is the exit code; otherwise the exit code is 0. */
-type Run = (cluster: ClusterCommands, options: Options, operands: readonly string[]) => Promise<unknown>;
+type Run = (
+  cluster: ReturnType<typeof createClusterCommands>,
+  options: Options,
+  operands: readonly string[],
+) => Promise<unknown>;
 
 /** Prints a result if `--json` is given, and otherwise records it for `--events`. */
 function show({ json }: Options, result: unknown): void {

@@ -10,7 +10,7 @@ import {
   selectCluster,
 } from '@moult/operator';
 import { ClusterError, type ClusterIo, type OpenClusterOptions } from '@moult/operator/api';
-import { type ClusterCommands, createClusterCommands, type Frontend, onAbort } from '@moult/operator/cluster';
+import { createClusterCommands, type Frontend, onAbort } from '@moult/operator/cluster';
 import { toFailure } from '@moult/operator/errors';
 import { CommandFailed } from '@moult/service';
 import { eventBody } from '../command-line/json-output.js';
@@ -24,7 +24,7 @@ import { listServices } from '../command-line/services.js';
 export async function openDefinedCluster(
   options: OpenClusterOptions,
   readDefaults: () => object = () => ({}),
-): Promise<ClusterCommands> {
+): Promise<ReturnType<typeof createClusterCommands>> {
   const { environment, io = {}, signal } = options;
   const folder = resolve(options.folder ?? '.');
   const variables = commandEnvironment(mergeVariables(options.variables));

@@ -2,8 +2,8 @@ import type { ClusterCaller } from '../cluster/command.js';
 import * as current from '../cluster/defined-cluster.js';
 import { type AccessOptions, accessRequest } from '../provisioned/commands/access-request.js';
 
-/** The commands of a defined cluster, with a superseded one. */
-export interface ClusterCommands extends current.ClusterCommands {
+/** The commands of a defined cluster, as released programs implement them. */
+export interface ClusterCommands extends Omit<current.ClusterCommands, 'manageAccess'> {
   /** @deprecated Use `manageAccess`. */
   runAccess(
     words: readonly string[],
@@ -13,7 +13,7 @@ export interface ClusterCommands extends current.ClusterCommands {
 }
 
 /** Creates the commands of one cluster in one environment. */
-export function createClusterCommands(caller: ClusterCaller): ClusterCommands {
+export function createClusterCommands(caller: ClusterCaller): ClusterCommands & current.ClusterCommands {
   const commands = current.createClusterCommands(caller);
   return {
     ...commands,

@@ -5,8 +5,9 @@ import { beforeEach, describe, expect, test, vi } from 'vitest';
 import type { ResolvedCluster } from '../definition/resolved.js';
 import { applyStack, applyStackWithSecrets } from '../provisioned/rollout/apply-stack.js';
 import { previewStack } from '../provisioned/rollout/preview-stack.js';
-import type { ProvisionedCluster } from '../provisioned/rollout/provisioned-cluster.js';
+import type { ProvisionedCluster, ProvisionedOptions } from '../provisioned/rollout/provisioned-cluster.js';
 import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
+import type { StackRequest } from '../provisioned/stack/stack-request.js';
 import { named } from '../testing/aws-clients.js';
 import { definedConsul } from '../testing/defined-consul.js';
 import { resolved } from '../testing/definitions.js';
@@ -42,12 +43,12 @@ vi.mock('../provisioned/rollout/provisioned-cluster.js', async (original) => {
     readProvisioned: (session: ClusterSession) => Promise<ProvisionedCluster>;
   }>();
   return {
-    readProvisioned: async (session: ClusterSession) => {
+    readProvisioned: async (session: ClusterSession, { request }: ProvisionedOptions = {}) => {
       const read = await real.readProvisioned(session);
       return {
         ...read,
         situation: fakes.situation ?? read.situation,
-        prepare: () => applyStackWithSecrets(session),
+        prepare: () => applyStackWithSecrets(session, request),
       };
     },
   };
@@ -60,12 +61,15 @@ vi.mock('../rollout/upgrade.js', () => ({
       .then(() => 0),
 }));
 vi.mock('../provisioned/commands/create.js', () => ({
-  create: (session: ClusterSession) => applyStack(session).then(() => 0),
+  create: (session: ClusterSession, _: unknown, __: unknown, request?: StackRequest) =>
+    applyStack(session, request).then(() => 0),
 }));
 vi.mock('../provisioned/commands/operate.js', () => ({
-  rollback: (session: ClusterSession) => {
+  rollback: (session: ClusterSession, _: unknown, __: unknown, request?: StackRequest) => {
     const { previous: release = session.release } = session.release;
-    return applyStack({ ...session, release, config: release.config ?? session.config }).then(() => 0);
+    return applyStack({ ...session, release, config: release.config ?? session.config }, request).then(
+      () => 0,
+    );
   },
 }));
 
@@ -276,7 +280,7 @@ describe('apply --backup', () => {
 
   test.each([
     ['creates the cluster', { kind: 'no-machines' }],
-    ['resumes a run', { kind: 'under-way' }],
+    ['resumes a run', { kind: 'under-way', record: { intent: 'upgrade' } }],
   ])('takes none if it %s', async (_, situation) => {
     const { apply, record } = await scene(of('1.8.7'));
     await record(of('1.8.7'), running);

@@ -2,6 +2,7 @@ import { consul } from '@moult/consul-probe/service';
 import { expect, test, vi } from 'vitest';
 import { applyStack } from '../provisioned/rollout/apply-stack.js';
 import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
+import type { StackRequest } from '../provisioned/stack/stack-request.js';
 import { definedConsul } from '../testing/defined-consul.js';
 import { resolved } from '../testing/definitions.js';
 import { fakeTerraform } from '../testing/fake-terraform.js';
@@ -26,12 +27,15 @@ vi.mock('@moult/cluster-stack', async (original) => ({
 }));
 vi.mock('../rollout/plan.js', () => ({ planCluster: () => Promise.resolve(2) }));
 vi.mock('../provisioned/commands/create.js', () => ({
-  create: (session: ClusterSession) => applyStack(session).then(() => 0),
+  create: (session: ClusterSession, _: unknown, __: unknown, request?: StackRequest) =>
+    applyStack(session, request).then(() => 0),
 }));
 vi.mock('../provisioned/commands/operate.js', () => ({
-  rollback: (session: ClusterSession) => {
+  rollback: (session: ClusterSession, _: unknown, __: unknown, request?: StackRequest) => {
     const { previous: release = session.release } = session.release;
-    return applyStack({ ...session, release, config: release.config ?? session.config }).then(() => 0);
+    return applyStack({ ...session, release, config: release.config ?? session.config }, request).then(
+      () => 0,
+    );
   },
 }));
 

@@ -67,9 +67,8 @@ vi.mock('../provisioned/commands/create.js', () => ({
 vi.mock('../provisioned/commands/operate.js', () => ({
   rollback: (session: ClusterSession, _: unknown, __: unknown, request?: StackRequest) => {
     const { previous: release = session.release } = session.release;
-    return applyStack({ ...session, release, config: release.config ?? session.config }, request).then(
-      () => 0,
-    );
+    const back = { ...session, release, config: release.config ?? session.config };
+    return applyStack(back, request).then(() => 0);
   },
 }));
 

@@ -179,6 +179,13 @@ export const operationInvariants: readonly DataInvariant[] = [
         put: 'false ? subjects',
         test: [published, 'every member that runs'],
       },
+      {
+        rule: 'a node that can lead has DNS records from the start',
+        file: `${operator}/provisioned/rollout/published-nodes.ts`,
+        find: 'Math.max(members, to)',
+        put: 'members',
+        test: [published, 'every possible leader'],
+      },
     ],
     callSites: [
       {

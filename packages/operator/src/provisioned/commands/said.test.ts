@@ -110,8 +110,8 @@ test('finished, halted and running runs each report their state', async () => {
   );
   expect(under).toHaveLength(4);
   expect(under[0]).toContain('; running, last runner');
-  const nobody = { pointer: { record: null, etag: null }, entries: [], progress: nothingYet };
-  expect(formatOutcome(describeLastRun(nobody, typed))).toEqual(['no run is on record here']);
+  const noRun = { pointer: { record: null, etag: null }, entries: [], progress: nothingYet };
+  expect(formatOutcome(describeLastRun(noRun, typed))).toEqual(['no run is on record here']);
 });
 
 test('every entry of a journal is one line, with its number, time, kind and author', async () => {

@@ -92,3 +92,4 @@ export { etcdLoadScript } from './service/backup.js';
 export { etcdRebuild } from './service/rebuild.js';
 export { createCertificateSupport } from './service/certificates.js';
 export { etcdResize } from './service/resize.js';
+export { etcdDiagnostics } from './service/diagnostics.js';

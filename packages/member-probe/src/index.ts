@@ -69,6 +69,7 @@ export { snapshotInMemory } from './snapshot/in-memory.js';
 export { saveSnapshot, type SnapshotRules } from './snapshot/save.js';
 export { snapshotFolder, type SnapshotStore, type StoredFile } from './snapshot/store.js';
 export { changesFrom, driverFrom } from './driver/driver-from.js';
+export { toProblems } from './health/problems.js';
 export { memberAnswer, sentinelState } from './driver/observe.js';
 export type {
   Assessment,

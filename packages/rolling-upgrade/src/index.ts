@@ -53,7 +53,7 @@ export { planUpgrade, type Planned, type PlanRequest } from './plan/plan-upgrade
 export type { Conversion, Intent, Move, NodeBefore, Place, Plan, ServiceTraits } from './plan/plan.js';
 export type { CallPoint, LookFocus, PendingUndo, ServiceCall } from './model/service-call.js';
 export { describeRefusal, type Refusal } from './plan/refusal.js';
-export { credentialsWarnings, warningsOf } from './plan/warnings.js';
+export { credentialsWarnings, scarceDisks, warningsOf } from './plan/warnings.js';
 export { hasLeader, isDescribed, isUnproved, minBakeMsOf } from './plan/traits.js';
 export { printPlan } from './plan/print.js';
 export { parsePlan, planToJson, UnreadableDocument } from './plan/json.js';
@@ -127,3 +127,5 @@ export type { DataLoss } from './plan/data-loss.js';
 export { type NodeTarget, nodeTargetSchema } from './model/node-targets.js';
 export { diagnose, type Diagnosis, type NextRepair } from './plan/diagnosis.js';
 export type { Selection } from './plan/repair.js';
+export { describeProblems, listProblems } from './model/list-problems.js';
+export type { MemberProblem, ProblemKind, Remedy } from './model/problem.js';

@@ -88,3 +88,4 @@ export type {
 } from './workload.js';
 export type { Rebuild, RebuildContext } from './rebuild.js';
 export type { Resize, ResizeStores } from './resize.js';
+export { type LogSignature, redactLog, type UnitDiagnostics } from './diagnostics.js';

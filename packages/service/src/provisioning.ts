@@ -1,6 +1,7 @@
 import type { ClusterSettingsSupport } from './cluster-settings.js';
 import type { ClusterLayout, SecretStore } from './cluster.js';
 import type { ClusterConnection } from './connection.js';
+import type { UnitDiagnostics } from './diagnostics.js';
 import type { DataLimits } from './data-limits.js';
 import type { CertificateSupport, PasswordRotation } from './rotation.js';
 
@@ -46,6 +47,8 @@ export type SecurityFeature = 'authentication' | 'rpc-tls';
 
 /** The capability to create clusters, from images that have the systemd units and boot test that Moult requires. */
 export interface Provisioning {
+  /** How to find causes in the logs of a node's units. If omitted, the service's last error is quoted, but not classified. */
+  readonly diagnostics?: readonly UnitDiagnostics[];
   /** The SSH user of the images. */
   readonly loginUser: string;
   /** Ports that members use among themselves. Moult itself connects through SSH. */

@@ -1,4 +1,5 @@
 import type { DisksSeen, Outcome, ServiceCrash } from '@moult/rolling-upgrade';
+import { redactLog } from '@moult/service';
 import { z } from 'zod';
 
 /**
@@ -51,7 +52,7 @@ const disk = z.object({ bytes: z.number().positive(), freeBytes: z.number().nonn
 /** Reads a status script's report of a crash. */
 export const crashSchema: z.ZodType<ServiceCrash> = z.object({
   kind: z.enum(['failed', 'restarting']),
-  log: z.string(),
+  log: z.string().transform((log) => redactLog(log, [], 1_000)),
 });
 
 /** Validates the output of the status script. A missing line in the identity file gives an empty string. */

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { goDurationMs } from '@moult/member-probe';
-import type { MemberAnswer, ServiceSeen, UnsafeSetting } from '@moult/rolling-upgrade';
+import type { MemberAnswer, MemberProblem, ServiceSeen, UnsafeSetting } from '@moult/rolling-upgrade';
 import type { Identity, MemberFacts } from '../client/facts.js';
 
 /** Gossip states of nodes that are no longer members. */
@@ -30,10 +30,11 @@ export function answerOf(
   const { node, statuses, version } = facts;
   const members = [...statuses].flatMap(([name, status]) => (departed.has(status) ? [] : name)).toSorted();
   const sees = members.filter((name) => up.has(name));
+  const problems = findProblems(statuses.get(node), sees);
   return {
     kind: 'answered',
-    // A member that sees no peer counts as unhealthy. Its view does not make the peers unhealthy.
-    healthy: statuses.get(node) === 'NORMAL' && sees.length > 1,
+    healthy: problems.length === 0,
+    ...(problems.length > 0 && { problems }),
     version,
     voters: members,
     sees,
@@ -43,6 +44,25 @@ export function answerOf(
     }),
     member: memberId(facts),
   };
+}
+
+const gossipDisabled: MemberProblem = {
+  kind: 'blocked',
+  message: 'its gossip is disabled, so its peers count it as down',
+  remedy: {
+    instruction: 'Unless this is intended, enable its gossip.',
+    command: { via: 'ssh', words: ['sudo', 'nodetool', 'enablegossip'] },
+  },
+};
+
+function findProblems(status: string | undefined, sees: readonly string[]): readonly MemberProblem[] {
+  if (status === 'shutdown') return [gossipDisabled];
+  if (status !== 'NORMAL') {
+    const isJoining = status === 'starting' || status?.startsWith('BOOT') === true;
+    return [{ kind: isJoining ? 'catching-up' : 'unknown', message: `its state is ${status ?? 'unknown'}` }];
+  }
+  // A member that sees no peer counts as unhealthy. Its view does not make the peers unhealthy.
+  return sees.length > 1 ? [] : [{ kind: 'no-quorum', message: 'it sees none of its peers as up' }];
 }
 
 /** The cluster-wide findings: the hint window, unsafe settings and reasons to wait. */

@@ -8,6 +8,7 @@ import { access } from './access.js';
 import { adoption } from './adoption.js';
 import { backup } from './backup.js';
 import { client } from './client.js';
+import { diagnostics } from './diagnostics.js';
 import { finalization } from './finalization.js';
 import { initialize } from './initialize.js';
 import { rebuild } from './rebuild.js';
@@ -24,6 +25,7 @@ export const cassandra: ServiceDefinition = {
   observer,
   provisioning: {
     loginUser: 'admin',
+    diagnostics: [diagnostics],
     peerPorts: [{ name: 'internode', port: 7000, protocol: 'tcp' }],
     clientPorts: [{ name: 'client', port, protocol: 'tcp' }],
     awsCalls: ['ssm'],

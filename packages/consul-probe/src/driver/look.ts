@@ -6,6 +6,7 @@ import { leaderAmong, memberFacts } from '../gather/gather.js';
 import type { MemberFacts, MembersSeen } from '../gather/seen.js';
 import { type GuardFound, readGuard } from '../guard/guard.js';
 import { judgeMembers } from '../health/judge.js';
+import { classifyReasons } from '../health/reason.js';
 import { cautionsOf } from '../lint/cautions.js';
 import { lint } from '../lint/lint.js';
 import { electionTimeoutMsOf } from '../lint/rules.js';
@@ -32,11 +33,15 @@ export function consulObserver(
         answerOf: ({ answer: { self }, sentinels }, index) =>
           self.raft === null
             ? { kind: 'silent', because: 'it is a client agent, not a server' }
-            : memberAnswer(judged.members[index], {
-                sentinel: sentinelsOn(cluster, sentinels, self.raft.appliedIndex),
-                digest: digestOf(sentinels),
-                member: self.nodeId,
-              }),
+            : memberAnswer(
+                judged.members[index],
+                {
+                  sentinel: sentinelsOn(cluster, sentinels, self.raft.appliedIndex),
+                  digest: digestOf(sentinels),
+                  member: self.nodeId,
+                },
+                classifyReasons(judged.members[index]?.reasons),
+              ),
         guard: guard === null ? { kind: 'unread' } : { kind: guard.kind, settings: { ...guard.settings } },
         ...settingsSeen(seen, judged.consensus.voters.length, guard),
       };

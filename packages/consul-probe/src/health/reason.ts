@@ -4,8 +4,10 @@ import {
   describeBy,
   type MemberReason as CommonMemberReason,
   memberWords,
+  toProblems,
   type Words,
 } from '@moult/member-probe';
+import type { MemberProblem } from '@moult/rolling-upgrade';
 
 /** Why a member does not count as healthy, with the numbers that decided it. */
 export type MemberReason =
@@ -45,6 +47,11 @@ const words: Words<MemberReason> = {
 /** Describes a member's reason as a phrase without a full stop. */
 export function describeMemberReason(reason: MemberReason): string {
   return describeBy(words, reason);
+}
+
+/** Converts a member's reasons to the problems that the engine reports. */
+export function classifyReasons(reasons: readonly MemberReason[] = []): readonly MemberProblem[] {
+  return toProblems(reasons, describeMemberReason, { 'no-role': 'no-quorum', 'leader-unheard': 'no-quorum' });
 }
 
 const ofCluster: Words<ClusterReason> = {

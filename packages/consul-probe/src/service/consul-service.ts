@@ -23,6 +23,7 @@ import {
 } from '../access/consul-api.js';
 import { consulAdoption } from './adoption.js';
 import { consulBackup } from './backup.js';
+import { diagnostics } from './diagnostics.js';
 import { gossipKeyName, newGossipKey } from './gossip-key.js';
 import { gossipStageSays, nextGossipStage, writeGossipStage } from './gossip-renewal.js';
 import { consulRebuild } from './rebuild.js';
@@ -49,6 +50,7 @@ export const consulAgentPorts: readonly ClientPort[] = peerPorts.map((port) =>
 /** Provisioning for images that have a gossip key and neither ACLs nor TLS. */
 export const loopbackProvisioning: Provisioning = {
   loginUser: 'admin',
+  diagnostics: [diagnostics],
   peerPorts,
   instanceTags: () => ({ 'consul-type': 'server', 'moult:secrets': gossipKeyName }),
   ensureSecrets: async (secrets) => {

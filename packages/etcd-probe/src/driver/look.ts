@@ -4,6 +4,7 @@ import type { KeysRead } from '../client/kv.js';
 import { memberFacts, withHash } from '../gather/gather.js';
 import type { HashSeen, MemberFacts } from '../gather/seen.js';
 import { judge } from '../health/judge.js';
+import { classifyReasons } from '../health/reason.js';
 import { ownName } from '../health/names.js';
 import { sentinelsOn } from '../sentinel/sentinel.js';
 import { GrowthCautions } from './growth-cautions.js';
@@ -41,11 +42,15 @@ export function etcdObserver(context: DriverContext): Observer<EtcdClient, Membe
       const cautions = await growth.of(answersOf(seen), leader);
       return {
         answerOf: ({ label, answer, sentinels }, index) =>
-          memberAnswer(judged.members[index], {
-            sentinel: sentinelsOn(cluster, sentinels),
-            digest: digestOf(label, hashes[index]),
-            member: answer.status.memberId,
-          }),
+          memberAnswer(
+            judged.members[index],
+            {
+              sentinel: sentinelsOn(cluster, sentinels),
+              digest: digestOf(label, hashes[index]),
+              member: answer.status.memberId,
+            },
+            classifyReasons(judged.members[index]?.reasons),
+          ),
         guard: { kind: 'not-needed' },
         unsafe: unsafeSettings(seen),
         ...(cautions.length === 0 ? {} : { cautions }),

@@ -5,8 +5,10 @@ import {
   describeBy,
   type MemberReason as CommonMemberReason,
   memberWords,
+  toProblems,
   type Words,
 } from '@moult/member-probe';
+import type { MemberProblem } from '@moult/rolling-upgrade';
 
 /** Why a member does not count as healthy, with what decided it. */
 export type MemberReason =
@@ -50,6 +52,12 @@ const words: Words<MemberReason> = {
 /** Describes a member's reason as a phrase without a full stop. */
 export function describeMemberReason(reason: MemberReason): string {
   return describeBy(words, reason);
+}
+
+/** Converts a member's reasons to the problems that the engine reports. */
+export function classifyReasons(reasons: readonly MemberReason[] = []): readonly MemberProblem[] {
+  const hasAlarm = reasons.some((one) => one.kind === 'complains' && one.says.includes('alarm:'));
+  return toProblems(reasons, describeMemberReason, { complains: hasAlarm ? 'blocked' : 'unknown' });
 }
 
 const ofCluster: Words<ClusterReason> = {

@@ -5,6 +5,7 @@ import { etcdAdoption } from './adoption.js';
 import { accessToEtcd } from './application-access.js';
 import { etcdBackup } from './backup.js';
 import { createCertificateSupport } from './certificates.js';
+import { etcdDiagnostics } from './diagnostics.js';
 import { etcdService } from './etcd-service.js';
 import { etcdQuota } from './quota.js';
 import { etcdRebuild } from './rebuild.js';
@@ -54,6 +55,7 @@ const rotation: Rotation = {
 
 const provisioning: Provisioning = {
   loginUser: etcdService.loginUser,
+  diagnostics: [etcdDiagnostics],
   peerPorts: etcdService.peerPorts.map((port) => ({ name: 'peers', port, protocol: 'tcp' })),
   clientPorts: etcdClientPorts,
   // At boot an instance calls only SSM. It needs no EC2 call, because its tags list the members.

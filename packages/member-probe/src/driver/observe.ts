@@ -1,4 +1,4 @@
-import type { MemberAnswer, MemberSilence, ServiceSeen } from '@moult/rolling-upgrade';
+import type { MemberAnswer, MemberProblem, MemberSilence, ServiceSeen } from '@moult/rolling-upgrade';
 import { silenceOf } from '../ask/errors.js';
 import { linkedSignal } from '../ask/linked-signal.js';
 import { untilAborted } from '../ask/until-aborted.js';
@@ -81,11 +81,22 @@ export function memberAnswer(
   health: MemberHealth<unknown, MemberNumbers> | undefined,
   evidence: Pick<MemberAnswer, 'sentinel' | 'digest'> &
     Partial<Pick<MemberAnswer, 'member' | 'mayLead' | 'appliedIndex'>>,
+  problems: readonly MemberProblem[] = [],
 ): MemberAnswer | MemberSilence {
   if (!health?.numbers) return { kind: 'silent', because: 'its answer came too late' };
   const { version, term, leader, voters, appliedIndex } = health.numbers;
   const healthy = health.kind === 'healthy';
-  return { kind: 'answered', healthy, version, term, leader, voters, appliedIndex, ...evidence };
+  return {
+    kind: 'answered',
+    healthy,
+    version,
+    term,
+    leader,
+    voters,
+    appliedIndex,
+    ...evidence,
+    ...(problems.length > 0 && { problems }),
+  };
 }
 
 /**

@@ -49,7 +49,9 @@ test.each<[Partial<MemberFacts>, string[]]>([
   [{ reachable: ['c'] }, ['it does not reach a majority of the voters']],
 ])('the problems of a member with %j', (change, problems) => {
   const changed = member('c', change);
-  expect(problemsOf(changed, consensusOf([member('a'), member('b'), changed]))).toEqual(problems);
+  expect(
+    problemsOf(changed, consensusOf([member('a'), member('b'), changed])).map(({ message }) => message),
+  ).toEqual(problems);
 });
 
 test('the oplog window is projected until the oplog is full', () => {

@@ -1,6 +1,12 @@
 import { isIP } from 'node:net';
 import { type Consensus, consensusAmong } from '@moult/member-probe';
-import { defaultSettings, type ServiceSeen, type UnsafeSetting } from '@moult/rolling-upgrade';
+import {
+  defaultSettings,
+  type MemberProblem,
+  type ProblemKind,
+  type ServiceSeen,
+  type UnsafeSetting,
+} from '@moult/rolling-upgrade';
 import { type ConfiguredMember, positionMs, type ReplicaSetView, votersOf } from '../client/replica-set.js';
 import type { Oplog, ServerView } from '../client/server.js';
 import { byAge, compatibilityFact } from './rules.js';
@@ -20,25 +26,38 @@ export function consensusOf(all: readonly MemberFacts[]): Consensus {
   );
 }
 
+/** The states that a member leaves by itself. `RECOVERING` may be maintenance mode, which it does not leave. */
+const passingStates: readonly string[] = ['STARTUP', 'STARTUP2', 'ROLLBACK'];
+
 /** Why a member is not healthy; empty if it is. */
-export function problemsOf(member: MemberFacts, consensus: Consensus): readonly string[] {
+export function problemsOf(member: MemberFacts, consensus: Consensus): readonly MemberProblem[] {
   const voters = votersOf(member);
   const reachable = voters.filter((name) => member.reachable.includes(name));
   const lag = consensus.furthest - member.appliedIndex;
-  const rules: readonly (readonly [boolean, string])[] = [
-    [member.state !== 'PRIMARY' && member.state !== 'SECONDARY', `its state is ${member.state}`],
-    [member.isTooStale, 'it is too stale to catch up, and needs an initial sync'],
-    [member.isLocked, 'it is locked by fsyncLock, and applies no writes'],
-    [member.primary === null, 'it reports no primary'],
+  const isServing = member.state === 'PRIMARY' || member.state === 'SECONDARY';
+  const rules: readonly (readonly [boolean, ProblemKind, string])[] = [
+    [
+      !isServing,
+      passingStates.includes(member.state) ? 'catching-up' : 'unknown',
+      `its state is ${member.state}`,
+    ],
+    [member.isTooStale, 'stale-data', 'it is too stale to catch up, and needs an initial sync'],
+    [member.isLocked, 'blocked', 'it is locked by fsyncLock, and applies no writes'],
+    [member.primary === null, 'no-quorum', 'it reports no primary'],
     [
       member.primary !== null && member.primary !== consensus.leader,
+      'no-quorum',
       'it reports a different primary than the other members',
     ],
-    [member.term < (consensus.term ?? 0), 'it is in an old term'],
-    [reachable.length * 2 <= voters.length, 'it does not reach a majority of the voters'],
-    [lag > defaultSettings.maxLag, `it is ${String(Math.round((lag * positionMs) / 1_000))} s behind`],
+    [member.term < (consensus.term ?? 0), 'catching-up', 'it is in an old term'],
+    [reachable.length * 2 <= voters.length, 'no-quorum', 'it does not reach a majority of the voters'],
+    [
+      lag > defaultSettings.maxLag,
+      'catching-up',
+      `it is ${String(Math.round((lag * positionMs) / 1_000))} s behind`,
+    ],
   ];
-  return rules.flatMap(([applies, problem]) => (applies ? [problem] : []));
+  return rules.flatMap(([applies, kind, message]) => (applies ? [{ kind, message }] : []));
 }
 
 /** The findings about the replica set as a whole: unsafe settings, warnings and the oplog window. */

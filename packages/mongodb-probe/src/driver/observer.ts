@@ -6,10 +6,12 @@ import {
   type Observer,
   sentinelState,
 } from '@moult/member-probe';
+import type { MemberAnswer, MemberProblem, Remedy } from '@moult/rolling-upgrade';
 import { readSentinels, type Sentinel } from '../client/keys.js';
 import type { MongoMember } from '../client/member.js';
 import { readReplicaSet, type Timestamp, votersOf } from '../client/replica-set.js';
 import { readServer } from '../client/server.js';
+import { uriVariable } from '../service/client.js';
 import { clusterFindings, consensusOf, type MemberFacts, problemsOf } from './health.js';
 
 /** Reads everything that the health check needs from one member. */
@@ -51,7 +53,7 @@ export function mongodbObserver(
         ...clusterFindings(all),
         answerOf: ({ answer, sentinels }, index) => ({
           kind: 'answered',
-          healthy: problemsOf(answer, consensus).length === 0,
+          ...reportHealth(problemsOf(answer, consensus), index + 1),
           version: answer.version,
           term: answer.term,
           leader: answer.primary,
@@ -66,6 +68,24 @@ export function mongodbObserver(
         }),
       };
     },
+  };
+}
+
+/** `position` is the node's number, which selects its connection string in `moult connect`. */
+function reportHealth(
+  problems: readonly MemberProblem[],
+  position: number,
+): Pick<MemberAnswer, 'healthy' | 'problems'> {
+  if (problems.length === 0) return { healthy: true };
+  const unlock = `connect(process.env.${uriVariable(position)}).fsyncUnlock()`;
+  const remedy: Remedy = {
+    instruction:
+      'Check that no backup still needs the lock. Then run db.fsyncUnlock() on this member, once for each fsyncLock.',
+    command: { via: 'connect', words: ['mongosh', '--nodb', '--eval', unlock] },
+  };
+  return {
+    healthy: false,
+    problems: problems.map((one) => (one.kind === 'blocked' ? { ...one, remedy } : one)),
   };
 }
 

@@ -70,7 +70,7 @@ export const adoption: AdoptionSupport = {
       }),
       problems: [
         ...answers.flatMap((one, at) =>
-          (typeof one === 'string' ? [one] : problemsOf(one, consensus)).map(
+          (typeof one === 'string' ? [one] : problemsOf(one, consensus).map(({ message }) => message)).map(
             (why) => `${nodes[at] ?? ''}: ${why}`,
           ),
         ),

@@ -7,6 +7,7 @@ import { access } from './access.js';
 import { adoption } from './adoption.js';
 import { backup } from './backup.js';
 import { client } from './client.js';
+import { diagnostics } from './diagnostics.js';
 import { finalization } from './finalization.js';
 import { initialize } from './initialize.js';
 import { rebuild } from './rebuild.js';
@@ -16,6 +17,7 @@ import { ensureSecrets, operatorSecrets } from './secrets.js';
 
 const provisioning: Provisioning = {
   loginUser: 'admin',
+  diagnostics: [diagnostics],
   peerPorts: [{ name: 'peers', port, protocol: 'tcp' }],
   clientPorts: [{ name: 'client', port, protocol: 'tcp' }],
   awsCalls: ['ssm'],

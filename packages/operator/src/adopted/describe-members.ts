@@ -1,5 +1,7 @@
 import {
+  describeProblems,
   diagnose,
+  listProblems,
   type MemberSeen,
   type Observation,
   type Progress,
@@ -25,7 +27,7 @@ export async function describeMembers(
   for (const { node, answer } of members) {
     const instance = cluster.nodes.find(({ name }) => name === node)?.instance ?? '';
     account.say(
-      `${node}  ${instance}  ${emptyStartOf(seen, instance, subjects[node]) ?? describeMember(node, answer, roles)}`,
+      `${node}  ${instance}  ${emptyStartOf(seen, instance, subjects[node]) ?? describeCrash(seen, instance) ?? describeMember(node, answer, roles)}`,
     );
   }
   const leadership = leadershipLine(null, leadershipOf(seen.service));
@@ -44,10 +46,18 @@ async function listCertificates({ opened }: AdoptedSession, now: number): Promis
   return shown.map(({ node, port, ends }) => describeExpiry(`${node}:${String(port)}`, ends, now));
 }
 
+function describeCrash({ guests }: Observation, instance: string): string | null {
+  const guest = guests.find((one) => one.instance === instance)?.answer;
+  if (guest?.kind !== 'answered' || guest.crash === undefined) return null;
+  return `not healthy: the service has failed: ${guest.crash.log}`;
+}
+
 function describeMember(node: string, answer: MemberSeen['answer'], roles: RoleNames): string {
   if (answer.kind === 'silent') return `unreachable: ${answer.because}`;
-  const health =
-    answer.leader === node ? (roles?.leader ?? 'leader') : answer.healthy ? 'healthy' : 'not healthy';
+  const role = answer.leader === node ? [roles?.leader ?? 'leader'] : [];
+  const health = answer.healthy
+    ? (role[0] ?? 'healthy')
+    : [...role, `not healthy: ${describeProblems(listProblems({ node, answer }))}`];
   return [answer.version, answer.role?.name ?? [], health].flat().join(', ');
 }
 

@@ -121,7 +121,7 @@ function beginRecovery(
   seen: Observation,
   node: string | undefined,
 ): SurvivorRecovery {
-  const { out, lost, next } = diagnoseStack(release.service, stack, seen);
+  const { out, lost, next, troubled = [] } = diagnoseStack(release.service, stack, seen);
   const refuse = (because: string): CommandFailed =>
     CommandFailed.of('recovery-refused', 4, because, typed.other('status'));
   const survivors = stack.nodes.map(({ name }) => name).filter((name) => !lost.includes(name));
@@ -133,7 +133,12 @@ function beginRecovery(
   const isLeaderless = seen.service.members.some(
     ({ answer }) => answer.kind === 'answered' && answer.leader === null,
   );
-  if (next === null ? !isLeaderless && !isTooFullToRebuild(seen, lost) : next.kind !== 'restore')
+  // A member that is down for a cause such as a bad setting still has its data.
+  const mayReturn = seen.service.members.some(
+    (one) => one.answer.kind === 'silent' && troubled.includes(one.node),
+  );
+  const isStuck = !mayReturn && (isLeaderless || isTooFullToRebuild(seen, lost));
+  if (next === null ? !isStuck : next.kind !== 'restore')
     throw refuse(
       'A majority may still have its data, so a repair would lose no write. If that data is damaged, name the node to use: --from-survivor NODE.',
     );

@@ -1,5 +1,5 @@
 import type { PolicyDocument } from '@moult/aws';
-import type { MemberSeen } from '@moult/rolling-upgrade';
+import { listProblems, type MemberSeen } from '@moult/rolling-upgrade';
 import type { AdoptedCluster } from '../adopted/cluster/record.js';
 import { connectAdopted } from '../adopted/connect-adopted.js';
 import { runRecordsOf } from '../adopted/managed-adopted.js';
@@ -44,11 +44,12 @@ export function readStatus(command: Command, answer: (status: ClusterStatus) => 
 }
 
 function listProvisionedNodes({ cluster }: Status): readonly NodeStatus[] {
-  return (cluster?.nodes ?? []).map(({ node, instance, version, role }) => ({
+  return (cluster?.nodes ?? []).map(({ node, instance, version, role, problems }) => ({
     node,
     instance,
     version,
-    isHealthy: ['leader', 'voter', 'replica'].includes(role),
+    isHealthy: ['leader', 'voter', 'replica'].includes(role) && problems === undefined,
+    ...(problems && { problems }),
   }));
 }
 
@@ -64,6 +65,7 @@ function listAdoptedNodes({
     instance: cluster?.nodes.find(({ name }) => name === node)?.instance ?? '-',
     version: answer.kind === 'answered' ? answer.version : null,
     isHealthy: answer.kind === 'answered' && answer.healthy,
+    ...((answer.kind === 'silent' || !answer.healthy) && { problems: listProblems({ node, answer }) }),
   }));
 }
 

@@ -86,6 +86,8 @@ export interface NodeStatus {
   /** The version of the service. Null if the member does not respond. */
   readonly version: string | null;
   readonly isHealthy: boolean;
+  /** Why the member is not healthy, causes before symptoms. Absent if it is healthy. Later versions may add kinds. */
+  readonly problems?: readonly { readonly kind: string; readonly message: string }[];
 }
 
 /** The values that applications and other stacks need. They contain no secret. */

@@ -50,8 +50,9 @@ export function definedHints(
     // definition.
     if (adopted !== undefined && more.startsWith('--image ')) return adopted.other(command, more);
     const text = format(command, more);
-    // The arguments are flags, validated names and placeholders, so none contains a space or a quote.
-    steps.set(text, [verbs[command] ?? command, ...(more.match(/[^ "]+/g) ?? [])]);
+    // No argument contains a quote, so splitting needs no escapes.
+    const words = [...more.matchAll(/'([^']*)'|[^ "]+/g)].map(([word, quoted]) => quoted ?? word);
+    steps.set(text, [verbs[command] ?? command, ...words]);
     return text;
   };
   return {

@@ -31,6 +31,7 @@ import {
   releaseName,
   settledDeployment,
 } from './deployment-record.js';
+import { createGrowthChange } from './growth-change.js';
 import { requireGuestScripts } from './guest-scripts.js';
 import { type Change, overrideCaution } from './plan-and-apply.js';
 import { readPlanWarnings } from './plan-warnings.js';
@@ -85,9 +86,16 @@ export async function provisionedChange(cluster: DefinedCluster, opened: Cluster
   const readBasis = (leased: ClusterSession, now: StackState | null): Promise<PlanBasis> =>
     basisOf(cluster, leased, wanted, now);
   const read = { cluster, session, managed, wanted, basis, readBasis };
+  if (stack !== null && growsDuringRun(managed, running, wanted))
+    return createGrowthChange({ ...read, stack });
   if (from !== null && stack !== null && needsResize(managed, wanted))
     return readResizeChange({ ...read, stack, from });
   return createUpgradeChange({ ...read, decision, running, state });
+}
+
+function growsDuringRun({ situation }: ProvisionedCluster, { record }: Running, wanted: Deployed): boolean {
+  const recordedGiB = record?.current.definition.volume.sizeGiB ?? Infinity;
+  return isOngoing(situation) && wanted.definition.volume.sizeGiB > recordedGiB;
 }
 
 function needsResize(managed: ProvisionedCluster, { definition }: Deployed): boolean {

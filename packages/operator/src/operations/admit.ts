@@ -56,6 +56,7 @@ export const admissionTable: Readonly<Record<OperationCommand, Row>> = {
   replace:            [whileNew, no,       no,        notHalted, no,        no,        noRun,    yes,     ifLost,   yes,         yes,     yes],
   upgrade:            [whileNew, no,       no,        ownRun,    ownRun,    no,        ownRun,   yes,     no,       sameVersion, yes,     resumes],
   resize:             [no,       sameSize, no,        no,        no,        no,        no,       no,      no,       yes,         yes,     yes],
+  'grow-volumes':     [whileNew, yes,      yes,       yes,       yes,       yes,       yes,      yes,     yes,      yes,         yes,     yes],
   settings:           [whileNew, no,       no,        no,        no,        no,        noRun,    yes,     yes,      yes,         resumes, yes],
   rollback:           [whileNew, no,       no,        abortsIt,  abortsIt,  ownBack,   noRun,    yes,     no,       sameVersion, yes,     yes],
   pause:              [yes,      yes,      yes,       yes,       yes,       yes,       yes,      yes,     yes,      yes,         yes,     yes],

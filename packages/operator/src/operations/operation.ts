@@ -59,6 +59,7 @@ export type OperationCommand =
   | 'replace'
   | 'upgrade'
   | 'resize'
+  | 'grow-volumes'
   | 'settings'
   | 'rollback'
   | 'pause'

@@ -29,9 +29,8 @@ export function reportRunEnd(
   runner: Output & { readonly hints: CommandHints; readonly roleNames?: RoleNames },
   end: RunEnd,
   recoveryHint: string,
-  entries: readonly Entry[] = [],
 ): RunEnding['exitCode'] {
-  reportOutcome(runner, explainRunEnd(end, runner.hints, recoveryHint, { entries, roles: runner.roleNames }));
+  reportOutcome(runner, explainRunEnd(end, runner.hints, recoveryHint, { roles: runner.roleNames }));
   return chooseExitCode(end);
 }
 

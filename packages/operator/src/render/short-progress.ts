@@ -1,5 +1,7 @@
 import {
+  describeProblems,
   type Fact,
+  listProblems,
   nodeOfSubject,
   type Plan,
   type RunEvent,
@@ -118,7 +120,9 @@ export class ShortProgress {
       const state = answer.kind === 'answered' ? 'unhealthy' : 'unreachable';
       if (span === null) return [];
       this.#unhealthy.add(node);
-      return [this.#format(node, `${state} for ${span}`)];
+      const cause =
+        answer.problems === undefined ? '' : `: ${describeProblems(listProblems({ node, answer }))}`;
+      return [this.#format(node, `${state} for ${span}${cause}`)];
     });
     const { leader } = leadershipOf(service);
     if (leader === null || leader === this.#leader) return lines;

@@ -78,8 +78,10 @@ export interface RepairAdvice {
   /** The nodes that a rollout would replace only because they do not answer. Absent if there are none. */
   readonly unreachable?: readonly string[];
   readonly problems: readonly string[];
-  /** The command for the next repair. Absent if a new instance would not help. */
+  /** The command for the next repair. Absent if the operator must wait or decide. */
   readonly next?: string;
+  /** What the next repair needs. `new-data` is a rebuild or a restore, and `in-place` changes no instance. Absent if that is undecided. */
+  readonly cure?: 'in-place' | 'inspect' | 'new-data' | 'new-instance' | 'wait';
   /** Whether data or the quorum is lost, so that no upgrade or rollback can begin before the repair. Absent if nothing is to repair. */
   readonly comesFirst?: boolean;
 }
@@ -204,6 +206,8 @@ export interface Deployment {
   recheck(plan: Plan): Promise<{ readonly target: Target; readonly pending: readonly string[] | null }>;
   /** Performs the final steps after a completed run, such as enabling authentication or pruning snapshots. */
   finish(plan: Plan, last: RunSeen): Promise<void>;
+  /** Returns the repair that an observation calls for. Omit if Moult does not repair these nodes. */
+  adviseRepair?(seen: Observation): Promise<RepairAdvice>;
   readonly report: ReportSource;
   readonly roleNames?: RoleNames;
 }

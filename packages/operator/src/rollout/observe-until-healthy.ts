@@ -1,4 +1,10 @@
-import { gather, type LookPorts, type Observation, type Release } from '@moult/rolling-upgrade';
+import {
+  gather,
+  type LookPorts,
+  type Observation,
+  type Release,
+  type ServiceSeen,
+} from '@moult/rolling-upgrade';
 
 /**
  * How often a cluster is observed before a member counts as unhealthy. On a busy host, an SSH login can outlast one observation and a
@@ -38,6 +44,8 @@ export class DeadlineExtension {
 export interface ExtensiblePorts extends LookPorts {
   /** Omit if the deadlines are fixed. */
   readonly deadlines?: Pick<DeadlineExtension, 'extend'>;
+  /** Adds the problems that the logs and disks of these nodes show. Omit if they cannot be read. */
+  readonly inspect?: (seen: ServiceSeen, nodes: readonly string[]) => Promise<ServiceSeen>;
 }
 
 /**
@@ -58,9 +66,24 @@ export async function observeUntilHealthy(
     const before = failures;
     failures = new Map(failingNodes(seen).map((node) => [node, (before.get(node) ?? 0) + 1]));
     const isConfirmed = [...failures.values()].every((count) => count >= maxObservations);
-    if (isConfirmed || looks === 2 * maxObservations) return seen;
+    if (isConfirmed || looks === 2 * maxObservations) return addCauses(ports, seen);
     await ports.clock.sleep(againMs);
   }
+}
+
+/** Inspects only nodes whose instances have just answered, because an unreachable one would cost another timeout. */
+async function addCauses({ inspect }: ExtensiblePorts, seen: Observation): Promise<Observation> {
+  if (inspect === undefined) return seen;
+  const reachable = seen.cloud.instances.filter(({ id }) =>
+    seen.guests.some(({ instance, answer }) => instance === id && answer.kind === 'answered'),
+  );
+  return {
+    ...seen,
+    service: await inspect(
+      seen.service,
+      reachable.map(({ node }) => node),
+    ),
+  };
 }
 
 /** Whether a member is unreachable or unhealthy although its node has a running instance. Pure. */

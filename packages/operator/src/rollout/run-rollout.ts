@@ -8,6 +8,7 @@ import {
   type RunEnd,
 } from '@moult/rolling-upgrade';
 import type { ExitCode } from '@moult/service';
+import { describeCauses } from '../diagnosis/remedies.js';
 import { frontendOf } from '../program/frontend.js';
 import { sayDetails } from '../program/say.js';
 import { isDone, reportRunEnd, undoLines } from '../render/describe-run-end.js';
@@ -34,6 +35,7 @@ import { sayPending } from './finalization-state.js';
 import type { Deployment, PlannedRollout, Target, AdmittedCluster } from './managed-cluster.js';
 import { readPlanNames } from './plan-names.js';
 import { findUndecidedNodes, recoveryCommand, omitRollback } from './recovery-command.js';
+import { reportHalt } from './report-halt.js';
 import { verifyConverged } from './verify-converged.js';
 
 /** A plan to begin. */
@@ -183,11 +185,9 @@ async function conclude(
   }
   if (end.kind === 'finished' && !isDone(end))
     return concludeAbort(cluster, deployment, { end, plan, record });
-  if (!isDone(end)) {
-    // The journal only improves the advice, so the halt is printed even if it cannot be read.
-    const entries = end.kind === 'halted' ? await entriesOf(records, run).catch(() => []) : [];
-    return { code: reportRunEnd(runner, omitRollback(end, record), runner.hints.other('status'), entries) };
-  }
+  if (end.kind === 'halted')
+    return { code: await reportHalt(cluster, deployment, { run, plan, end: omitRollback(end, record) }) };
+  if (!isDone(end)) return { code: reportRunEnd(runner, end, runner.hints.other('status')) };
   const last = await currentRun(records);
   if (plan.intent !== 'create' && plan.intent !== 'heal') {
     const after = await verifyConverged(runner, deployment, { plan, last });
@@ -220,7 +220,11 @@ async function concludeAbort(
   const others = diagnosis.out.filter((node) => !end.left.includes(node));
   if (others.length > 0) runner.say(`unhealthy or unreachable: ${others.join(', ')}`);
   for (const line of undoLines(progress.undos, 'The next upgrade or rollback undoes it')) runner.say(line);
-  const isClear = others.length === 0 && findUndecidedNodes(progress, diagnosis).length === 0;
+  for (const line of describeCauses(after)) runner.say(line);
+  const isClear =
+    others.length === 0 &&
+    diagnosis.damaged === undefined &&
+    findUndecidedNodes(progress, diagnosis).length === 0;
   const next =
     end.left.length === 0 ? await adviseAfterAbort(scope, record) : recoveryCommand(record, context);
   return { code: reportRunEnd(runner, end, isClear ? next : status), after };

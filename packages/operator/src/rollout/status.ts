@@ -1,5 +1,6 @@
 import type { Progress } from '@moult/rolling-upgrade';
 import type { ExitCode } from '@moult/service';
+import { adviseStoppedRun } from '../diagnosis/stopped-run-advice.js';
 import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js';
 import { explainRunEnd } from '../render/describe-run-end.js';
 import type { RoleNames } from '../render/role-names.js';
@@ -42,13 +43,16 @@ export async function clusterStatus<Details extends Described>(
     outcomes.push(outcome);
     reportOutcome(runner, outcome);
   };
-  report(describeLastRun(last, runner.hints, runner.roleNames));
+  // The commands of a stopped run follow the members, because they depend on them.
+  const { next, also = [], ...lastRun } = describeLastRun(last, runner.hints, runner.roleNames);
+  report(lastRun);
   if (situation.kind !== 'aborted-incomplete') report(describeSituation(situation, context));
   const details = await cluster.describe();
   const { repair } = details;
+  report(adviseStoppedRun(runner.hints, readStop(last), repair) ?? { lines: [], next, also });
   report(adviseRepair(situation, context, repair, findUndecidedNodes(progress, repair)));
   const isIdle =
-    !isOngoing(situation) && repair?.out.length === 0 && outcomes.every(({ next }) => next === undefined);
+    !isOngoing(situation) && repair?.out.length === 0 && outcomes.every((one) => one.next === undefined);
   const listed = listUnfinished(unfinished, scope);
   report(adviseUnfinished(listed, isIdle));
   const finalization = await reportFinalization(cluster, repair);
@@ -62,6 +66,11 @@ export async function clusterStatus<Details extends Described>(
     ...details,
   });
   return 0;
+}
+
+function readStop({ progress, pointer: { record } }: RunSeen): Pick<Progress, 'phase' | 'plan'> {
+  const { plan, phase } = progress;
+  return { plan, phase: phase.kind === 'halted' && record !== null ? omitRollback(phase, record) : phase };
 }
 
 /** An entry of `unfinished` in `status --json`. */
@@ -199,18 +208,18 @@ export function describeLastRun(seen: RunSeen, hints: CommandHints, roles?: Role
     });
     return { ...stop, lines: [what, ...stop.lines] };
   }
-  const nodes = progress.plan.moves.map(({ node }) => {
-    const subject = progress.subjects[node];
-    const under = Object.entries(subject?.steps ?? {}).find(([, step]) => step.kind !== 'passed');
-    const stage =
-      subject === undefined
-        ? 'waits'
-        : under === undefined
-          ? subject.stage
-          : `${subject.stage}, in ${under[0]}`;
-    return `  ${node}: ${stage}`;
-  });
+  const nodes = progress.plan.moves.map(
+    ({ node }) => `  ${node}: ${describeNodeProgress(progress.subjects[node])}`,
+  );
   return {
     lines: [`${what}; ${phase.kind}${runner === null ? '' : `, last runner ${runner.by}`}`, ...nodes],
   };
+}
+
+function describeNodeProgress(subject: Progress['subjects'][string] | undefined): string {
+  if (subject === undefined) return 'not begun';
+  const [step] = Object.entries(subject.steps).find(([, state]) => state.kind !== 'passed') ?? [];
+  if (step === 'prove') return 'started; its health is being checked';
+  const stage = { before: 'being prepared', out: 'out of service', proven: 'done' }[subject.stage];
+  return step === undefined ? stage : `${stage} (step ${step})`;
 }

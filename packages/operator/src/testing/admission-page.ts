@@ -8,6 +8,7 @@ const commands: Readonly<Record<OperationCommand, string>> = {
   replace: '`replace`',
   upgrade: '`apply` that upgrades',
   resize: '`apply` that resizes',
+  'grow-volumes': '`apply` of a larger `volume.sizeGiB` during a run',
   settings: 'restarts for `clusterSettings`',
   rollback: '`rollback`',
   pause: '`pause`',

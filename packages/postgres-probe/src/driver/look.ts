@@ -15,6 +15,7 @@ import type { ClusterSeen, MemberFacts, MemberReport } from '../gather/seen.js';
 import { guardIn, retentionOf } from '../guard/guard.js';
 import { consensusOf } from '../health/consensus.js';
 import { judge, mayLead } from '../health/judge.js';
+import { classifyReasons } from '../health/reason.js';
 import { adoptedAnswer, layoutCautions, unsafeLayout } from './adopted-layout.js';
 import type { DriverContext } from './options.js';
 import { OrderChecks } from './order-checks.js';
@@ -50,12 +51,16 @@ export function postgresObserver(
       const { nodes, adopted = false } = context;
       return {
         answerOf: ({ label, answer, sentinels }, index) => {
-          const own = memberAnswer(judged.members[index], {
-            appliedIndex: Math.floor(answer.database.position / pageBytes),
-            sentinel: sentinelsOn(written, sentinels),
-            digest: digestOf(answer, label),
-            ...(leader === null ? {} : { mayLead: mayLead(leader, label) }),
-          });
+          const own = memberAnswer(
+            judged.members[index],
+            {
+              appliedIndex: Math.floor(answer.database.position / pageBytes),
+              sentinel: sentinelsOn(written, sentinels),
+              digest: digestOf(answer, label),
+              ...(leader === null ? {} : { mayLead: mayLead(leader, label) }),
+            },
+            classifyReasons(judged.members[index]?.reasons),
+          );
           return adopted && own.kind === 'answered' ? adoptedAnswer(own, answer, nodes) : own;
         },
         guard: guardIn(leader?.settings),
@@ -168,13 +173,18 @@ function withVote(own: MemberSeen, vote: MemberSeen | undefined): MemberSeen {
   if (own.answer.kind === 'silent' || vote === undefined) return own;
   if (vote.answer.kind === 'silent')
     return { ...own, answer: { ...vote.answer, because: `its vote: ${vote.answer.because}` } };
-  const { healthy, voters, member } = vote.answer;
+  const { healthy, voters, member, problems: ofVote = [] } = vote.answer;
+  const problems = [
+    ...(own.answer.problems ?? []),
+    ...ofVote.map((one) => ({ ...one, message: one.message.replace(/^it /, 'its etcd member ') })),
+  ];
   return {
     ...own,
     at: Math.min(own.at, vote.at),
     answer: {
       ...own.answer,
       healthy: own.answer.healthy && healthy,
+      ...(problems.length > 0 && { problems }),
       voters,
       ...(member === undefined ? {} : { member }),
     },

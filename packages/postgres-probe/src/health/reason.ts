@@ -5,8 +5,10 @@ import {
   describeBy,
   type MemberReason as CommonMemberReason,
   memberWords,
+  toProblems,
   type Words,
 } from '@moult/member-probe';
+import type { MemberProblem } from '@moult/rolling-upgrade';
 
 /** Why a member is unhealthy, with the values that show it. */
 export type MemberReason =
@@ -60,6 +62,18 @@ const words: Words<MemberReason> = {
 /** Describes a member's reason as a phrase without a full stop. */
 export function describeMemberReason(reason: MemberReason): string {
   return describeBy(words, reason);
+}
+
+/** Converts a member's reasons to the problems that the engine reports. */
+export function classifyReasons(reasons: readonly MemberReason[] = []): readonly MemberProblem[] {
+  const isWalGone = reasons.some((one) => one.kind === 'not-streaming' && one.log === 'gone');
+  return toProblems(reasons, describeMemberReason, {
+    'not-streaming': isWalGone ? 'stale-data' : 'unknown',
+    'sender-silent': 'no-quorum',
+    'damaged-pages': 'damaged-data',
+    'order-unread': 'catching-up',
+    'wrong-order': 'wrong-version',
+  });
 }
 
 const ofCluster: Words<ClusterReason> = {

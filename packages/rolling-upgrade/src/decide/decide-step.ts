@@ -8,6 +8,7 @@ import type { Decided, Decision, Watch } from './decision.js';
 import { deadlineOf, isOverdue } from './deadline.js';
 import { replacementLives } from './gates/replacement.js';
 import { haltFor, haltForTerminated } from './halt-for.js';
+import { listMemberCauses } from './member-causes.js';
 import { keyOf, nodeSite, ownerOf, type Situation } from './site.js';
 import { advanceStreak, isSteady } from './streak.js';
 
@@ -111,7 +112,7 @@ function stay(
   if (halt !== null) return { kind: 'halt', halt };
   if (open.length > 0) open.push(...describeWork(situation));
   if (!isOverdue(situation, step.name, state))
-    return { kind: 'wait', waits: [{ subject, step: step.name, for: open }] };
+    return { kind: 'wait', waits: [{ subject, step: step.name, for: addMemberCauses(situation, open) }] };
   const late = step.late();
   if (late?.kind === 'reopen') return goBack(situation, subject, late);
   const deadlineMs = deadlineOf(situation, step.name);
@@ -137,6 +138,10 @@ export function goBack(
     kind: 'halt',
     halt: haltFor(situation, { subject, step: verdict.from, because, evidence: [verdict] }),
   };
+}
+
+function addMemberCauses(situation: Situation, open: readonly Verdict[]): readonly Verdict[] {
+  return open.length === 0 ? open : [...open, ...listMemberCauses(situation)];
 }
 
 function describeWork({ work }: Situation): readonly Verdict[] {

@@ -5,6 +5,7 @@ import type { Verdict } from '../journal/verdict.js';
 import type { StepName, Subject } from '../model/step-name.js';
 import { halfConverted } from './data-site.js';
 import { downgradeRefusal } from './downgrade.js';
+import { listMemberCauses } from './member-causes.js';
 import { moveOf, nodeSite, nodesOut, type Situation } from './site.js';
 import { findTerminatedPeers } from './terminated-peers.js';
 import { whatIsSafe } from './what-is-safe.js';
@@ -26,7 +27,8 @@ export function haltFor(situation: Situation, stuck: Stuck): Halt {
   const isAborting =
     situation.progress.phase.kind === 'aborting' && ['restore-guard', 'undo-calls'].includes(stuck.step);
   const next = isAborting ? usual.toReversed() : usual;
-  return { ...stuck, safe: whatIsSafe(situation, stuck.subject), next };
+  const evidence = [...stuck.evidence, ...listMemberCauses(situation)];
+  return { ...stuck, evidence, safe: whatIsSafe(situation, stuck.subject), next };
 }
 
 /** The halt of a step that waits for another node whose instance is terminated, which resuming cannot cure. Null if it waits for none. */

@@ -25,6 +25,7 @@ export const gateNames = [
   'machine-lives',
   'member-changed',
   'member-down',
+  'member-health',
   'member-rebuilt',
   'new-root',
   'new-root-kept',

@@ -1,3 +1,4 @@
+import type { MemberProblem } from './problem.js';
 import type { RootsSeen } from './roots.js';
 
 /** Milliseconds since the epoch by the runner's clock. */
@@ -226,12 +227,16 @@ export interface MemberSilence {
   readonly kind: 'silent';
   readonly because: string;
   readonly heard?: 'no-rights' | 'learner';
+  /** The causes that its instance or its log shows. Omitted if none is known. */
+  readonly problems?: readonly MemberProblem[];
 }
 
 /** The status of a member that responded. */
 export interface MemberAnswer {
   readonly kind: 'answered';
   readonly healthy: boolean;
+  /** Why the member is not healthy. If the driver omits this, the cause is reported as unknown. */
+  readonly problems?: readonly MemberProblem[];
   readonly version: string;
   /** A service without a leader omits `term`, `leader`, `appliedIndex` and `digest`. Any other service must report `leader` and `appliedIndex`, and `digest` unless it is `unproved`. */
   readonly term?: number;

@@ -6,7 +6,7 @@ import type { RootsAsked } from '../model/roots.js';
 import type { Ports, Roots } from './ports.js';
 
 /** The read-only ports that an observation needs. */
-export interface LookPorts extends Pick<Ports, 'clock' | 'eyes'> {
+export interface LookPorts extends Pick<Ports, 'addProblems' | 'clock' | 'eyes'> {
   readonly driver: Pick<ServiceDriver, 'look'>;
   readonly roots?: Pick<Roots, 'look'>;
 }
@@ -44,7 +44,7 @@ export async function gather(
     at,
     cloud,
     guests,
-    service,
+    service: ports.addProblems?.(service) ?? service,
     ...(asked.nodes === undefined ? {} : { shown: asked.nodes }),
     ...(roundTripMs === 0 ? {} : { roundTripMs }),
   };

@@ -1,7 +1,7 @@
 import type { Effect } from '../journal/effect.js';
 import type { Journal } from '../journal/journal.js';
 import type { Lease } from '../journal/lease.js';
-import type { CloudSeen, GuestSeen } from '../model/observation.js';
+import type { CloudSeen, GuestSeen, ServiceSeen } from '../model/observation.js';
 import type { RootsAsked, RootsSeen } from '../model/roots.js';
 import type { ServiceDriver } from './service-driver.js';
 import type { Check } from './check.js';
@@ -113,6 +113,8 @@ export interface Ports {
   readonly changeMember?: (effect: EffectOf<'change-member'>, call: Call) => Promise<Outcome>;
   /** Makes the driver use a raised `memberMs` from now on; must be idempotent. Without it, the driver keeps its deadlines. */
   readonly setMemberMs?: (ms: number) => void;
+  /** Adds the problems that the driver cannot see, such as those in a crashed member's log. It must not change any member's health. */
+  readonly addProblems?: (seen: ServiceSeen) => ServiceSeen;
   /** The runner's checks. A run pauses between nodes if one that its plan names is missing. */
   readonly checks?: readonly Check[];
   readonly journal: Journal;

@@ -2,12 +2,13 @@ import { byInstance, byNode } from '../model/index-of.js';
 import type { Observation } from '../model/observation.js';
 import { quorumOf } from '../model/quorum.js';
 import type { Release } from '../model/release.js';
+import { isDamaged, outlastsInstance } from './causes.js';
 import { describeDataLoss, isFounding } from './data-loss.js';
 import { type NodeState, nodeStates } from './situation.js';
 
 /** The next step towards a healthy cluster. */
 export type NextRepair =
-  /** Give these nodes a new instance; rebuild those that have lost their data. */
+  /** Give these nodes a new instance; rebuild those whose data is lost or damaged. */
   | { readonly kind: 'replace'; readonly nodes: readonly string[] }
   /** The members on these instances do not answer. They may still serve clients, so only a person may stop them. */
   | { readonly kind: 'stop'; readonly instances: readonly string[] }
@@ -20,6 +21,10 @@ export interface Diagnosis {
   readonly out: readonly string[];
   /** The unhealthy nodes that have lost their data. */
   readonly lost: readonly string[];
+  /** The nodes whose members cannot return with their own data, so that only a rebuild helps. Omitted if there are none. */
+  readonly damaged?: readonly string[];
+  /** The other nodes with a problem that a new instance is not known to cure. Omitted if there are none. */
+  readonly troubled?: readonly string[];
   /** The nodes that a rollout would replace only because they do not answer. Omitted if there are none. */
   readonly unreachable?: readonly string[];
   /** A sentence for each cause that is known. */
@@ -31,23 +36,45 @@ export interface Diagnosis {
 /** Names the broken nodes and the next repair. The planner accepts every `replace` that it proposes. Pure. */
 export function diagnose(release: Pick<Release, 'nodes' | 'settings'>, observation: Observation): Diagnosis {
   const states = nodeStates(release, observation);
-  const out = states.filter(({ health }) => health !== 'healthy');
-  const unreadable = out.filter((state) => isUnreadable(state, observation));
-  const unknown = out.filter((state) => !unreadable.includes(state) && mayBeServing(state, observation));
+  const groups = groupByCause(states, observation);
+  const { out, unreadable, damaged, troubled, unknown } = groups;
   // An unfinished creation needs no repair: running `create` again completes it.
   const founding = isFounding(release.nodes, observation);
-  const next = founding ? null : nextRepair(states, out, unknown, observation);
+  const next = founding ? null : nextRepair(states, groups, observation);
   const isCutOff = unknown.length > 0 && states.every(({ spec }) => isSilent(spec.name, observation));
   const problems = [
     ...(isCutOff ? [cutOff] : []),
     ...unreadable.map(({ spec }) => `The data volume of ${spec.name} is unreadable. Its data may be intact.`),
-    ...out.flatMap(problemOf),
+    ...out.filter((state) => !damaged.includes(state) && !troubled.includes(state)).flatMap(problemOf),
     ...(next === null || next.kind === 'replace' ? [] : [obstacles[next.kind]]),
   ];
   const lost = namesOf(out.filter((state) => state.lost !== null));
   // While nodes of an unfinished creation are down, `create` replaces only those.
   const isSpared = unknown.length === 0 || (founding && out.some(({ isDown }) => isDown));
-  return { out: namesOf(out), lost, problems, next, ...(isSpared ? {} : { unreachable: namesOf(unknown) }) };
+  return {
+    out: namesOf(out),
+    lost,
+    problems,
+    next,
+    ...(damaged.length > 0 && { damaged: namesOf(damaged) }),
+    ...(troubled.length > 0 && { troubled: namesOf(troubled) }),
+    ...(isSpared ? {} : { unreachable: namesOf(unknown) }),
+  };
+}
+
+type Groups = Readonly<
+  Record<'damaged' | 'out' | 'troubled' | 'unknown' | 'unreadable', readonly NodeState[]>
+>;
+
+function groupByCause(states: readonly NodeState[], observation: Observation): Groups {
+  const out = states.filter(({ health }) => health !== 'healthy');
+  const unreadable = out.filter((state) => isUnreadable(state, observation));
+  const readable = out.filter((state) => state.lost === null && !unreadable.includes(state));
+  const damaged = readable.filter((state) => isDamaged(state, states, observation));
+  const intact = readable.filter((state) => !damaged.includes(state));
+  const troubled = intact.filter((state) => outlastsInstance(state, observation));
+  const unknown = intact.filter((state) => !troubled.includes(state) && mayBeServing(state, observation));
+  return { out, unreadable, damaged, troubled, unknown };
 }
 
 const cutOff =
@@ -78,23 +105,24 @@ function isUnreadable({ instance, surplus }: NodeState, { guests }: Observation)
 
 function nextRepair(
   states: readonly NodeState[],
-  out: readonly NodeState[],
-  unknown: readonly NodeState[],
+  { out, damaged, troubled, unknown }: Groups,
   { service }: Observation,
 ): NextRepair | null {
   const quorum = quorumOf(states.length);
-  const lost = out.filter((state) => state.lost !== null);
+  const lost = out.filter((state) => state.lost !== null || damaged.includes(state));
+  const replaceable = out.filter((state) => !lost.includes(state) && !troubled.includes(state));
   if (states.length - lost.length < quorum) return { kind: 'restore' };
-  const unreachable = out.filter((state) => state.lost === null && state.isUnreachable);
+  const unreachable = replaceable.filter((state) => state.isUnreachable);
   if (states.length - lost.length - unreachable.length < quorum) return leaveToPerson(unreachable);
-  const down = out.filter((state) => state.lost === null && state.isDown && state.history !== 'blank');
+  const down = replaceable.filter((state) => state.isDown && state.history !== 'blank');
   if (down.length > 0) return { kind: 'replace', nodes: namesOf(down) };
   // Without a quorum, running members are unhealthy whatever the state of their instances, so replacing them would not help.
   // An alarm makes them unhealthy too, but does not explain one that is silent.
   const hangsDuringAlarm = unknown.length > 0 && service.unsafe.some(({ setting }) => setting === 'alarm');
   if (states.length - out.length < quorum && !hangsDuringAlarm) return null;
   if (unknown.length > 0) return leaveToPerson(unknown);
-  const [first] = [...out.filter((state) => state.lost === null), ...lost];
+  // A rebuild comes last, because some services accept a new member only while all others are healthy.
+  const [first] = troubled.length > 0 ? replaceable : [...replaceable, ...lost];
   return first === undefined ? null : { kind: 'replace', nodes: [first.spec.name] };
 }
 

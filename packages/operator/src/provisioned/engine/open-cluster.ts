@@ -20,6 +20,7 @@ import type { ServiceDefinition, ClusterConnection } from '@moult/service';
 import { observerOf } from '../../rollout/members.js';
 import { DeadlineExtension, type ExtensiblePorts } from '../../rollout/observe-until-healthy.js';
 import { hostOf } from '../../account/host-of.js';
+import { MemberInspector } from '../../diagnosis/member-inspector.js';
 import { openLease } from '../../operations/lease.js';
 import { memoize } from '../../program/memoize.js';
 import { runnerClock } from '../../program/runner-clock.js';
@@ -118,6 +119,7 @@ export function openCluster(access: RunTarget): OpenCluster {
     guests,
     driver: service.driver({ connection: reach, rules: access.rules, snapshots: access.snapshots }),
     eyes: observer,
+    addProblems: new MemberInspector(service, reach).addKnownProblems,
     setMemberMs: (ms) => void (memberMs = ms),
     journal: new S3Journal(clients.s3, { bucket, prefix: `${prefix}journal/${access.run}/` }),
     lease: openLease({ s3: clients.s3, place: { bucket, prefix } }, () => clock.now()),
@@ -142,8 +144,9 @@ export function openCluster(access: RunTarget): OpenCluster {
 /** Opens a cluster without a run, for observations and client requests. */
 export function openForObservation(way: ClusterTarget): ObservedCluster {
   const { observer, reach, clock, deadlines, close } = connectCluster(way);
+  const { inspect } = new MemberInspector(way.service, reach);
   return {
-    eyes: { eyes: observer, clock, deadlines, driver: observerOf(way.service, reach) },
+    eyes: { eyes: observer, clock, deadlines, inspect, driver: observerOf(way.service, reach) },
     reach,
     [Symbol.asyncDispose]: close,
   };

@@ -1,4 +1,5 @@
 import { describeRefusal, type Observation, type Refusal } from '@moult/rolling-upgrade';
+import { describeCauses } from '../../diagnosis/remedies.js';
 import type { CommandHints } from '../../render/command-hints.js';
 import type { RepairAdvice, RolloutRequest, Target } from '../../rollout/managed-cluster.js';
 import {
@@ -26,6 +27,7 @@ const curedByRepair: ReadonlySet<Refusal['kind']> = new Set<Refusal['kind']>([
   'no-quorum',
   'other-node-out',
   'resize-refused',
+  'disk-full',
 ]);
 
 /** The refusals of a version change that the `replace` command avoids, because it keeps the version that a node ran. */
@@ -54,7 +56,10 @@ export function adviseRefusal(
   if (!needsRepair || repair?.comesFirst === undefined)
     return adviseOtherwise({ release, typed, current }, request, refused);
   const said = refusals.map(describeRefusal);
-  return { sentences: repair.problems.filter((one) => !said.includes(one)), next: repair.next };
+  return {
+    sentences: [...describeCauses(refused.seen), ...repair.problems.filter((one) => !said.includes(one))],
+    next: repair.next,
+  };
 }
 
 function adviseOtherwise(

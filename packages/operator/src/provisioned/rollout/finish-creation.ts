@@ -136,7 +136,7 @@ export async function describeCluster(
   const repair = repairAdvice(session, await addInitialSize(session, description), seen);
   const expired = await adviseExpiry(session);
   if (expired !== null) return { ...summary, repair: { out: repair.out, ...expired } };
-  return repair.out.length === 0 ? summary : { ...summary, repair };
+  return repair.out.length === 0 && repair.cure === undefined ? summary : { ...summary, repair };
 }
 
 /** The warnings about a cluster's secrets. */

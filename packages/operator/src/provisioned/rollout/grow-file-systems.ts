@@ -63,14 +63,15 @@ export async function findGrowths(
 
 /**
  * Grows the file systems of all nodes, or of `only` these, to the size of their volumes, under the lease. A failure is only a warning, because
- * it must not block a repair: the planner refuses a disk that is still full, and the next command tries again.
+ * it must not block a repair: the planner refuses a disk that is still full, and the next command tries again. `sizeGiB` is the
+ * size to wait for, if Terraform's state does not have it.
  */
 export async function growFileSystems(
   from: ClusterSession,
   description: ClusterDescription,
-  only?: readonly { readonly node: string }[],
+  { only, sizeGiB }: { readonly only?: readonly { readonly node: string }[]; readonly sizeGiB?: number } = {},
 ): Promise<void> {
-  const found = await findGrowths(from, description, description.choices?.dataVolumeGiB ?? 0);
+  const found = await findGrowths(from, description, sizeGiB ?? description.choices?.dataVolumeGiB ?? 0);
   const growths = found.filter(({ node }) => only?.some((one) => one.node === node) ?? true);
   if (growths.length === 0) return;
   await withClusterLease(from, async ({ session, signals, still }) => {

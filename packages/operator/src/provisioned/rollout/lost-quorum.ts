@@ -19,7 +19,8 @@ export function adviseWithoutRepair(
       answer.voters.length < service.members.length,
   );
   const isFounding = cloud.volumes.every(({ founding }) => founding === true);
-  if (isFounding || (lost.length === 0 && !lacksVoters)) return { out, problems };
+  const hasQuorum = out.length < service.members.length / 2;
+  if (isFounding || hasQuorum || (lost.length === 0 && !lacksVoters)) return { out, problems };
   const remedy =
     recovery === null
       ? 'restore a backup.'

@@ -1,6 +1,13 @@
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { defaultSettings, diagnose, type Diagnosis, type Observation } from '@moult/rolling-upgrade';
+import {
+  defaultSettings,
+  diagnose,
+  type Diagnosis,
+  listProblems,
+  type Observation,
+} from '@moult/rolling-upgrade';
 import type { ServiceDefinition } from '@moult/service';
+import { type Advice, adviseGrowth, adviseOnProblem } from '../../diagnosis/remedies.js';
 import type { CommandHints } from '../../render/command-hints.js';
 import type { RepairAdvice } from '../../rollout/managed-cluster.js';
 import { nodesOf } from '../engine/release-of.js';
@@ -21,7 +28,47 @@ const copyFirst = 'Copy the remaining data if it is newer than your last backup.
 /** Names the broken nodes of a stack, and the command for the next repair. Pure. */
 export function repairAdvice(advised: Advised, stack: Stack, seen: Observation): RepairAdvice {
   const { unreachable, ...diagnosis } = diagnoseStack(advised.release.service, stack, seen);
-  return { ...chooseRepair(advised, stack, seen, diagnosis), ...(unreachable && { unreachable }) };
+  const repair = { ...chooseRepair(advised, stack, seen, diagnosis), ...(unreachable && { unreachable }) };
+  const growth = adviseGrowth(advised.typed, seen);
+  const remedies = listRemedies(advised.typed, seen, diagnosis);
+  const problems = [...[growth ?? [], remedies].flat().map(({ sentence }) => sentence), ...repair.problems];
+  const [first] = [
+    ...remedies.filter(({ cure }) => cure === 'in-place'),
+    // Safety rule: `apply` also replaces unhealthy nodes, so it is not advised while an unreachable one may be serving.
+    ...(growth !== null && unreachable === undefined && mayGrowFirst(diagnosis) ? [growth] : []),
+    ...(diagnosis.next === null ? [...remedies.filter(({ cure }) => cure === 'inspect'), ...remedies] : []),
+  ];
+  if (first === undefined) return { ...repair, problems };
+  const { next: _, comesFirst = false, ...rest } = repair;
+  const { cure, next } = first;
+  return {
+    ...rest,
+    problems,
+    cure,
+    ...(next !== undefined && { next }),
+    comesFirst: comesFirst || cure === 'in-place',
+  };
+}
+
+/** Nodes that are down get their instances first. A rebuild is refused while a volume is full. */
+function mayGrowFirst({ next, lost }: Diagnosis): boolean {
+  return next === null || (next.kind === 'replace' && next.nodes.every((node) => lost.includes(node)));
+}
+
+/** The advice for the members that a new instance would not cure. Without a quorum, the symptoms of running members need none. */
+function listRemedies(
+  hints: CommandHints,
+  { service }: Observation,
+  { out, troubled = [] }: Diagnosis,
+): readonly Advice[] {
+  const hasQuorum = out.length < service.members.length / 2;
+  return service.members.flatMap((member) => {
+    const [problem] = troubled.includes(member.node) ? listProblems(member) : [];
+    if (problem === undefined || ['disk-full', 'unreachable'].includes(problem.kind)) return [];
+    const advice = adviseOnProblem(hints, member.node, problem);
+    const isSymptom = member.answer.kind === 'answered' && advice.cure !== 'in-place';
+    return isSymptom && !hasQuorum ? [] : advice;
+  });
 }
 
 function chooseRepair(advised: Advised, stack: Stack, seen: Observation, diagnosis: Diagnosis): RepairAdvice {
@@ -30,7 +77,7 @@ function chooseRepair(advised: Advised, stack: Stack, seen: Observation, diagnos
   if (next === null) return adviseWithoutRepair({ out, lost, problems }, seen, recovery);
   const comesFirst = lost.length > 0 || out.length > stack.nodes.length / 2;
   if (next.kind === 'replace')
-    return { out, problems, next: advised.typed.other('replace', next.nodes.join(' ')), comesFirst };
+    return { out, comesFirst, ...adviseReplacement(advised, diagnosis, next.nodes) };
   if (next.kind === 'stop') {
     // Safety rule: stopping instances is never the next command, because a timeout does not show that they have failed.
     const decision = `Decide whether ${next.instances.join(', ')} in ${stack.region} hang, from their EC2 status checks and your clients. Stop only those that do.`;
@@ -41,16 +88,36 @@ function chooseRepair(advised: Advised, stack: Stack, seen: Observation, diagnos
     advised,
     classifyLoss(advised.release.service, stack, lost) === 'all' ? [] : survivors,
   );
-  return { ...advice, out, problems: [...problems, ...advice.problems], comesFirst };
+  return { ...advice, out, problems: [...problems, ...advice.problems], cure: 'new-data', comesFirst };
 }
 
-/** Diagnoses the nodes. Unlike the engine, it knows that some services cannot rebuild a member while another has lost its data too. Pure. */
+function adviseReplacement(
+  { typed }: Advised,
+  { problems, lost, damaged = [] }: Diagnosis,
+  nodes: readonly string[],
+): Pick<RepairAdvice, 'cure' | 'next' | 'problems'> {
+  const cure = nodes.some((node) => lost.includes(node)) ? 'new-data' : 'new-instance';
+  if (!nodes.every((node) => damaged.includes(node)))
+    return { problems, cure, next: typed.other('replace', nodes.join(' ')) };
+  const effect = `${nodes.join(', ')} cannot return with its own data. A rebuild copies the data from the healthy members, and keeps a snapshot of the volume.`;
+  return {
+    problems: [...problems, effect],
+    cure,
+    next: typed.other('replace', `${nodes.join(' ')} --rebuild`),
+  };
+}
+
+/**
+ * Diagnoses the nodes, and counts damaged data as lost. Unlike the engine, it knows that some services cannot rebuild a member while another
+ * has lost its data too. Pure.
+ */
 export function diagnoseStack(
   service: ServiceDefinition,
   stack: Pick<Stack, 'nodes'>,
   seen: Observation,
 ): Diagnosis {
-  const diagnosis = diagnose({ nodes: nodesOf(stack), settings: defaultSettings }, seen);
+  const found = diagnose({ nodes: nodesOf(stack), settings: defaultSettings }, seen);
+  const diagnosis = { ...found, lost: [...found.lost, ...(found.damaged ?? [])] };
   const { lost, next, problems } = diagnosis;
   const { name, rebuild } = service;
   if (next?.kind !== 'restore' && classifyLoss(service, stack, lost) !== 'minority') {

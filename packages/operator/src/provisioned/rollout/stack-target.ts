@@ -6,7 +6,7 @@ import { withAppliedChanges } from '../../report/applied-changes.js';
 import { runEnvironment } from '../../report/environment.js';
 import { rulesForRun } from '../../rollout/execute-run.js';
 import { settleLocalSnapshots } from '../../rollout/local-snapshots.js';
-import type { Deployment, Target } from '../../rollout/managed-cluster.js';
+import type { Deployment, RepairAdvice, Target } from '../../rollout/managed-cluster.js';
 import { planStack } from './apply-stack.js';
 import { finishCreation, finishPartialRepair, finishUpgrade } from './finish-creation.js';
 import { growFileSystems } from './grow-file-systems.js';
@@ -113,7 +113,7 @@ export function stackTarget(session: ClusterSession, stack: TargetStack): Target
       const expired = await adviseExpiry(session);
       if (expired !== null) return { sentences: expired.problems, next: expired.next };
       const current = stack.before?.release ?? release.name;
-      const repair = repairAdvice(session, await addInitialSize(session, omitNewNodes(description)), seen);
+      const repair = await adviseStackRepair(session, description, seen);
       return adviseRefusal({ release, typed, current }, request, { refusals, seen, repair });
     },
     origin: async (plan, last) => {
@@ -169,7 +169,7 @@ export function createStackDeployment(session: ClusterSession, stack: RunStack):
     },
     finish: async ({ intent, restart, excused, moves }) => {
       // Grows file systems again after the run, because a volume that had no instance could not be grown before.
-      await growFileSystems(session, description, moves);
+      await growFileSystems(session, description, { only: moves });
       if (intent !== 'create' && intent !== 'heal') return finishUpgrade(session, description);
       const isPartial = restart === 'members' || excused !== undefined;
       const repaired = moves.map(({ node }) => node);
@@ -178,6 +178,7 @@ export function createStackDeployment(session: ClusterSession, stack: RunStack):
         : finishCreation(session, description));
       stack.onCreated?.(summary);
     },
+    adviseRepair: (seen) => adviseStackRepair(session, description, seen),
     report: {
       folder,
       ec2: clients.ec2Reads,
@@ -194,6 +195,14 @@ export function createStackDeployment(session: ClusterSession, stack: RunStack):
       observe: () => observeStack(session, description),
     },
   };
+}
+
+async function adviseStackRepair(
+  session: ClusterSession,
+  description: ClusterDescription,
+  seen: Observation,
+): Promise<RepairAdvice> {
+  return repairAdvice(session, await addInitialSize(session, omitNewNodes(description)), seen);
 }
 
 async function executeOnStack(

@@ -1,6 +1,13 @@
 import { type ClusterInstance, tagKeys, tagOf } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { type MemberSeen, type Observation, warningsOf } from '@moult/rolling-upgrade';
+import {
+  describeProblems,
+  listProblems,
+  type MemberProblem,
+  type MemberSeen,
+  type Observation,
+  warningsOf,
+} from '@moult/rolling-upgrade';
 import type { Provisioning } from '@moult/service';
 import { leadershipLine, leadershipOf } from '../../render/leadership.js';
 import { hostOf } from '../../account/host-of.js';
@@ -36,6 +43,8 @@ interface NodeLine {
     | 'silent';
   /** Why the member does not respond, if known. */
   readonly because?: string;
+  /** Why the member is not healthy. Absent if it is. */
+  readonly problems?: readonly MemberProblem[];
 }
 
 /** The cluster as it is now. */
@@ -51,7 +60,7 @@ export interface ClusterSummary {
   readonly login?: 'asked';
   /** The SSH command for the first node, with the key in use. Absent if the node cannot be logged in to. */
   readonly connect?: string;
-  /** Advice for repairing the cluster; present only while a node is out of service. */
+  /** Advice for repairing the cluster; present only while a node is out of service or a volume is full. */
   readonly repair?: RepairAdvice;
 }
 
@@ -126,6 +135,7 @@ function nodeLine(
   const attachment = seen.cloud.volumes.find(({ id }) => id === volumeId)?.attachment;
   const instance = instances.find(({ id }) => attachment?.kind === 'attached' && attachment.instance === id);
   const answer = seen.service.members.find(({ node }) => node === name)?.answer;
+  const problems = answer === undefined ? [] : listProblems({ node: name, answer });
   return {
     node: name,
     zone,
@@ -137,6 +147,7 @@ function nodeLine(
     version: answer?.kind === 'answered' ? answer.version : null,
     role: roleOf(name, answer, leader),
     ...unreachableReason(answer, seen.guests, instance?.id),
+    ...(problems.length > 0 && { problems }),
   };
 }
 
@@ -174,12 +185,12 @@ export function saySummary(
   roles?: RoleNames,
 ): void {
   const lines = summaryLines(summary, roles);
-  const rows = summary.nodes.map(({ node, zone, serviceAddress, version, role }) => [
+  const rows = summary.nodes.map(({ node, zone, serviceAddress, version, role, problems }) => [
     node,
     zone,
     serviceAddress,
     version ?? '-',
-    nameRole(role, roles),
+    describeRole(role, problems, roles),
   ]);
   const table = [
     `${summary.environment}/${summary.cluster}: ${renameRoles(summary.leadership, roles)}`,
@@ -192,6 +203,10 @@ export function saySummary(
   sayDetails(say, [`to connect: ${summary.connect}   then: ${inspect}`], []);
 }
 
+function describeRole(role: NodeLine['role'], problems: NodeLine['problems'], roles: RoleNames): string {
+  return `${role === 'leader' && problems !== undefined ? 'unhealthy ' : ''}${nameRole(role, roles)}`;
+}
+
 function nameRole(role: NodeLine['role'], roles: RoleNames): string {
   if (roles === undefined) return role;
   if (role === 'not a voter') return 'not a member';
@@ -202,6 +217,14 @@ const roleProblems: Partial<Record<NodeLine['role'], string>> = {
   refuses: 'answers, but refuses requests',
   learner: 'is a learner, which has no vote; promote it or remove it',
 };
+
+/** A cause replaces the error of a failed query, which is only its symptom. */
+function describeNode({ node, role, because, problems = [] }: NodeLine): readonly string[] {
+  const hasCause = problems.some(({ kind }) => !['access-denied', 'unknown', 'unreachable'].includes(kind));
+  if (because !== undefined && !hasCause)
+    return [`${node} ${roleProblems[role] ?? 'does not answer'}: ${because}`];
+  return problems.length === 0 ? [] : [`${node} is unhealthy: ${describeProblems(problems)}`];
+}
 
 /** Formats a cluster summary as a table of nodes, followed by problems and warnings. Pure. */
 export function summaryLines(summary: ClusterSummary, roles?: RoleNames): readonly string[] {
@@ -225,14 +248,12 @@ export function summaryLines(summary: ClusterSummary, roles?: RoleNames): readon
     one.serviceAddress,
     one.volume,
     one.version ?? '-',
-    nameRole(one.role, roles),
+    describeRole(one.role, one.problems, roles),
   ]);
   return [
     `${summary.environment}/${summary.cluster}, ${summary.release}: ${renameRoles(summary.leadership, roles)}`,
     ...columnLines([head, ...rows]),
-    ...summary.nodes.flatMap(({ node, role, because }) =>
-      because === undefined ? [] : [`${node} ${roleProblems[role] ?? 'does not answer'}: ${because}`],
-    ),
+    ...summary.nodes.flatMap(describeNode),
     ...(summary.warnings ?? []).map((warning) => `warning: ${warning}`),
   ];
 }

@@ -81,6 +81,11 @@ export async function refuseBusyVolumes(
   if (modified.length === 0) return;
   const known = volumesIn(await readCurrentStackState(session));
   const ids = modified.flatMap(({ address }) => known.get(address) ?? []);
+  await refuseIfBeingModified(session, ids);
+}
+
+/** Like {@link refuseBusyVolumes}, for the volumes with these ids. */
+export async function refuseIfBeingModified(session: ClusterSession, ids: readonly string[]): Promise<void> {
   const busy = await volumesBeingModified(session.clients.ec2Reads, ids);
   if (busy === 'denied') {
     session.say('warning: EC2 may refuse the volume changes: ec2:DescribeVolumesModifications is denied');

@@ -2,7 +2,7 @@ import { subjectOf } from '../../journal/progress.js';
 import { closing } from '../../model/step-name.js';
 import { holds, no, notApplicable, notYet, type Verdict } from '../../journal/verdict.js';
 import { answerOf } from '../../model/health.js';
-import { isInstanceSilent, rootGuest } from '../root-site.js';
+import { rootGuest } from '../root-site.js';
 import type { NodeSite, Situation } from '../site.js';
 
 const hint = '; the check is skipped once its service is stopped';
@@ -15,7 +15,10 @@ export function safeToStop(here: NodeSite): Verdict {
   if (isAlreadyDown(here)) return holds(on, 'the member is down already');
   const answer = answerOf(observation, subject, plan.settings.freshMs);
   if (answer === null)
-    return notYet(on, `${subject} does not answer, so it is unknown whether it may stop${hint}`);
+    return notYet(
+      on,
+      `${subject} does not answer, so it is unknown whether it may stop${hint}. Reboot its instance if that hangs`,
+    );
   const { stopBlockers = ['it has not been checked yet'] } = answer;
   return stopBlockers.length === 0
     ? holds(on, 'it is safe to stop')
@@ -29,13 +32,19 @@ export function callsInEffect({ progress }: Situation): Verdict {
     : notApplicable('calls-sent');
 }
 
-/** Whether the instance reports that the service is down, or a member that was unhealthy in the plan is unreachable or outside the cluster. */
+/** Whether the instance, EC2 or the other members show that a member is down. Safety rule: an SSH timeout does not. */
 export function isAlreadyDown(here: NodeSite): boolean {
   if (isOutsideCluster(here)) return true;
   if (answerOf(here.observation, here.subject, here.plan.settings.freshMs) !== null) return false;
   const guest = rootGuest(here);
-  if (guest === null) return here.move.place === 'unhealthy' && isInstanceSilent(here);
+  if (guest === null) return here.move.place === 'unhealthy' && isInstanceOff(here);
   return guest.service === 'stopped' || guest.crash !== undefined;
+}
+
+function isInstanceOff({ observation, move }: NodeSite): boolean {
+  return observation.cloud.instances.some(
+    ({ id, state }) => id === move.from && (state === 'stopped' || state === 'terminated'),
+  );
 }
 
 /** Whether a member that was unhealthy in the plan serves no client: all others are healthy, and report it as down. */

@@ -188,7 +188,7 @@ export const retireOldRoot: Step<NodeSite> = {
 function isQuiesced(here: NodeSite): Verdict {
   const stopped = fenced(here);
   if (stopped.kind === 'holds' || here.move.place !== 'unhealthy' || !isInstanceSilent(here)) return stopped;
-  const open = inPlaceGates.map((gate) => gate(here)).find(({ kind }) => kind !== 'holds');
+  const open = [...inPlaceGates, safeToStop].map((gate) => gate(here)).find(({ kind }) => kind !== 'holds');
   return open ?? holds('fenced', `${here.move.from ?? 'its instance'} does not answer, and keeps its data`);
 }
 

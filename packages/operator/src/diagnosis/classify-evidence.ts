@@ -1,0 +1,80 @@
+import type { MemberProblem } from '@moult/rolling-upgrade';
+import { type LogSignature, redactLog, type UnitDiagnostics } from '@moult/service';
+import type { UnitEvidence } from './unit-evidence.js';
+
+/** Errors of the operating system. Safety rule: they precede a service's own signatures, because services also report them as corruption. */
+const systemErrors: readonly LogSignature[] = [
+  {
+    pattern: /Input\/output error|Read-only file system/i,
+    kind: 'machine-fault',
+    message: 'its disk returns errors',
+  },
+  {
+    pattern: /Permission denied|AccessDeniedException/i,
+    kind: 'blocked',
+    message: 'it may not access one of its files',
+    remedy: { instruction: "Give the file back to the service's user, and restart the service." },
+  },
+  {
+    pattern: /No space left on device|Too many open files|Cannot allocate memory|OutOfMemoryError/i,
+    kind: 'crashing',
+    message: 'it has run out of a resource',
+  },
+];
+
+/** Adds the signatures that apply to every service. Pure. */
+export function addSystemErrors(diagnostics: UnitDiagnostics): UnitDiagnostics {
+  return { ...diagnostics, signatures: [...systemErrors, ...diagnostics.signatures] };
+}
+
+/** The problem that a unit of an unhealthy member shows, or null. `secrets` are removed from quoted lines. Pure. */
+export function classifyEvidence(
+  evidence: UnitEvidence,
+  diagnostics: UnitDiagnostics,
+  secrets: readonly string[],
+): MemberProblem | null {
+  const { state, full, lastLine } = evidence;
+  const { ready, error, quote = (line: string): string => line } = diagnostics;
+  const lines = evidence.lines.slice(evidence.lines.findLastIndex((line) => ready?.test(line)) + 1);
+  const lastError = lines.findLast((line) => error.test(line)) ?? (state === 'failing' ? lastLine : '');
+  const withQuote = (problem: MemberProblem, line: string): MemberProblem =>
+    line === ''
+      ? problem
+      : { ...problem, message: `${problem.message}: "${redactLog(quote(line), secrets)}"` };
+  const ofCrash = state === 'failing' ? lastError : '';
+  // Safety rule: a full disk comes first, because a file that could not be written looks damaged.
+  if (full.includes('data'))
+    return withQuote({ kind: 'disk-full', message: 'its data volume is full' }, ofCrash);
+  if (full.includes('root'))
+    return withQuote({ kind: 'machine-fault', message: 'its root disk is full' }, ofCrash);
+  const signature = findSignature(state, lines, diagnostics);
+  if (signature === undefined) {
+    const problem = describeState(evidence, diagnostics);
+    return problem && withQuote(problem, ofCrash);
+  }
+  const { pattern, alsoWhile: _, ...problem } = signature;
+  const matched = lines.findLast((line) => pattern.test(line)) ?? '';
+  return withQuote(problem, problem.kind === 'crashing' && lastError !== '' ? lastError : matched);
+}
+
+/** Safety rule: the log of a unit that is not failing counts only if it has a line that is known to appear in that state. */
+function findSignature(
+  state: UnitEvidence['state'],
+  lines: readonly string[],
+  { signatures }: UnitDiagnostics,
+): LogSignature | undefined {
+  const matching = signatures.filter(({ pattern }) => lines.some((line) => pattern.test(line)));
+  const own = matching.find(({ alsoWhile }) => state === 'failing' || alsoWhile === state);
+  return own && (matching.find((one) => systemErrors.includes(one)) ?? own);
+}
+
+function describeState({ state, result }: UnitEvidence, { unit }: UnitDiagnostics): MemberProblem | null {
+  if (state === 'stopped') return { kind: 'stopped', message: `${unit} is not running` };
+  if (state !== 'failing') return null;
+  if (result !== 'oom-kill') return { kind: 'crashing', message: `${unit} keeps failing` };
+  return {
+    kind: 'crashing',
+    message: `the kernel keeps killing ${unit} for lack of memory`,
+    remedy: { instruction: "Lower the service's memory settings, or choose a larger instance type." },
+  };
+}

@@ -1,0 +1,98 @@
+import type { MemberProblem, MemberSeen, ServiceSeen } from '@moult/rolling-upgrade';
+import type { ClusterConnection, ServiceDefinition, UnitDiagnostics } from '@moult/service';
+import { addSystemErrors, classifyEvidence } from './classify-evidence.js';
+import { readUnitEvidence } from './unit-evidence.js';
+
+/** A run inspects a member once it has been unhealthy for this long (ms), and then at this interval. Most replacements end sooner. */
+const intervalMs = 15_000;
+
+/** The last inspection of a member that has been unhealthy since. */
+interface Inspection {
+  dueAt: number;
+  problems: readonly MemberProblem[];
+}
+
+/** Finds the causes that a driver cannot see, in the logs and on the disks of unhealthy members. */
+export class MemberInspector {
+  readonly #connection: ClusterConnection;
+  readonly #units: readonly UnitDiagnostics[];
+  readonly #inspections = new Map<string, Inspection>();
+
+  constructor(
+    { name, provisioning }: Pick<ServiceDefinition, 'name' | 'provisioning'>,
+    connection: ClusterConnection,
+  ) {
+    const units = provisioning?.diagnostics ?? [
+      { unit: name, error: /\b(error|fatal|panic)\b/i, signatures: [] },
+    ];
+    this.#units = units.map(addSystemErrors);
+    this.#connection = connection;
+  }
+
+  /** Inspects the unhealthy members among `nodes` now, and adds their problems. */
+  readonly inspect = async (seen: ServiceSeen, nodes: readonly string[]): Promise<ServiceSeen> => {
+    const members = seen.members.map(async (member) =>
+      isHealthy(member) || !nodes.includes(member.node)
+        ? member
+        : addProblems(member, await this.#findProblems(member.node)),
+    );
+    return { ...seen, members: await Promise.all(members) };
+  };
+
+  /** Adds the problems that are known so far. It inspects in the background, because a slow observation would count as stale. */
+  readonly addKnownProblems = (seen: ServiceSeen): ServiceSeen => {
+    const members = seen.members.map((member) => {
+      if (!isHealthy(member)) return addProblems(member, this.#refresh(member.node).problems);
+      this.#inspections.delete(member.node);
+      return member;
+    });
+    return { ...seen, members };
+  };
+
+  #refresh(node: string): Inspection {
+    const { now } = this.#connection;
+    const inspection = this.#inspections.get(node) ?? { dueAt: now() + intervalMs, problems: [] };
+    this.#inspections.set(node, inspection);
+    if (now() < inspection.dueAt) return inspection;
+    inspection.dueAt = Infinity;
+    void this.#findProblems(node).then((problems) =>
+      Object.assign(inspection, { problems, dueAt: now() + intervalMs }),
+    );
+    return inspection;
+  }
+
+  async #findProblems(node: string): Promise<readonly MemberProblem[]> {
+    const { run } = this.#connection;
+    if (run === undefined) return [];
+    try {
+      const secrets = await this.#readSecrets();
+      const found = await Promise.all(
+        this.#units.map(async (unit) =>
+          classifyEvidence(await readUnitEvidence(run, node, unit), unit, secrets),
+        ),
+      );
+      // The units of a node share its disks, so each kind is reported once.
+      const problems = found.filter((one) => one !== null);
+      return problems.filter((one) => one === problems.find(({ kind }) => kind === one.kind));
+    } catch {
+      // A node that cannot be inspected shows nothing, so its member keeps the driver's report.
+      return [];
+    }
+  }
+
+  async #readSecrets(): Promise<readonly string[]> {
+    // A monitoring role may not read the operator-only secrets.
+    const operatorOnly = await this.#connection.operatorOnly?.().catch(() => undefined);
+    return [...(await this.#connection.secrets()).values(), ...(operatorOnly?.values() ?? [])];
+  }
+}
+
+function isHealthy({ answer }: MemberSeen): boolean {
+  return answer.kind === 'answered' && answer.healthy;
+}
+
+function addProblems(member: MemberSeen, found: readonly MemberProblem[]): MemberSeen {
+  if (found.length === 0) return member;
+  const { answer } = member;
+  return { ...member, answer: { ...answer, problems: [...found, ...(answer.problems ?? [])] } };
+}

@@ -1,0 +1,66 @@
+import type { UnitDiagnostics } from '@moult/service';
+
+/** The prefixes of PostgreSQL's and Patroni's lines. Patroni keeps running while PostgreSQL fails, so every pattern is anchored. */
+const server = String.raw`^[\d-]+ [\d:.]+ \w+ \[\d+\] `;
+const patroni = String.raw`^[\d-]+ [\d:,]+ `;
+
+const damage = [
+  'could not locate a valid checkpoint record',
+  'could not locate required checkpoint record',
+  'incorrect checksum in control file',
+  'invalid page in block',
+  'WAL contains references to invalid pages',
+  'replication checkpoint has wrong',
+  'relation mapping file .* contains (invalid data|incorrect checksum)',
+].join('|');
+
+/** The causes that the log of Patroni and PostgreSQL shows. */
+export const diagnostics: UnitDiagnostics = {
+  unit: 'postgres',
+  ready: new RegExp(
+    `${server}LOG: +(database system is ready to accept|redo starts at|started streaming WAL|restored log file)`,
+  ),
+  error: new RegExp(`${server}(FATAL|PANIC): +(?! |the database system is )|${patroni}CRITICAL: `),
+  quote: (line) => line.replace(new RegExp(`${server}|${patroni}`), ''),
+  signatures: [
+    {
+      pattern: new RegExp(
+        `${server}(FATAL: +configuration file .* contains errors|FATAL: +could not load .*pg_hba|FATAL: +could not access file)`,
+      ),
+      alsoWhile: 'running',
+      kind: 'bad-setting',
+      message: 'PostgreSQL rejects its settings',
+      remedy: {
+        instruction:
+          'Correct the setting that its log names. ALTER SYSTEM writes to the data volume, so a new machine would keep it.',
+      },
+    },
+    {
+      pattern: /is of PostgreSQL \d+, which this image does not have/,
+      kind: 'wrong-version',
+      message: 'its image lacks the version of its data',
+    },
+    {
+      pattern: new RegExp(`${server}(FATAL|PANIC): +(${damage})`),
+      alsoWhile: 'running',
+      kind: 'damaged-data',
+      message: 'its data is damaged',
+    },
+    {
+      pattern: new RegExp(
+        `${server}FATAL: +could not receive data from WAL stream: ERROR: +requested WAL segment \\w+ has already been removed`,
+      ),
+      alsoWhile: 'running',
+      kind: 'stale-data',
+      message: 'the primary has removed the WAL that it needs',
+    },
+    {
+      pattern: new RegExp(
+        `${patroni}ERROR: postmaster is not running|${server}LOG: +aborting startup due to startup process failure`,
+      ),
+      alsoWhile: 'running',
+      kind: 'crashing',
+      message: 'PostgreSQL keeps failing to start',
+    },
+  ],
+};

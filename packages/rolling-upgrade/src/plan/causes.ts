@@ -1,0 +1,39 @@
+import { byNode } from '../model/index-of.js';
+import type { Observation } from '../model/observation.js';
+import type { ProblemKind } from '../model/problem.js';
+import type { NodeState } from './situation.js';
+import { scarceDisks } from './warnings.js';
+
+/** The problems that can make a service reject intact data. */
+const resembleDamage: readonly ProblemKind[] = ['bad-setting', 'disk-full', 'machine-fault', 'wrong-version'];
+
+/** The problems that a new instance can cure. */
+const curedByInstance: readonly ProblemKind[] = ['machine-fault', 'stopped'];
+
+function listKinds({ spec }: NodeState, observation: Observation): readonly ProblemKind[] {
+  const { problems = [] } = byNode(observation.service.members).get(spec.name)?.answer ?? {};
+  const isFull = scarceDisks(observation).some(
+    ({ node, disk, state }) => node === spec.name && disk === 'data' && state === 'full',
+  );
+  const kinds = problems.map(({ kind }) => kind);
+  return isFull ? ['disk-full', ...kinds] : kinds;
+}
+
+/**
+ * Whether a member cannot return with its own data. Safety rule: the service must have said so, and nothing else may explain it. A member
+ * whose image no running member shares may only be unable to read the data.
+ */
+export function isDamaged(state: NodeState, states: readonly NodeState[], observation: Observation): boolean {
+  const kinds = listKinds(state, observation);
+  if (!kinds.includes('damaged-data') && !kinds.includes('stale-data')) return false;
+  if (kinds.some((kind) => resembleDamage.includes(kind))) return false;
+  const running = states.filter(({ version }) => version !== null);
+  return running.length === 0 || running.some(({ instance }) => instance?.image === state.instance?.image);
+}
+
+/** Whether a member has a problem, and nothing shows that a new instance would cure it. */
+export function outlastsInstance(state: NodeState, observation: Observation): boolean {
+  const kinds = listKinds(state, observation);
+  if (kinds.includes('disk-full')) return true;
+  return kinds.length > 0 && !kinds.some((kind) => curedByInstance.includes(kind));
+}

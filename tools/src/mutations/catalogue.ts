@@ -11,6 +11,7 @@ import { definitionInvariants } from './data/definitions.js';
 import { carriedFileInvariants } from './data/carried-files.js';
 import { openSearchInvariants } from './data/opensearch.js';
 import { describedInvariants } from './data/described.js';
+import { diagnosisInvariants } from './data/diagnosis.js';
 import { distanceInvariants } from './data/distance.js';
 import { emptyStartInvariants } from './data/empty-start.js';
 import { adviceInvariants } from './data/advice.js';
@@ -101,6 +102,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...survivorInvariants,
   ...evidenceInvariants,
   ...adviceInvariants,
+  ...diagnosisInvariants,
   ...distanceInvariants,
   ...roleInvariants,
   ...newNodeInvariants,

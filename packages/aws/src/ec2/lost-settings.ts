@@ -30,7 +30,7 @@ export function lostSettings(old: InstanceSettings, node: NodeOwns, instanceType
 /** Reports that the old instance's type is not carried over, which happens only if a different type is requested explicitly. */
 function otherType({ InstanceType }: Instance, asked: string | undefined): readonly Loss[] {
   if (asked === undefined || InstanceType === undefined || InstanceType === asked) return [];
-  return [lost('the instance type', InstanceType, asked, 'It was requested explicitly.')];
+  return [lost('the instance type', InstanceType, asked, 'This is the configured instance type.')];
 }
 
 function addresses({ NetworkInterfaces = [] }: Instance, { serviceAddress }: NodeOwns): readonly Loss[] {

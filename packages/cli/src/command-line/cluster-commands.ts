@@ -65,6 +65,7 @@ export const nodeCommands: readonly NamedCommand<'logs' | 'ssh'>[] = [
     options: [
       new Option('-f, --follow', 'print new lines until Ctrl-C'),
       new Option('--since <time>', 'an age such as 2h, or a time such as 2026-01-31T14:05:00Z'),
+      new Option('--exclude <program>', "omit this program's lines"),
     ],
   },
   {

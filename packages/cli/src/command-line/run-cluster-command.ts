@@ -60,6 +60,7 @@ interface Options {
   readonly json?: true;
   readonly deleteSnapshots?: true;
   readonly since?: string;
+  readonly exclude?: string;
   readonly tty?: true;
   readonly ui?: true;
   readonly checkImage?: true;

@@ -62,6 +62,7 @@ interface Options
         | 'rehearsal'
         | 'run'
         | 'since'
+        | 'exclude'
         | 'skipRehearsal',
         string
       >

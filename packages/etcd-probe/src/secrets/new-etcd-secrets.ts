@@ -62,12 +62,7 @@ export async function newEtcdSecrets({
   const wrong = nodes.find(({ serviceAddress }) => !isIPv4(serviceAddress));
   if (wrong !== undefined) throw new Error(`${wrong.name}: "${wrong.serviceAddress}" is not a valid address`);
   const peers = await createAuthority(keys, etcdSecretNames.peerAuthority, 'moult etcd peers', validity);
-  const clients = await createAuthority(
-    keys,
-    etcdSecretNames.clientAuthority,
-    'moult etcd clients',
-    validity,
-  );
+  const clients = await createAuthority(keys, etcdSecretNames.clientAuthority, 'moult clients', validity);
   const secrets = new Map<string, string>([
     [etcdSecretNames.peerAuthority, peers.certificate],
     [etcdSecretNames.clientAuthority, clients.certificate + (applications?.trusted ?? '')],

@@ -115,6 +115,8 @@ export interface LogOptions extends CommandOptions {
   readonly node?: string | undefined;
   /** An age such as `2h`, or a time in ISO 8601 with its offset. Default: the whole log. */
   readonly since?: string | undefined;
+  /** A program whose lines are omitted, as the log names it before the process id. */
+  readonly exclude?: string | undefined;
   /** Whether to wait for new lines, also from a node's next machine. A cancellation then resolves. */
   readonly follow?: boolean | undefined;
 }

@@ -38,6 +38,18 @@ test('following ends if no node is reachable, or if the listener throws', async 
   await expect(readLogs(createAccess(['kv-1']), fail, { follow: true })).rejects.toThrow('full');
 });
 
+test('--exclude omits the lines of one program, and not those that mention it', async () => {
+  const all = ['2026-01-31T14:05:00Z host store[1]: ready', '2026-01-31T14:05:01Z host kv[2]: store: ready'];
+  const stream: SshSession['stream'] = async (_, { onOutput }) => {
+    await onOutput?.(Buffer.from(`${all.join('\n')}\n`), 'stdout');
+    return { kind: 'exited', code: 0 };
+  };
+  const access: NodeAccess = { ...createAccess([]), withSession: (_, use) => use({ stream } as SshSession) };
+  const lines: string[] = [];
+  await readLogs(access, (line) => lines.push(line), { node: 'kv-1', exclude: 'Store' });
+  expect(lines).toEqual(all.slice(1));
+});
+
 test('a node is named in any case, and an unknown one is refused', async () => {
   expect(await runOnNode(createAccess(['kv-1'], 7), 'KV-1', 'x', {})).toBe(7);
   await expect(runOnNode(createAccess([]), 'kv-9', 'x', {})).rejects.toThrow('the nodes are kv-1, kv-2');

@@ -83,6 +83,7 @@ export async function readLogs(access: NodeAccess, onLine: LogListener, options:
     });
   const deliver: LogListener = async (line, node) => {
     failures.delete(node);
+    if (isFromProgram(line, options.exclude)) return;
     await (async () => await onLine(line, node))().catch((error: unknown) => failed.abort(error));
   };
   const read = async (node: string): Promise<void> => {
@@ -110,6 +111,11 @@ export async function readLogs(access: NodeAccess, onLine: LogListener, options:
   if (signal.aborted) throw CommandFailed.of('interrupted', 130, 'The log is incomplete.');
   if (failures.size > 0) throw mergeFailures(failures);
   return 0;
+}
+
+function isFromProgram(line: string, program: string | undefined): boolean {
+  const [, name] = /^\S+ \S+ ([^\s:[]+)[:[]/.exec(line) ?? [];
+  return program !== undefined && name?.toLowerCase() === program.toLowerCase();
 }
 
 function mergeFailures(failures: ReadonlyMap<string, CommandFailed>): CommandFailed {

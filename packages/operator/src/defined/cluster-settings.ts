@@ -48,6 +48,8 @@ export async function planClusterSettings(session: ClusterSession): Promise<bool
   } catch (error) {
     if (error instanceof CommandFailed && error.reasons.includes('setting-refused')) throw error;
     session.say(`clusterSettings are compared with the members last: ${errorMessage(error)}`);
+    session.say('Only if one differs then do the members restart in turn, which pauses writes.');
+    return true;
   }
   session.say(
     cautionLine(

@@ -45,7 +45,7 @@ export function classifyEvidence(
   // Safety rule: a full disk comes first, because a file that could not be written looks damaged.
   if (full.includes('data'))
     return withQuote({ kind: 'disk-full', message: 'its data volume is full' }, ofCrash);
-  if (full.includes('root'))
+  if (full.includes('root') && state !== 'running')
     return withQuote({ kind: 'machine-fault', message: 'its root disk is full' }, ofCrash);
   const signature = findSignature(state, lines, diagnostics);
   if (signature === undefined) {

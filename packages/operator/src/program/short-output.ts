@@ -13,6 +13,8 @@ export interface Screen {
 export class ShortOutput {
   /** Terraform's changes as the preview printed them, until they are applied. */
   previewedChanges: string | undefined;
+  /** The plan for the nodes as the preview printed it, until its run starts. */
+  previewedPlan: string | undefined;
   readonly #log: string;
   readonly #screen: Screen;
   #unsaved = '';

@@ -26,6 +26,16 @@ test('a long wait is shown with its reason once a minute, and then the halt', as
   expect(lines.join('\n')).not.toMatch(/✓|(unreachable|unhealthy) for/);
 });
 
+test('a removed node is not called healthy', async () => {
+  const scenario = new Scenario({ seed: 7, nodes: 5 });
+  const plan = { ...(await scenario.mustPlan('upgrade', '2')), resize: { from: 5, to: 3 } };
+  const fact = { kind: 'step-passed', subject: 'kv-5', step: 'prove', says: '' };
+  const event = { kind: 'recorded', entry: { at: 0, fact } } as RunEvent;
+  expect(new ShortProgress(plan, undefined).render(event, [])).toEqual([
+    '00:00  kv-5  ✓ the cluster is healthy without it',
+  ]);
+});
+
 test('a creation prints two lines per node, and stops none', async () => {
   const scenario = new Scenario({ seed: 7, nodes: 3, running: 'nothing' });
   const lines = await renderRun(scenario, await scenario.mustPlan('create', '1'));

@@ -38,6 +38,8 @@ export class ShortProgress {
   readonly #out: Set<string>;
   /** The nodes that have no instance to stop. */
   readonly #absent: readonly string[];
+  /** Whether the run's nodes leave the cluster. */
+  readonly #isShrink: boolean;
   /** The nodes that were last shown as unhealthy. */
   readonly #unhealthy = new Set<string>();
   /** When each wait began, and when it is shown next. */
@@ -47,7 +49,8 @@ export class ShortProgress {
   #start: number | undefined;
   #now = 0;
 
-  constructor({ moves }: Plan, roles: RoleNames) {
+  constructor({ moves, resize }: Plan, roles: RoleNames) {
+    this.#isShrink = resize !== undefined && resize.to < resize.from;
     this.#roles = roles;
     this.#absent = moves.flatMap(({ node, from }) => (from === null ? node : []));
     this.#out = new Set(this.#absent);
@@ -91,8 +94,13 @@ export class ShortProgress {
     const text = milestones[step];
     if (text === undefined || (step === 'take-down' && this.#absent.includes(subject))) return [];
     if (step !== 'prove') return [this.#format(subject, text)];
-    this.#out.delete(subject);
-    return [this.#format(subject, text + this.#describeVersion(subject))];
+    return [this.#format(subject, this.#concludeNode(subject, text))];
+  }
+
+  #concludeNode(node: string, text: string): string {
+    if (this.#isShrink) return '✓ the cluster is healthy without it';
+    this.#out.delete(node);
+    return text + this.#describeVersion(node);
   }
 
   /** Only halts and repeated steps have the engine's reasons. The reason of a pause or a check is a user's text. */

@@ -45,6 +45,8 @@ export class SimulatedAccount {
   readonly store: RecordedSession['store'];
   /** The release of each version of the launch template. Default: `infra-vN` for the version N. */
   readonly releases: Map<number, string> = new Map();
+  /** The size (GiB) of each volume that was modified without Terraform. */
+  readonly modifiedSizes: Map<string, number> = new Map();
   /** The simulator's ports for the current command. */
   hands: Hands;
   readonly #scenario: Scenario;
@@ -129,6 +131,11 @@ export class SimulatedAccount {
             Tags: clusterTags({ 'last-use': this.#uses.get(id) ?? '' }),
           })),
       }),
+      DescribeVolumesModificationsCommand: () => ({}),
+      ModifyVolumeCommand: ({ VolumeId, Size }: { VolumeId: string; Size: number }) => {
+        this.modifiedSizes.set(VolumeId, Size);
+        return {};
+      },
       CreateTagsCommand: ({ Resources: [volume = ''], Tags }: { Resources: string[]; Tags: Tag[] }) => {
         for (const { Key, Value = '' } of Tags)
           if (Key === aws.tagKeys.lastUse) this.#recordUse(volume, Value);

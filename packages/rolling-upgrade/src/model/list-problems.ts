@@ -18,8 +18,7 @@ export function listProblems({ node, answer }: Omit<MemberSeen, 'at'>): readonly
     return problems.toSorted(
       (one, other) => Number(symptoms.has(one.kind)) - Number(symptoms.has(other.kind)),
     );
-  if (answer.kind === 'answered')
-    return [{ kind: 'unknown', message: 'it is unhealthy, and the cause is unknown' }];
+  if (answer.kind === 'answered') return [{ kind: 'unknown', message: 'the cause is unknown' }];
   const { heard, because } = answer;
   if (heard === undefined) return [{ kind: 'unreachable', message: `it does not answer: ${because}` }];
   return heard === 'no-rights'

@@ -87,7 +87,8 @@ const obstacles = {
 
 /** Safety rule: a timeout or a failed connection alone does not show that a member has failed. */
 function mayBeServing({ spec, instance, isDown, lost }: NodeState, observation: Observation): boolean {
-  return instance !== null && !isDown && lost === null && isSilent(spec.name, observation);
+  const hasKnownCause = byNode(observation.service.members).get(spec.name)?.answer.problems !== undefined;
+  return instance !== null && !isDown && !hasKnownCause && lost === null && isSilent(spec.name, observation);
 }
 
 function isSilent(node: string, { service }: Observation): boolean {

@@ -44,7 +44,7 @@ user_of() {
 }
 stop_unit() { # seconds to wait
   timeout "$1" systemctl stop "$unit.service" 2>/dev/null || :
-  is_stopped || answer again "$unit is still $(state_of)"
+  is_stopped || answer again "$unit has not finished shutting down"
 }
 # Runs a command with each companion's unit, user and data directory in place of the member's. A companion's directory may be empty.
 each_companion() {

@@ -9,7 +9,7 @@ export const stopServiceScript: string = `${preamble}
 service=$1
 # Use a blocking stop instead of polling, so that the next step starts without delay.
 timeout 10 systemctl stop \${2:-} moult-await.service "$service.service" 2>/dev/null || :
-is_stopped "$service" || answer again "$service is still $(state_of "$service")"
+is_stopped "$service" || answer again "$service has not finished shutting down"
 mountpoint -q "$data" || answer done
 # The snapshot starts right after the answer. Unmounting does not flush a file system that another mount namespace still holds.
 # Wait only for a slow flush (124). One that fails has met an I/O error and never succeeds, so the volume is released as after a crash.

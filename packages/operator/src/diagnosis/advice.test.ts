@@ -1,0 +1,157 @@
+import type { MemberProblem, MemberSeen, ProblemKind } from '@moult/rolling-upgrade';
+import { breakNode } from '@moult/rolling-upgrade/simulator';
+import { describe, expect, test, vi } from 'vitest';
+import { growFileSystems } from '../provisioned/rollout/grow-file-systems.js';
+import { SimulatedOperator } from '../testing/simulated-operator.js';
+import { runUntil } from '../testing/unfinished-operations.js';
+
+const problem = (kind: ProblemKind): MemberProblem => ({ kind, message: `the cause is ${kind}` });
+const lock: MemberProblem = {
+  ...problem('blocked'),
+  remedy: { instruction: 'Unlock it.', command: { via: 'connect', words: ['shell', 'unlock(); exit'] } },
+};
+
+/** A cluster whose members have the problems in `down` and `running`. Those in `down` do not answer. */
+function createCluster() {
+  const operator = new SimulatedOperator();
+  const down: Record<string, MemberProblem[] | undefined> = {};
+  const running: typeof down = {};
+  const toAnswer = ({ node, answer }: MemberSeen) => {
+    if (down[node] !== undefined) return { kind: 'silent', because: 'refused', problems: down[node] };
+    return running[node] === undefined ? answer : { ...answer, healthy: false, problems: running[node] };
+  };
+  const createHands = operator.scenario.hands.bind(operator.scenario);
+  vi.spyOn(operator.scenario, 'hands').mockImplementation((faults) => {
+    const hands = createHands(faults);
+    const observe = hands.ports.driver.look.bind(hands.ports.driver);
+    const look = async (nodes: readonly string[]) => {
+      const seen = await observe(nodes);
+      return { ...seen, members: seen.members.map((one) => ({ ...one, answer: toAnswer(one) })) };
+    };
+    Object.assign(hands.ports.driver, { look });
+    return hands;
+  });
+  return { operator, down, running };
+}
+
+describe('status', () => {
+  test.each<[ProblemKind, string | null]>([
+    ['damaged-data', 'replace kv-2 --rebuild'],
+    ['stale-data', 'replace kv-2 --rebuild'],
+    ['disk-full', 'apply'],
+    ['bad-setting', 'logs kv-2 --since 15m'],
+    ['wrong-version', 'logs kv-2 --since 15m'],
+    ['crashing', 'logs kv-2 --since 15m'],
+    ['machine-fault', 'replace kv-2'],
+    ['catching-up', null],
+  ])('shows %s beside the member, and advises %s', async (kind, expected) => {
+    const { operator, down } = createCluster();
+    down['kv-2'] = [problem(kind)];
+    const { said, next, status } = await operator.run('status');
+    expect(next).toBe(expected);
+    expect(said).toContain(`kv-2 is unhealthy: the cause is ${kind}`);
+    expect(said).not.toContain('may still serve');
+    expect(said.includes('cause is unknown')).toBe(kind === 'crashing');
+    expect(status?.nodes[1]).toMatchObject({ isHealthy: false, problems: [{ kind }] });
+  });
+
+  test.each(['kv-1', 'kv-2', 'kv-3'])('advises the release of a lock on %s, leader or not', async (node) => {
+    const { operator, running } = createCluster();
+    running[node] = [problem('catching-up'), lock];
+    const { status } = await operator.run('status');
+    expect(status?.nodes.filter(({ isHealthy }) => !isHealthy)).toMatchObject([{ node }]);
+    expect(status?.next).toMatchObject({ command: 'connect', args: ['--', 'shell', 'unlock(); exit'] });
+  });
+
+  test('calls the cause unknown if the driver gives none', async () => {
+    const { operator, running } = createCluster();
+    running['kv-2'] = [];
+    expect((await operator.run('status')).said).toMatch(/kv-2 is unhealthy: .*cause is unknown/);
+  });
+
+  test('does not advise apply for a full disk while another node is unreachable', async () => {
+    const { operator, down } = createCluster();
+    down['kv-2'] = [problem('disk-full')];
+    breakNode(operator.scenario, 'kv-3', 'frozen');
+    expect(await operator.run('status')).toMatchObject({ next: null });
+  });
+});
+
+describe('no rebuild is advised', () => {
+  test.each<ProblemKind>(['disk-full', 'bad-setting', 'wrong-version', 'machine-fault'])(
+    'if %s can explain the damage',
+    async (kind) => {
+      const { operator, down } = createCluster();
+      down['kv-2'] = [problem('damaged-data'), problem(kind)];
+      expect((await operator.run('status')).said).not.toContain('--rebuild');
+    },
+  );
+
+  test('for the only member on a new image', async () => {
+    const { operator, down } = createCluster();
+    operator.edit({ version: '2' });
+    await runUntil(operator, 'apply', 'retire-old');
+    await operator.run('abort');
+    const { status } = await operator.run('status');
+    down[status?.nodes.find(({ version }) => version === '2')?.node ?? ''] = [problem('damaged-data')];
+    const { said } = await operator.run('status');
+    expect(said).toContain('its data may be intact');
+    expect(said).not.toContain('--rebuild');
+  });
+
+  test('for a damaged majority, which needs a restore', async () => {
+    const { operator, down } = createCluster();
+    down['kv-2'] = down['kv-3'] = [problem('damaged-data')];
+    const { said } = await operator.run('status');
+    expect(said).toContain('moult restore');
+    expect(said).not.toContain('--rebuild');
+  });
+
+  test('while another member is unreachable, and no restore either', async () => {
+    const { operator, down } = createCluster();
+    down['kv-2'] = [problem('damaged-data')];
+    breakNode(operator.scenario, 'kv-3', 'frozen');
+    const { said, next } = await operator.run('status');
+    expect(next).toBeNull();
+    expect(said).not.toContain('--rebuild');
+  });
+});
+
+describe('a halt', () => {
+  async function haltWith(cause: MemberProblem) {
+    const cluster = createCluster();
+    const { operator, down } = cluster;
+    const end = await runUntil(
+      operator,
+      'replace kv-1',
+      'start-service',
+      () => void (down['kv-2'] = [cause]),
+    );
+    return { ...cluster, end };
+  }
+
+  test.each<[MemberProblem, string]>([
+    [lock, 'connect -- shell unlock(); exit'],
+    [problem('damaged-data'), 'abort'],
+    [problem('crashing'), 'logs kv-2 --since 15m'],
+    [problem('catching-up'), 'resume'],
+  ])('names $kind, and advises the same as status', async (cause, next) => {
+    const { operator, end } = await haltWith(cause);
+    expect(end).toMatchObject({ exitCode: 3, next });
+    expect(end.said).toMatch(new RegExp(`waits: .*kv-2: ${cause.message}`));
+    expect(end.said).toContain(`seen: member-health: kv-2: ${cause.message}`);
+    expect(await operator.run('status')).toMatchObject({ next });
+  });
+
+  test('for a full disk lets the volumes grow, and the run resume', async () => {
+    const { operator, down, end } = await haltWith(problem('disk-full'));
+    expect(end.next).toBe('apply');
+    const sizeGiB = operator.definition.volume.sizeGiB + 1;
+    operator.edit({ volume: { ...operator.definition.volume, sizeGiB } });
+    expect(await operator.run('apply')).toMatchObject({ exitCode: 3, next: 'resume' });
+    expect([...operator.account.modifiedSizes.values()]).toEqual([sizeGiB, sizeGiB, sizeGiB]);
+    expect(vi.mocked(growFileSystems).mock.lastCall?.[2]).toEqual({ sizeGiB });
+    down['kv-2'] = undefined;
+    expect(await operator.run('resume')).toMatchObject({ exitCode: 0 });
+  });
+});

@@ -1,0 +1,88 @@
+import type { DataInvariant } from '../mutation.js';
+
+const engine = 'packages/rolling-upgrade/src';
+const diagnosis = 'packages/operator/src/diagnosis';
+const advice = `${diagnosis}/advice.test.ts`;
+const inspector = `${diagnosis}/member-inspector.test.ts`;
+const calls = `${engine}/proof/service-calls.test.ts`;
+
+/** Invariants of the causes of unhealthy members, and of the advice that follows from them. */
+export const diagnosisInvariants: readonly DataInvariant[] = [
+  {
+    id: 'advice-needs-evidence',
+    rules: [
+      {
+        rule: 'another cause rules out damage',
+        file: `${engine}/plan/causes.ts`,
+        find: 'resembleDamage.includes(kind)',
+        put: 'false',
+        test: [advice, 'can explain the damage'],
+      },
+      {
+        rule: 'another image rules out damage',
+        file: `${engine}/plan/causes.ts`,
+        find: 'instance?.image === state.instance?.image',
+        put: 'true',
+        test: [advice, 'for the only member on a new image'],
+      },
+      {
+        rule: 'a full disk precedes the log',
+        file: `${diagnosis}/classify-evidence.ts`,
+        find: "full.includes('data')",
+        put: 'false',
+        test: [inspector, 'a report of damage with'],
+      },
+      {
+        rule: 'the log of a running unit shows no damage',
+        file: `${diagnosis}/classify-evidence.ts`,
+        find: 'alsoWhile === state',
+        put: 'true',
+        test: [inspector, 'a report of damage with'],
+      },
+      {
+        rule: 'no apply is advised while a node is unreachable',
+        file: 'packages/operator/src/provisioned/rollout/repair-advice.ts',
+        find: 'unreachable === undefined &&',
+        put: '',
+        test: [advice, 'does not advise apply for a full disk'],
+      },
+      {
+        rule: 'an SSH timeout does not skip safeToStop',
+        file: `${engine}/decide/gates/safe-to-stop.ts`,
+        find: '&& isInstanceOff(here)',
+        put: '',
+        test: [calls, 'an SSH timeout does not skip'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'damaged members count against the quorum',
+        file: `${engine}/plan/diagnosis.ts`,
+        find: 'state.lost !== null || damaged.includes(state)',
+        put: 'state.lost !== null',
+        test: [advice, 'while another member is unreachable'],
+      },
+      {
+        rule: 'errors of the system are looked for',
+        file: `${diagnosis}/member-inspector.ts`,
+        find: 'units.map(addSystemErrors)',
+        put: 'units',
+        test: [inspector, 'a report of damage with'],
+      },
+      {
+        rule: 'a quote is redacted',
+        file: `${diagnosis}/classify-evidence.ts`,
+        find: 'redactLog(quote(line), secrets)',
+        put: 'quote(line)',
+        test: [inspector, 'quoted without secrets'],
+      },
+      {
+        rule: 'an unreachable instance passes safeToStop too',
+        file: `${engine}/decide/steps/root.ts`,
+        find: '[...inPlaceGates, safeToStop]',
+        put: 'inPlaceGates',
+        test: [calls, 'an SSH timeout does not skip'],
+      },
+    ],
+  },
+];

@@ -62,3 +62,11 @@ test('alarms may be read only if checks name some', () => {
   expect(allows(adoptedPolicy(scope), call)).toBe(false);
   expect(allows(adoptedPolicy({ ...scope, readsAlarms: true }), call)).toBe(true);
 });
+
+test.each([
+  ['ec2:RunInstances', 'subnet/subnet-1'],
+  ['ec2:CreateSecurityGroup', 'vpc/vpc-1'],
+])('%s may use %s of another account', (action, thing) => {
+  const resource = `arn:aws:ec2:eu-central-1:999999999999:${thing}`;
+  expect(allows(adoptedPolicy({ ...scope, checksImages: true }), { action, resource })).toBe(true);
+});

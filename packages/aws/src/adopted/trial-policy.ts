@@ -26,7 +26,7 @@ export function trialStatements({
   site,
 }: Pick<AdoptedScope, 'account' | 'partition' | 'region' | 'site'>): readonly Omit<Statement, 'Effect'>[] {
   const any = (...types: readonly string[]): readonly string[] =>
-    types.map((type) => `arn:${partition}:ec2:${region}:${noOwner.has(type) ? '' : account}:${type}/*`);
+    types.map((type) => `arn:${partition}:ec2:${region}:${owners[type] ?? account}:${type}/*`);
   const marked = (key: string) => ({
     StringEquals: { [`${key}/${tagKeys.environment}`]: trialEnvironment(site.name) },
   });
@@ -84,5 +84,5 @@ export function trialStatements({
   ];
 }
 
-/** The resource types whose ARNs have no account id. */
-const noOwner: ReadonlySet<string> = new Set(['image', 'snapshot']);
+/** The account in ARNs that lack the caller's: images and snapshots have none, and a shared network has its owner's. */
+const owners: Readonly<Record<string, string>> = { image: '', snapshot: '', subnet: '*', vpc: '*' };

@@ -21,7 +21,7 @@ function account(roles: readonly string[] | null): { readonly iam: IAMClient; re
 test.each<[string, readonly string[] | null, readonly string[]]>([
   ['complete', ['dev-consul'], ['RemoveRoleFromInstanceProfile', 'DeleteInstanceProfile']],
   ['without a role', [], ['DeleteInstanceProfile']],
-  ['missing', null, ['DeleteInstanceProfile']],
+  ['missing', null, []],
 ])('removing a profile that is %s makes no unnecessary call', async (_, roles, changes) => {
   const { iam, sent } = account(roles);
   await removeInstanceProfile(iam, 'dev-consul');
@@ -96,4 +96,23 @@ test('policies that others have attached are detached before a role is deleted',
   };
   await removeInstanceRole(iam, 'prod-consul');
   expect(sent).toEqual(['DeleteInstanceProfile', 'DetachRolePolicy', 'DeleteRole']);
+});
+
+test('a missing role is not deleted', async () => {
+  const { iam, sent } = account(null);
+  await removeInstanceRole(iam, 'dev-consul');
+  expect(sent).toEqual([]);
+});
+
+test.each([
+  ['NoSuchEntityException', []],
+  ['AccessDenied', ['role', 'profile']],
+])('a listing survives %s for an entity that has just been deleted', async (name, expected) => {
+  const listed = listing(['role'], ['profile']);
+  const iam = new IAMClient({ region: 'us-east-1' });
+  iam.send = (command: object) =>
+    /^List(Roles|InstanceProfiles)Command$/.test(command.constructor.name)
+      ? listed.send(command as never)
+      : Promise.reject(Object.assign(new Error(), { name }));
+  expect((await listInstanceRoles(iam)).map((one) => one.name)).toEqual(expected);
 });

@@ -39,8 +39,9 @@ export async function listInstanceRoles(iam: IAMClient): Promise<readonly Instan
   const found = new Map<string, InstanceRoleFound>();
   for await (const { Roles = [] } of paginateListRoles({ client: iam }, below)) {
     for (const { RoleName = '', Path } of Roles) {
-      const { Tags } = await iam.send(new ListRoleTagsCommand({ RoleName }));
-      const one = roleFound(RoleName, Path, Tags);
+      const role = await readListed(iam.send(new ListRoleTagsCommand({ RoleName })));
+      if (role === null) continue;
+      const one = roleFound(RoleName, Path, role.Tags);
       found.set(
         RoleName,
         one.region === null ? { ...one, region: await regionFromPolicy(iam, RoleName) } : one,
@@ -51,22 +52,23 @@ export async function listInstanceRoles(iam: IAMClient): Promise<readonly Instan
     for (const { InstanceProfileName = '', Path } of InstanceProfiles) {
       // Skip an instance profile whose role has already been read, because both have the same name and tags.
       if (found.has(InstanceProfileName)) continue;
-      const tags = await tagsOfProfile(iam, InstanceProfileName);
-      found.set(InstanceProfileName, roleFound(InstanceProfileName, Path, tags));
+      const profile = await readListed(iam.send(new GetInstanceProfileCommand({ InstanceProfileName })));
+      if (profile === null) continue;
+      found.set(InstanceProfileName, roleFound(InstanceProfileName, Path, profile.InstanceProfile?.Tags));
     }
   }
   return [...found.values()];
 }
 
-/** A profile's tags; empty if it has been deleted since it was listed. */
-async function tagsOfProfile(iam: IAMClient, InstanceProfileName: string): Promise<readonly Tag[]> {
-  const tags: Tag[] = [];
-  const read = async (): Promise<void> => {
-    const { InstanceProfile } = await iam.send(new GetInstanceProfileCommand({ InstanceProfileName }));
-    tags.push(...(InstanceProfile?.Tags ?? []));
-  };
-  await ignoreMissing(read());
-  return tags;
+/**
+ * Reads a listed role or profile; null if it has been deleted since. IAM authorises the read of a deleted one by its bare name, which the
+ * operator's policy denies for other clusters. A denial does not prove the deletion, so that one stays listed, without tags.
+ */
+function readListed<Value extends object>(call: Promise<Value>): Promise<Partial<Value> | null> {
+  return ignoreMissing(call).catch((error: unknown) => {
+    if (error instanceof Error && error.name.startsWith('AccessDenied')) return {};
+    throw error;
+  });
 }
 
 const below = { PathPrefix: rolePath };
@@ -108,9 +110,13 @@ export async function detachPolicies(iam: IAMClient, RoleName: string): Promise<
   await ignoreMissing(detach());
 }
 
-/** Deletes the instance profile, policies and role with this name. Idempotent. */
+/**
+ * Deletes the instance profile, policies and role with this name. Idempotent. A missing one is skipped, because IAM authorises its deletion
+ * by the bare name, which the operator's policy may only read.
+ */
 export async function removeInstanceRole(iam: IAMClient, name: string): Promise<void> {
   await removeInstanceProfile(iam, name);
+  if (!(await isThere(iam.send(new GetRoleCommand({ RoleName: name }))))) return;
   await detachPolicies(iam, name);
   await ignoreMissing(removePolicies(iam, name));
   await ignoreMissing(iam.send(new DeleteRoleCommand({ RoleName: name })));
@@ -118,21 +124,13 @@ export async function removeInstanceRole(iam: IAMClient, name: string): Promise<
 
 /** Deletes only the instance profile, and keeps its role. A partly created profile may have no role. */
 export async function removeInstanceProfile(iam: IAMClient, name: string): Promise<void> {
-  for (const RoleName of await rolesIn(iam, name)) {
+  const found = await ignoreMissing(iam.send(new GetInstanceProfileCommand({ InstanceProfileName: name })));
+  if (found === null) return;
+  for (const { RoleName } of found.InstanceProfile?.Roles ?? []) {
     const ids = { InstanceProfileName: name, RoleName };
     await ignoreMissing(iam.send(new RemoveRoleFromInstanceProfileCommand(ids)));
   }
   await ignoreMissing(iam.send(new DeleteInstanceProfileCommand({ InstanceProfileName: name })));
-}
-
-async function rolesIn(iam: IAMClient, name: string): Promise<readonly string[]> {
-  const found: string[] = [];
-  const read = async (): Promise<void> => {
-    const { InstanceProfile } = await iam.send(new GetInstanceProfileCommand({ InstanceProfileName: name }));
-    found.push(...(InstanceProfile?.Roles ?? []).map(({ RoleName = '' }) => RoleName));
-  };
-  await ignoreMissing(read());
-  return found;
 }
 
 async function removePolicies(iam: IAMClient, RoleName: string): Promise<void> {
@@ -142,11 +140,11 @@ async function removePolicies(iam: IAMClient, RoleName: string): Promise<void> {
   }
 }
 
-async function ignoreMissing(call: Promise<unknown>): Promise<void> {
+async function ignoreMissing<Value>(call: Promise<Value>): Promise<Value | null> {
   try {
-    await call;
+    return await call;
   } catch (error) {
-    if (error instanceof Error && /NoSuchEntity/.test(error.name)) return;
+    if (error instanceof Error && /NoSuchEntity/.test(error.name)) return null;
     throw error;
   }
 }
@@ -163,12 +161,6 @@ export async function findProfile(
   };
 }
 
-async function isThere(call: Promise<unknown>): Promise<boolean> {
-  try {
-    await call;
-    return true;
-  } catch (error) {
-    if (error instanceof Error && /NoSuchEntity/.test(error.name)) return false;
-    throw error;
-  }
+async function isThere(call: Promise<object>): Promise<boolean> {
+  return (await ignoreMissing(call)) !== null;
 }

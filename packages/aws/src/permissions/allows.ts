@@ -27,17 +27,28 @@ function covers({ Action, Resource, Condition = {} }: Statement, asked: Asked): 
 }
 
 /** Evaluates conditions. A missing key equals no value, and commas separate the values of a multivalued key. */
-function holds(
-  { StringEquals = {}, 'ForAllValues:StringEquals': allAmong = {}, Null = {} }: Conditions,
-  context: Readonly<Record<string, string>>,
+function holds(conditions: Conditions, context: Readonly<Record<string, string>>): boolean {
+  const { StringEquals, StringLike, ArnEquals, Null } = conditions;
+  const valuesOf = (key: string): readonly string[] => context[key]?.split(',') ?? [];
+  return [
+    holdsForEach(StringEquals, (key, value) => context[key] === value),
+    holdsForEach(StringLike, (key, pattern) => valuesOf(key).some((value) => isLike(pattern, value))),
+    holdsForEach(ArnEquals, (key, arns) => valuesOf(key).some((value) => arns.includes(value))),
+    holdsForEach(conditions['ForAllValues:StringEquals'], (key, values) =>
+      valuesOf(key).every((value) => values.includes(value)),
+    ),
+    holdsForEach(conditions['ForAllValues:StringNotLike'], (key, pattern) =>
+      valuesOf(key).every((value) => !isLike(pattern, value)),
+    ),
+    holdsForEach(Null, (key, absent) => String(context[key] === undefined) === absent),
+  ].every(Boolean);
+}
+
+function holdsForEach<Value>(
+  byKey: Readonly<Record<string, Value>> | undefined,
+  test: (key: string, value: Value) => boolean,
 ): boolean {
-  return (
-    Object.entries(StringEquals).every(([key, value]) => context[key] === value) &&
-    Object.entries(allAmong).every(([key, values]) =>
-      (context[key]?.split(',') ?? []).every((value) => values.includes(value)),
-    ) &&
-    Object.entries(Null).every(([key, absent]) => String(context[key] === undefined) === absent)
-  );
+  return Object.entries(byKey ?? {}).every(([key, value]) => test(key, value));
 }
 
 /** Matches an IAM pattern, in which `*` matches any characters, including slashes and colons. */

@@ -151,6 +151,17 @@ describe('in an existing VPC', () => {
     expect(actions.filter((one) => changing.test(one))).toEqual([]);
   });
 
+  test.each([
+    ['ec2:RunInstances', 'subnet/subnet-1', true],
+    ['ec2:CreateNetworkInterface', 'subnet/subnet-1', true],
+    ['ec2:CreateSecurityGroup', 'vpc/vpc-1', true],
+    ['ec2:RunInstances', 'subnet/subnet-9', false],
+  ])('%s on %s, which another account shares: %j', (action, thing, isAllowed) => {
+    expect(allows(guest, { action, resource: `arn:aws:ec2:eu-central-1:999999999999:${thing}` })).toBe(
+      isAllowed,
+    );
+  });
+
   // Safety rule: unless the user opts in to address reservations, no command may change the subnets of an existing VPC.
   test('addresses may be reserved in its subnets only where that was asked for', () => {
     const reserving = { ...network, reservedAddresses: 'yes' } as const;

@@ -131,6 +131,8 @@ function creatingActionsFor({ network }: PolicyScope): readonly CreatingActions[
 /** The statements for an existing VPC, which may be used but not changed, and for a hosted zone, in which only records may be changed. */
 function networkStatements(scope: PolicyScope): readonly Statement[] {
   const { network, hostedZone } = scope;
+  // The ARNs of a shared VPC and its subnets have their owner's account, not the caller's.
+  const shared = { ...scope, account: '*' };
   const zones = `arn:${scope.partition ?? 'aws'}:route53:::`;
   return [
     ...(network === undefined
@@ -139,7 +141,7 @@ function networkStatements(scope: PolicyScope): readonly Statement[] {
           allow(
             'Use',
             [...existingVpcActions, ...(isReserving(scope) ? [reservationActions.create] : [])],
-            [thing(scope, 'vpc', network.vpc), ...network.subnets.map((id) => thing(scope, 'subnet', id))],
+            [thing(shared, 'vpc', network.vpc), ...network.subnets.map((id) => thing(shared, 'subnet', id))],
           ),
         ]),
     ...(hostedZone === undefined

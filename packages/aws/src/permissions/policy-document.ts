@@ -19,6 +19,10 @@ export interface Conditions {
   readonly StringEquals?: Readonly<Record<string, string>>;
   /** Every value of the key must be among these. */
   readonly 'ForAllValues:StringEquals'?: Readonly<Record<string, readonly string[]>>;
+  /** The key must match the pattern. */
+  readonly StringLike?: Readonly<Record<string, string>>;
+  /** No value of the key may match the pattern. */
+  readonly 'ForAllValues:StringNotLike'?: Readonly<Record<string, string>>;
   /** The key must equal one of the ARNs. */
   readonly ArnEquals?: Readonly<Record<string, readonly string[]>>;
   /** `true`: the request has no such key; `false`: it has one. */

@@ -40,13 +40,13 @@ afterAll(async () => {
   await team[Symbol.asyncDispose]();
 });
 
-function apply(interference: Parameters<Laboratory['type']>[1] = {}): Promise<TypedEnd> {
+async function apply(interference: Parameters<Laboratory['type']>[1] = {}): Promise<TypedEnd> {
   return lab.type(
     ['packages/cli/dist/embedded-main.js', 'apply', 'dev', '--yes', '--settings', settingsWith()],
     {
       ...interference,
       folder: team.path,
-      env: team.variables,
+      env: await team.authorize('apply dev'),
     },
   );
 }

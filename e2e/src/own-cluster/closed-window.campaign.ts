@@ -57,8 +57,8 @@ async function moult(line: string, code = 0) {
 
 /** Runs a command with `--json`, and parses its standard output. */
 async function readJson(line: string): Promise<unknown> {
-  const script = `"$0" "$1" ${line} --json >result.json`;
-  const { code, said } = await team.run('sh', '-c', script, process.execPath, builtMoult);
+  const script = '"$0" "$@" --json >result.json';
+  const { code, said } = await team.run('sh', '-c', script, process.execPath, builtMoult, ...line.split(' '));
   expect(code, said).toBe(0);
   return JSON.parse((await team.run('cat', 'result.json')).said);
 }

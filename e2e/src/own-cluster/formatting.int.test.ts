@@ -149,6 +149,11 @@ test(
     const Tags = Object.keys(await tagsOf(damaged)).map((Key) => ({ Key }));
     await lab.clients.ec2.send(new DeleteTagsCommand({ Resources: [volume], Tags }));
     await expect.poll(() => tagsOf(damaged)).toEqual({});
+    // The operator's policy covers only volumes that have the cluster's tags, so the rest needs an administrator.
+    team.variables = {
+      ...team.variables,
+      AWS_ACCESS_KEY_ID: lab.cloud.issueKey('administrator').accessKeyId,
+    };
     // Terraform would restore the ownership tags, and must not restore the mark with them.
     const refused = await team.moult('apply dev --yes', 4);
     expectReason({ said: refused }, 'data-lost');

@@ -14,10 +14,11 @@ const timeout = 600_000;
 const patience = { timeout: 60_000 };
 let team: TeamFolder;
 let lab: Laboratory;
+let operator: Readonly<Record<string, string>>;
 
 /** Starts a shell command line in which `moult` is this checkout's build. */
 function start(line: string, input?: Uint8Array) {
-  const env = { ...team.variables, PATH: `${team.path}:${process.env['PATH'] ?? ''}`, SHELL: '/bin/sh' };
+  const env = { ...operator, PATH: `${team.path}:${process.env['PATH'] ?? ''}`, SHELL: '/bin/sh' };
   const options = { cwd: team.path, env, extendEnv: false, reject: false } as const;
   const child = execa('sh', ['-c', `exec ${line}`], { ...options, ...(input && { input }) });
   let printed = '';
@@ -38,6 +39,7 @@ beforeAll(async () => {
   lab = await Laboratory.open(etcdService, 0, [], { imageStore, strict: true });
   await install('moult', `exec '${process.execPath}' '${builtMoult}' "$@"`);
   await createSmallCluster(team, lab, 'etcd');
+  operator = await team.authorize('ssh dev');
 }, timeout);
 
 afterAll(async () => {

@@ -1,9 +1,11 @@
 import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { PermissionAudit } from '@moult/laboratory';
 import { bundleMoult } from '@moult/tools';
 import { execa } from 'execa';
 import { expect } from 'vitest';
+import { readPolicies } from './operator-policies.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 
@@ -20,7 +22,10 @@ function hasText(chunk: Buffer, text: string | RegExp): boolean {
   return typeof text === 'string' ? chunk.includes(text) : text.test(chunk.toString());
 }
 
-/** The repository of a team that has only installed Moult. Commands get none of the checkout's variables. */
+/**
+ * The repository of a team that has only installed Moult. Commands get none of the checkout's variables. In a laboratory, the AWS calls of
+ * `moult` are compared with the policy of the definition that it ran with.
+ */
 export class TeamFolder implements AsyncDisposable {
   readonly path: string;
   /** Additional environment variables for every command that runs in this folder. */
@@ -67,14 +72,16 @@ export class TeamFolder implements AsyncDisposable {
   }
 
   async run(program: string, ...args: readonly string[]): Promise<Ended> {
-    const { exitCode, all } = await this.#start(program, args);
+    const words = args.includes(builtMoult) ? args.slice(args.indexOf(builtMoult) + 1) : [];
+    const variables = await this.authorize(words.join(' '));
+    const { exitCode, all } = await this.#start(program, args, variables);
     return { code: exitCode, said: all };
   }
 
   /** Runs `moult`, and kills it as soon as it prints a text. */
   async killMoult(line: string, at: string | RegExp): Promise<void> {
     const [program, ...first] = this.#moult;
-    const child = this.#start(program, [...first, ...line.split(' ')]);
+    const child = this.#start(program, [...first, ...line.split(' ')], await this.authorize(line));
     child.all.on('data', (chunk: Buffer) => {
       if (hasText(chunk, at)) child.kill('SIGKILL');
     });
@@ -90,7 +97,7 @@ export class TeamFolder implements AsyncDisposable {
     expected = 0,
   ): Promise<string> {
     const [program, ...first] = this.#moult;
-    const child = this.#start(program, [...first, ...line.split(' ')]);
+    const child = this.#start(program, [...first, ...line.split(' ')], await this.authorize(line));
     let injected: Promise<void> | undefined;
     child.all.on('data', (chunk: Buffer) => {
       if (hasText(chunk, at)) injected ??= inject();
@@ -101,9 +108,20 @@ export class TeamFolder implements AsyncDisposable {
     return all;
   }
 
-  #start(program: string, args: readonly string[]) {
+  /** The environment variables for a command line of `moult`, with a key that has only the policies for that command. */
+  async authorize(line: string): Promise<Readonly<Record<string, string>>> {
+    const audit = PermissionAudit.find(this.variables);
+    if (audit === undefined) return this.variables;
+    const words = line.split(' ');
+    const policies = await readPolicies(this.path, words, (args) =>
+      this.#start(process.execPath, [builtMoult, ...args]),
+    );
+    return { ...this.variables, ...(policies && audit.issueKey(words.slice(0, 2).join(' '), policies)) };
+  }
+
+  #start(program: string, args: readonly string[], variables = this.variables) {
     const { PATH, HOME } = process.env;
-    const env = { PATH, HOME, MOULT_VERBOSE: '1', ...this.variables };
+    const env = { PATH, HOME, MOULT_VERBOSE: '1', ...variables };
     return execa(program, args, {
       cwd: this.path,
       env,
@@ -116,7 +134,13 @@ export class TeamFolder implements AsyncDisposable {
 
   /** Runs `moult`, expects the exit code, and returns the output. */
   async moult(line: string, expected = 0): Promise<string> {
-    const { code, said } = await this.run(...this.#moult, ...line.split(' '));
+    const [program, ...first] = this.#moult;
+    const variables = await this.authorize(line);
+    const { exitCode: code, all: said } = await this.#start(
+      program,
+      [...first, ...line.split(' ')],
+      variables,
+    );
     expect(code, `moult ${line}\n${said}`).toBe(expected);
     return said;
   }

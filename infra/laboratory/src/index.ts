@@ -7,6 +7,9 @@ export { frozenRelease } from './frozen-release.js';
 export { killsAround } from './kills-around.js';
 export { Laboratory } from './laboratory.js';
 export { takeBlock } from './own-block.js';
+export { listAuthorizations } from './permissions/authorizations.js';
+export { listDenials } from './permissions/denials.js';
+export { PermissionAudit } from './permissions/permission-audit.js';
 export { phrases, phraseSources } from './phrases.js';
 export { imageBuilder, imageStore } from './places.js';
 export {

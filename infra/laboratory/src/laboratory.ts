@@ -20,6 +20,7 @@ import { type ClusterDescription, clusterDescriptionSchema } from '@moult/cluste
 import { LocalCloud, type StartOptions } from '@moult/local-cloud';
 import { expect } from 'vitest';
 import { bakerySubnet } from './bakery.js';
+import { PermissionAudit } from './permissions/permission-audit.js';
 import { amiImageStore, imageBuilder, imageStore } from './places.js';
 import { settingsWith } from './settings.js';
 import { type Interference, pasted, typed, type TypedEnd } from './typed.js';
@@ -34,6 +35,7 @@ export class Laboratory implements AsyncDisposable {
   readonly clients: Clients;
   readonly folder: string;
   readonly bucket: string;
+  readonly audit: PermissionAudit;
   /** The result of every command that was run here. */
   readonly ends: TypedEnd[] = [];
   /** AWS credential variables for the commands. By default they run as the cloud's root user. */
@@ -45,6 +47,7 @@ export class Laboratory implements AsyncDisposable {
     this.service = service;
     this.cloud = cloud;
     this.folder = folder;
+    this.audit = new PermissionAudit(cloud);
     this.bucket = `moult-state-123456789012-${region}`;
     this.clients = newClients({ endpoint, region, credentials });
   }
@@ -261,6 +264,7 @@ export class Laboratory implements AsyncDisposable {
     closeClients(this.clients);
     await this.cloud[Symbol.asyncDispose]();
     await rm(this.folder, { recursive: true, force: true });
+    this.audit[Symbol.dispose]();
   }
 }
 

@@ -3,7 +3,7 @@ import { ensureBucket, listInstanceRoles } from '@moult/aws';
 import { consulService } from '@moult/cli';
 import { Laboratory, scripts } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Permissions } from './testing/permissions.js';
+import { comparePolicy } from './testing/permissions.js';
 
 const { v1, v2 } = scripts.consul;
 
@@ -40,17 +40,17 @@ async function attachPolicy(): Promise<void> {
 test('the operator’s policy allows exactly the calls that were made, on the resources that they used', async () => {
   // Create the bucket before calls are recorded, because that belongs to the account's setup and not to an operator's permissions.
   await ensureBucket(lab.clients.s3, lab.bucket);
-  // Run the commands as a separate IAM user, so that the call log identifies their calls.
-  const permissions = await Permissions.watch(lab);
+  // Run the commands with a separate key, so that the call log identifies their calls.
+  const { accessKeyId, secretAccessKey } = lab.cloud.issueKey('operator');
+  lab.keys = { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey };
   for (const command of life) {
     if (command === life.at(-1)) await attachPolicy();
     const end = await lab.type(command);
     expect(end.code, end.said).toBe(0);
-    await permissions.look();
   }
   const { data } = await lab.type([v2, 'policy']);
-  expect(permissions.compare(data)).toEqual({ denied: [], missing: [], needless: [] });
+  expect(comparePolicy(lab, 'operator', data)).toEqual({ denied: [], needless: [] });
   // Negative control: the policy of another environment denies these calls.
   const elsewhere = await lab.type([v2, 'policy'], { environment: 'other' });
-  expect(permissions.compare(elsewhere.data).denied.length).toBeGreaterThan(100);
+  expect(comparePolicy(lab, 'operator', elsewhere.data).denied.length).toBeGreaterThan(100);
 }, 900_000);

@@ -84,6 +84,11 @@ export class LocalCloud implements AsyncDisposable {
     return this.#keys.issueSession(this.#context.clock.now() + seconds * 1000);
   }
 
+  /** Issues a permanent key whose calls are logged under this principal. Like every key, it may do everything. */
+  issueKey(principal: string): AccessKey {
+    return this.#keys.issue(principal);
+  }
+
   /** Turns {@link StartOptions.strict} on or off; `volumes` turns on only its random bytes. Existing volumes and machines stay as they are. */
   setStrict(mode: boolean | 'volumes'): void {
     const strict = mode === true;

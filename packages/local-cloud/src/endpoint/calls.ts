@@ -22,6 +22,11 @@ export interface CallRecord {
   readonly action: string;
   readonly caller: Caller;
   readonly parameters: Readonly<Record<string, string>>;
+  /**
+   * The tags that the EC2 resources in the parameters had just before the call, by id. IAM's conditions depend on them. Omitted for the
+   * root user, to whom no policy applies.
+   */
+  readonly resourceTags?: Readonly<Record<string, Readonly<Record<string, string>>>>;
   readonly handled: 'ours' | 'passed' | 'refused';
   readonly outcome: Outcome;
   readonly durationMs: number;

@@ -21,6 +21,7 @@ import { holderOf, isGlobal } from './shared-account.js';
 import { nameCall, type NamedCall } from './name-call.js';
 import { redact } from './redact.js';
 import { expiredKey, refuse, unknownKey } from './refuse.js';
+import { readResourceTags } from './resource-tags.js';
 import { outcomeOf, respond } from './respond.js';
 import { limitSession, requireWebIdentity } from './sessions.js';
 import type { Exchange, Handler } from './server.js';
@@ -41,6 +42,7 @@ export interface GatewayParts {
 interface Handling {
   action: string;
   parameters: Record<string, string>;
+  resourceTags?: CallRecord['resourceTags'];
   handled: CallRecord['handled'];
   faults: readonly string[];
   answered: 'yes' | 'lost';
@@ -75,6 +77,7 @@ export function gateway(parts: GatewayParts): Handler {
       action: handling.action,
       caller: { accessKeyId, principal: parts.keys.principal(accessKeyId) },
       parameters: redact(service, handling.parameters),
+      ...(handling.resourceTags && { resourceTags: handling.resourceTags }),
       handled: handling.handled,
       outcome,
       durationMs: Math.round(performance.now() - started),
@@ -185,6 +188,8 @@ async function handleEc2(
     action: request.action,
     parameters: flatten(request.params),
   });
+  if (parts.keys.principal(credential.accessKeyId) !== 'root')
+    handling.resourceTags = await readResourceTags(parts.context, handling);
   await applyFaults(parts, exchange, { credential, handling });
   throttle(parts.context, handling);
   handling.handled = request.handled;

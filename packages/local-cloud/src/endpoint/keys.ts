@@ -30,8 +30,13 @@ export class KeyRing {
 
   /** A new root key: 80 random bits in the id, 240 in the secret. */
   issueRoot(): AccessKey {
+    return this.issue('root');
+  }
+
+  /** Issues a permanent key for a principal. */
+  issue(principal: string): AccessKey {
     const key = newKey('AKIA');
-    this.admit(key.accessKeyId, 'root');
+    this.admit(key.accessKeyId, principal);
     return key;
   }
 

@@ -76,6 +76,8 @@ function nameS3({ method, url, headers }: RequestParts): NamedCall {
   const [, bucket = '', ...rest] = decodePath(url.pathname).split('/');
   const key = rest.join('/');
   const parameters = s3Parameters(bucket, key, headers);
+  const prefix = url.searchParams.get('prefix');
+  if (prefix !== null) parameters['Prefix'] = prefix;
   if (bucket === '') return { action: 'ListBuckets', parameters };
   const sub = [...url.searchParams].find(([name, value]) => value === '' && /^[a-z]/.test(name))?.[0];
   const scope = key === '' ? 'Bucket' : 'Object';

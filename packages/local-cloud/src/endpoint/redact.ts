@@ -8,6 +8,9 @@ const secretValues = new Set(['ssm', 'secretsmanager', 'kms']);
 /** Longer values are truncated, because the log only needs to identify the call. */
 const longest = 1000;
 
+/** Parameters that are never truncated, because they are needed to compare calls with policies. */
+const keptWhole = new Set(['Names', 'PolicyDocument']);
+
 /** Returns the parameters for the call log, with secrets redacted and long values truncated. */
 export function redact(
   service: string,
@@ -16,7 +19,7 @@ export function redact(
   return Object.fromEntries(
     Object.entries(parameters).map(([name, value]) => [
       name,
-      isSecret(service, name) ? '(redacted)' : cut(value),
+      isSecret(service, name) ? '(redacted)' : keptWhole.has(name) ? value : cut(value),
     ]),
   );
 }

@@ -1,0 +1,64 @@
+import { allows, type Asked, type PolicyDocument } from '@moult/aws';
+import type { CallRecord } from '@moult/local-cloud';
+import { listAuthorizations } from './authorizations.js';
+import { type Location, unknownResource } from './ec2-authorizations.js';
+
+/** Returns the policies of a principal; undefined for an administrator, such as the test itself. */
+export type FindPolicies = (principal: string) => readonly PolicyDocument[] | undefined;
+
+/** Actions that need no permission: AWS allows the first to everyone, and Moult creates the state bucket only on a local cloud. */
+const exempt: ReadonlySet<string> = new Set(['sts:GetCallerIdentity', 's3:CreateBucket']);
+
+/**
+ * Describes the calls that IAM would have denied, without duplicates. A node has the inline policy that its role had at the time of the
+ * call, so `calls` must be complete and in order. Pure.
+ */
+export function listDenials(
+  calls: Iterable<CallRecord>,
+  location: Location,
+  findPolicies: FindPolicies,
+): readonly string[] {
+  const paths = new Map<string, string>();
+  const roles = new Map<string, readonly PolicyDocument[]>();
+  const denials = new Set<string>();
+  for (const call of calls) {
+    if (call.service === 'iam') trackRoles(call, paths, roles);
+    const principal = call.caller.principal?.replace(/^(role\/.+)\/i-\w+$/, '$1') ?? '';
+    const policies = roles.get(principal) ?? findPolicies(principal);
+    // A call with an expired key is rejected before its action is read.
+    if (policies === undefined || call.action === '') continue;
+    for (const asked of listAuthorizations(call, { ...location, paths }))
+      if (!isAllowed(policies, asked)) denials.add(`${principal}: ${asked.action} on ${asked.resource}`);
+  }
+  return [...denials];
+}
+
+function trackRoles(
+  { action, parameters }: CallRecord,
+  paths: Map<string, string>,
+  roles: Map<string, readonly PolicyDocument[]>,
+): void {
+  const {
+    RoleName = '',
+    InstanceProfileName = RoleName,
+    Path,
+    PolicyName,
+    PolicyDocument: text = '',
+  } = parameters;
+  if (Path !== undefined) paths.set(InstanceProfileName, Path);
+  if (action !== 'PutRolePolicy' || PolicyName !== RoleName) return;
+  const { Version, Statement } = JSON.parse(text) as PolicyDocument;
+  // IAM also accepts a single action or resource instead of a list.
+  const statements = Statement.map((one) => ({
+    ...one,
+    Action: [one.Action].flat(),
+    Resource: [one.Resource].flat(),
+  }));
+  roles.set(`role/${RoleName}`, [{ Version, Statement: statements }]);
+}
+
+function isAllowed(policies: readonly PolicyDocument[], asked: Asked): boolean {
+  if (exempt.has(asked.action)) return true;
+  if (asked.resource !== unknownResource) return policies.some((policy) => allows(policy, asked));
+  return policies.some(({ Statement }) => Statement.some(({ Action }) => Action.includes(asked.action)));
+}

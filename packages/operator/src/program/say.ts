@@ -59,17 +59,6 @@ export function sayStackChanges(
   if (short !== undefined) short.previewedChanges = stage === 'preview' ? text : undefined;
 }
 
-/** Passes the plan for the nodes to a command's `print`. The short output omits that of a run that repeats the preview before it. */
-export function sayNodePlan(
-  print: (line: string) => void,
-  { details, summary }: { readonly details: readonly string[]; readonly summary: readonly string[] },
-  stage: 'preview' | 'run',
-): void {
-  const text = summary.join('\n');
-  sayDetails(print, details, stage === 'run' && short?.previewedPlan === text ? [] : summary);
-  if (short !== undefined) short.previewedPlan = stage === 'preview' ? text : undefined;
-}
-
 /** Prints a message as one line, whatever text it quotes. Messages go to standard error; standard output is for data. */
 export function say(line: string): void {
   const text = terminalLine(line);

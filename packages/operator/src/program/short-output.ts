@@ -13,14 +13,12 @@ export interface Screen {
 export class ShortOutput {
   /** Terraform's changes as the preview printed them, until they are applied. */
   previewedChanges: string | undefined;
-  /** The plan for the nodes as the preview printed it, until its run starts. */
-  previewedPlan: string | undefined;
   readonly #log: string;
   readonly #screen: Screen;
   #unsaved = '';
   #state: 'no-log' | 'logging' | 'log-failed' = 'no-log';
   #isOmitting = false;
-  #lastSummary = '';
+  #lastSummary: readonly string[] = [];
 
   constructor(log: string, screen: Screen) {
     this.#log = log;
@@ -34,7 +32,7 @@ export class ShortOutput {
     if (!this.#isOmitting || this.#state === 'log-failed') this.#print(line);
   }
 
-  /** Prints `summary` in place of the lines that `sayDetails` writes, unless it repeats the previous summary, as an approved plan does. */
+  /** Prints `summary` in place of the lines that `sayDetails` writes. Of a plan that was just approved, it prints only new warnings. */
   summarize(sayDetails: () => void, summary: readonly string[]): void {
     this.#isOmitting = true;
     try {
@@ -42,9 +40,11 @@ export class ShortOutput {
     } finally {
       this.#isOmitting = false;
     }
-    if (this.#state === 'log-failed' || ['', this.#lastSummary].includes(summary.join('\n'))) return;
-    this.#lastSummary = summary.join('\n');
-    for (const line of summary) this.#print(line);
+    if (this.#state === 'log-failed' || summary.length === 0) return;
+    const last = this.#lastSummary;
+    this.#lastSummary = summary;
+    const isRepeated = omitWarnings(summary) === omitWarnings(last);
+    for (const line of summary) if (!isRepeated || !last.includes(line)) this.#print(line);
   }
 
   /** Never throws, because a full disk must not stop a run while a node is down. */
@@ -66,6 +66,10 @@ export class ShortOutput {
   #print(line: string): void {
     this.#screen.write(`${wrapLine(terminalLine(line), this.#screen.columns)}\n`);
   }
+}
+
+function omitWarnings(summary: readonly string[]): string {
+  return summary.filter((line) => !line.startsWith('  !  ')).join('\n');
 }
 
 /** A word with its leading spaces. A command and the rest of its line count as one word, so that the command can be pasted. */

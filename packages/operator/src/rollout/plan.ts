@@ -1,5 +1,5 @@
 import type { ExitCode } from '@moult/service';
-import { sayNodePlan } from '../program/say.js';
+import { sayDetails } from '../program/say.js';
 import { cautionLine, idleLines, planLines, shortPlanLines } from '../render/plan-lines.js';
 import { runUnderWay } from '../operations/current-run.js';
 import { describeUnfinished } from '../operations/finalization-record.js';
@@ -26,8 +26,7 @@ export async function planCluster(given: ManagedCluster, answer: (plan: unknown)
   if (target !== null && planned?.kind === 'planned') {
     const { plan, seen } = planned;
     const names = await readPlanNames(target.deployment, plan, seen);
-    const lines = { details: planLines(plan, seen, names), summary: shortPlanLines(plan, seen, names) };
-    sayNodePlan(runner.say, lines, 'preview');
+    sayDetails(runner.say, planLines(plan, seen, names), shortPlanLines(plan, seen, names));
     runner.say(expectedLine(plan));
     answer({ ...result, roll: plan });
     return 2;

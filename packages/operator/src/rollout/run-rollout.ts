@@ -10,7 +10,7 @@ import {
 import type { ExitCode } from '@moult/service';
 import { describeCauses } from '../diagnosis/remedies.js';
 import { frontendOf } from '../program/frontend.js';
-import { sayNodePlan } from '../program/say.js';
+import { sayDetails } from '../program/say.js';
 import { isDone, reportRunEnd, undoLines } from '../render/describe-run-end.js';
 import { runPlanLines, shortPlanLines } from '../render/plan-lines.js';
 import type { CommandEnd } from '../report/run-report.js';
@@ -57,8 +57,7 @@ export async function startRun(
   const { plan, seen } = planned;
   await confirmWriteLoss(plan, confirm);
   const names = await readPlanNames(target.deployment, plan, seen);
-  const lines = { details: runPlanLines(plan, seen, names), summary: shortPlanLines(plan, seen, names) };
-  sayNodePlan(runner.say, lines, 'run');
+  sayDetails(runner.say, runPlanLines(plan, seen, names), shortPlanLines(plan, seen, names));
   const begun = { intent: plan.intent, release: plan.release, ...(await target.origin?.(plan, last)) };
   const isRotation = cluster.scope.request.command === 'rotate';
   const purpose = isRotation ? 'rotation' : await findPurpose(begun, () => readSecretsNote(records));

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { tagList } from '@moult/image-builder';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { say, shortenOutput } from '../program/say.js';
+import { say, sayDetails, shortenOutput } from '../program/say.js';
 import { applyStack } from '../provisioned/rollout/apply-stack.js';
 import { previewStack } from '../provisioned/rollout/preview-stack.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
@@ -58,6 +58,15 @@ test('an upgrade prints its plan once and a few lines per node in the service’
   );
   expect(printed.join('\n')).not.toMatch(/leader|follower|voter|term \d/);
   expect(readFileSync(log, 'utf8').replaceAll(/^\S+ {2}/gm, '')).toBe(`${said.join('\n')}\n`);
+});
+
+test('a plan whose warnings have changed since its approval is not printed again', () => {
+  using _ = shortenOutput(join(folder, 'apply.log'), screen);
+  sayDetails(say, [], ['upgrade', '  1. kv-1', '  !  old', '  !  kept']);
+  printed = [];
+  sayDetails(say, [], ['upgrade', '  1. kv-1', '  !  kept', '  !  new']);
+  sayDetails(say, [], ['upgrade', '  1. kv-2']);
+  expect(printed).toEqual(['  !  new', 'upgrade', '  1. kv-2']);
 });
 
 test('status and an upgrade with nothing to do use the service’s terms', async () => {

@@ -27,7 +27,7 @@ export async function describeMembers(
   for (const { node, answer } of members) {
     const instance = cluster.nodes.find(({ name }) => name === node)?.instance ?? '';
     account.say(
-      `${node}  ${instance}  ${emptyStartOf(seen, instance, subjects[node]) ?? describeCrash(seen, instance) ?? describeMember(node, answer, roles)}`,
+      `${node}  ${instance}  ${describeFailure(seen, instance, subjects[node]) ?? describeMember(node, answer, roles)}`,
     );
   }
   const leadership = leadershipLine(null, leadershipOf(seen.service));
@@ -44,6 +44,14 @@ export async function describeMembers(
 async function listCertificates({ opened }: AdoptedSession, now: number): Promise<readonly object[]> {
   const shown = (await opened.certificates?.()) ?? [];
   return shown.map(({ node, port, ends }) => describeExpiry(`${node}:${String(port)}`, ends, now));
+}
+
+function describeFailure(
+  seen: Observation,
+  instance: string,
+  subject: Progress['subjects'][string] | undefined,
+): string | null {
+  return emptyStartOf(seen, instance, subject) ?? describeCrash(seen, instance);
 }
 
 function describeCrash({ guests }: Observation, instance: string): string | null {

@@ -33,7 +33,7 @@ export function classifyEvidence(
   diagnostics: UnitDiagnostics,
   secrets: readonly string[],
 ): MemberProblem | null {
-  const { state, full, lastLine } = evidence;
+  const { state, lastLine } = evidence;
   const { ready, error, quote = (line: string): string => line } = diagnostics;
   const lines = evidence.lines.slice(evidence.lines.findLastIndex((line) => ready?.test(line)) + 1);
   const lastError = lines.findLast((line) => error.test(line)) ?? (state === 'failing' ? lastLine : '');
@@ -43,10 +43,8 @@ export function classifyEvidence(
       : { ...problem, message: `${problem.message}: "${redactLog(quote(line), secrets)}"` };
   const ofCrash = state === 'failing' ? lastError : '';
   // Safety rule: a full disk comes first, because a file that could not be written looks damaged.
-  if (full.includes('data'))
-    return withQuote({ kind: 'disk-full', message: 'its data volume is full' }, ofCrash);
-  if (full.includes('root') && state !== 'running')
-    return withQuote({ kind: 'machine-fault', message: 'its root disk is full' }, ofCrash);
+  const fullDisk = findFullDisk(evidence);
+  if (fullDisk !== null) return withQuote(fullDisk, ofCrash);
   const signature = findSignature(state, lines, diagnostics);
   if (signature === undefined) {
     const problem = describeState(evidence, diagnostics);
@@ -55,6 +53,14 @@ export function classifyEvidence(
   const { pattern, alsoWhile: _, ...problem } = signature;
   const matched = lines.findLast((line) => pattern.test(line)) ?? '';
   return withQuote(problem, problem.kind === 'crashing' && lastError !== '' ? lastError : matched);
+}
+
+function findFullDisk({ full, state }: UnitEvidence): MemberProblem | null {
+  if (full.includes('data')) return { kind: 'disk-full', message: 'its data volume is full' };
+  // A running service does not need the root disk, so that explains no timeout.
+  return full.includes('root') && state !== 'running'
+    ? { kind: 'machine-fault', message: 'its root disk is full' }
+    : null;
 }
 
 /** Safety rule: the log of a unit that is not failing counts only if it has a line that is known to appear in that state. */

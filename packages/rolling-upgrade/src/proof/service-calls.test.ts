@@ -288,18 +288,6 @@ describe('safeToStop', () => {
     });
     expect(decision.kind).toBe(kind);
   });
-
-  test('an SSH timeout does not skip the check for a member that was planned as unhealthy', async () => {
-    const at = await atStep('take-down', { strategy: 'replace-root-volume' });
-    const decision = at.decide((seen, plan) => {
-      plan.service.checksStop = true;
-      Object.assign(plan.moves[0] ?? {}, { place: 'unhealthy' });
-      Object.assign(at.progress.subjects['kv-1']?.steps ?? {}, { 'before-stop': { kind: 'passed' } });
-      silence(seen, 'kv-1');
-      for (const guest of seen.guests) guest.answer = { kind: 'silent', because: 'timeout' };
-    });
-    expect(decision).toMatchObject({ kind: 'wait', waits: [{ for: [{ on: 'safe-to-stop' }] }] });
-  });
 });
 
 test('a member with a leader is not healthy again while it reports pending work', async () => {

@@ -4,7 +4,7 @@ const engine = 'packages/rolling-upgrade/src';
 const diagnosis = 'packages/operator/src/diagnosis';
 const advice = `${diagnosis}/advice.test.ts`;
 const inspector = `${diagnosis}/member-inspector.test.ts`;
-const calls = `${engine}/proof/service-calls.test.ts`;
+const stop = `${engine}/decide/gates/safe-to-stop.test.ts`;
 
 /** Invariants of the causes of unhealthy members, and of the advice that follows from them. */
 export const diagnosisInvariants: readonly DataInvariant[] = [
@@ -51,7 +51,7 @@ export const diagnosisInvariants: readonly DataInvariant[] = [
         file: `${engine}/decide/gates/safe-to-stop.ts`,
         find: '&& isInstanceOff(here)',
         put: '',
-        test: [calls, 'an SSH timeout does not skip'],
+        test: [stop, 'an SSH timeout does not skip'],
       },
     ],
     callSites: [
@@ -81,7 +81,7 @@ export const diagnosisInvariants: readonly DataInvariant[] = [
         file: `${engine}/decide/steps/root.ts`,
         find: '[...inPlaceGates, safeToStop]',
         put: 'inPlaceGates',
-        test: [calls, 'an SSH timeout does not skip'],
+        test: [stop, 'an SSH timeout does not skip'],
       },
     ],
   },

@@ -7,7 +7,8 @@ export {
   secretOf,
   tlsRoute,
 } from './client/access.js';
-export { runOnNode } from './client/run-on-node.js';
+export { quoteForShell, runOnNode } from './client/run-on-node.js';
+export { tryLogin } from './client/try-login.js';
 export { type ClientLibrary, MemberSession } from './client/session.js';
 export { type Dial, open, type Tls, type ConnectionOptions } from './transport/dial.js';
 export { httpTransport, type HttpTransportOptions, connectionOptions } from './transport/http-transport.js';

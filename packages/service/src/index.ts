@@ -53,6 +53,7 @@ export type {
 export type { AlarmContext, ConfiguredSettings, DataLimits, LimitVerdict } from './data-limits.js';
 export type { DriverInput, ServiceDefinition } from './definition.js';
 export type { Finalization, PendingFinalization } from './finalization.js';
+export type { LoginResetContext, LoginSupport, LoginUse, StoredLogin } from './logins.js';
 export { DeadlinePassed, poll, type PollOptions, type PollResult } from './poll.js';
 export type {
   ClientPort,

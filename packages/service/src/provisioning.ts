@@ -3,6 +3,7 @@ import type { ClusterLayout, SecretStore } from './cluster.js';
 import type { ClusterConnection } from './connection.js';
 import type { UnitDiagnostics } from './diagnostics.js';
 import type { DataLimits } from './data-limits.js';
+import type { LoginSupport } from './logins.js';
 import type { CertificateSupport, PasswordRotation } from './rotation.js';
 
 /** A port that is opened in the cluster's security group. */
@@ -96,6 +97,8 @@ export interface Provisioning {
   readonly certificates?: CertificateSupport;
   /** For `renew-certificates --passwords`. Omit if `access.renewPasswords` rotates them. */
   readonly passwords?: PasswordRotation;
+  /** Lets `status`, runs and backups test the stored logins, and `renew-certificates --reset-logins` reset them. */
+  readonly logins?: LoginSupport;
   /** A command that shows the cluster's state on a node, and its form if members require authentication. */
   readonly inspectCommand: { readonly anonymous: string; readonly authenticated?: string };
 }

@@ -19,6 +19,7 @@ import { evidenceInvariants } from './data/evidence.js';
 import { formattingInvariants } from './data/formatting.js';
 import { imageInvariants } from './data/images.js';
 import { leaseInvariants } from './data/leases.js';
+import { loginInvariants } from './data/logins.js';
 import { membershipInvariants } from './data/membership.js';
 import { mongodbInvariants } from './data/mongodb.js';
 import { roleInvariants } from './data/roles.js';
@@ -78,6 +79,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...removalInvariants,
   ...operationInvariants,
   ...leaseInvariants,
+  ...loginInvariants,
   ...secretInvariants,
   ...rotationInvariants,
   ...openSearchInvariants,

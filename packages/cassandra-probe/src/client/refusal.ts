@@ -30,6 +30,11 @@ export function hasCode(error: unknown, code: number): boolean {
   return error instanceof CqlRefused && error.code === code;
 }
 
+/** Whether a member says that the password is wrong or the role cannot log in. Failures to read the role have the same code. */
+export function isWrongLogin(error: unknown): boolean {
+  return error instanceof CqlRefused && /password are incorrect|not permitted to log in/.test(error.message);
+}
+
 /** Whether a retry can succeed. Codes from `syntax` upwards are faults of the statement. */
 export function isTransient(refusal: MemberRefused): boolean {
   return refusal instanceof CqlRefused && refusal.code < codes.syntax && refusal.heard === undefined;

@@ -11,6 +11,7 @@ import { client } from './client.js';
 import { diagnostics } from './diagnostics.js';
 import { finalization } from './finalization.js';
 import { initialize } from './initialize.js';
+import { logins } from './logins.js';
 import { rebuild } from './rebuild.js';
 import { resize } from './resize.js';
 import { certificates, passwords, rotation } from './rotation.js';
@@ -35,6 +36,7 @@ export const cassandra: ServiceDefinition = {
     operatorSecrets,
     certificates,
     passwords,
+    logins,
     inspectCommand: { anonymous: 'sudo nodetool status' },
   },
   adoption,

@@ -21,15 +21,13 @@ const privileges = [
 export async function initialize(connection: ClusterConnection): Promise<void> {
   const [node = ''] = connection.nodes;
   if (await canLogIn(memberOf(connection, node))) return;
-  const password = async (role: Role): Promise<string> =>
-    literal(await secretOf(connection, secretNames.password(role)));
   const admin = memberOf(connection, node, 'admin');
   if (!(await canLogIn(admin))) {
     const superuser = memberOf(connection, node, 'default');
     await requireWholeRing(connection, superuser);
     await runAll(superuser, [
       `ALTER KEYSPACE system_auth WITH replication = ${replication}`,
-      `CREATE ROLE IF NOT EXISTS admin WITH SUPERUSER = true AND LOGIN = true AND PASSWORD = ${await password('admin')}`,
+      `CREATE ROLE IF NOT EXISTS admin WITH SUPERUSER = true AND LOGIN = true AND PASSWORD = ${await quotePassword(connection, 'admin')}`,
     ]);
   }
   await runAll(admin, [
@@ -38,11 +36,22 @@ export async function initialize(connection: ClusterConnection): Promise<void> {
     // three nodes, one failed peer would fail every such read.
     "ALTER KEYSPACE system_traces WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 2}",
     ...ownSchema,
+  ]);
+  await createOwnRole(connection, admin);
+}
+
+/** Creates the role `moult`, or gives the existing one its privileges and its stored password. */
+export async function createOwnRole(connection: ClusterConnection, admin: CqlMember): Promise<void> {
+  await runAll(admin, [
     'CREATE ROLE IF NOT EXISTS moult',
     ...privileges.map((privilege) => `GRANT ${privilege} TO moult`),
     // Enable the login of the role `moult` last, because the members count as healthy as soon as it can log in.
-    `ALTER ROLE moult WITH LOGIN = true AND PASSWORD = ${await password('moult')}`,
+    `ALTER ROLE moult WITH LOGIN = true AND PASSWORD = ${await quotePassword(connection, 'moult')}`,
   ]);
+}
+
+async function quotePassword(connection: ClusterConnection, role: Role): Promise<string> {
+  return literal(await secretOf(connection, secretNames.password(role)));
 }
 
 /** Whether a client's login is accepted. Rejects if that is unknown. */

@@ -10,8 +10,9 @@ import {
   type SecretStore,
 } from '@moult/service';
 import { loginAs, roles, secretNames } from '../client/connect.js';
-import { literal, type Login } from '../client/member.js';
+import { type CqlMember, literal, type Login } from '../client/member.js';
 import { runAll } from '../client/schema.js';
+import { importAdmin } from './import-admin.js';
 import { canLogIn } from './initialize.js';
 
 /** Rotates the certificates. */
@@ -82,12 +83,11 @@ async function setPassword(
   for (const node of nodes) {
     try {
       if (await canLogIn(loginAs(reach, node, login))) return;
-      for (const password of known) {
-        const admin = loginAs(reach, node, { username: 'admin', password });
-        if (!(await canLogIn(admin))) continue;
-        await runAll(admin, [`ALTER ROLE ${login.username} WITH PASSWORD = ${literal(login.password)}`]);
-        return;
-      }
+      const admin = (await findAdmin(reach, node, known)) ?? (await recoverAdmin(reach, node, nodes));
+      // The recovery may have set this very password, and Cassandra limits how often one changes.
+      if (await canLogIn(loginAs(reach, node, login))) return;
+      await runAll(admin, [`ALTER ROLE ${login.username} WITH PASSWORD = ${literal(login.password)}`]);
+      return;
     } catch (error) {
       failure = error;
     }
@@ -95,8 +95,32 @@ async function setPassword(
   throw failure;
 }
 
+async function findAdmin(
+  reach: ClusterConnection,
+  node: string,
+  known: ReadonlySet<string>,
+): Promise<CqlMember | null> {
+  for (const password of known) {
+    const admin = loginAs(reach, node, { username: 'admin', password });
+    if (await canLogIn(admin)) return admin;
+  }
+  return null;
+}
+
+/** Logs in to `node` as `admin` after its password was changed outside Moult. */
+async function recoverAdmin(
+  reach: ClusterConnection,
+  node: string,
+  nodes: readonly string[],
+): Promise<CqlMember> {
+  const login = { username: 'admin', password: await secretOf(reach, adminPassword) };
+  await importAdmin(reach, nodes);
+  await waitForLogin(reach, node, login);
+  return loginAs(reach, node, login);
+}
+
 /** Waits while a member refuses a login. One that is down must not block the rotation, and starts with an empty cache. */
-async function waitForLogin(reach: ClusterConnection, node: string, login: Login): Promise<void> {
+export async function waitForLogin(reach: ClusterConnection, node: string, login: Login): Promise<void> {
   await poll(
     async () =>
       (await canLogIn(loginAs(reach, node, login)).catch(() => null)) === false

@@ -83,6 +83,7 @@ const rolls: readonly ReleaseCommand[] = [
       ),
       new Option('--applications-ready', 'confirm that all applications have the new ca.pem, and continue'),
       new Option('--passwords', 'rotate only the passwords of the users that Moult created'),
+      new Option('--reset-logins', 'only make the members accept the stored passwords and tokens again'),
       unusedYesOption,
       noWrites,
       ...resultAndEvents,

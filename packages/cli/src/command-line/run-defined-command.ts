@@ -72,7 +72,14 @@ interface Options
   readonly format?: readonly string[];
 }
 
-type RenewalFlag = 'applicationsReady' | 'authority' | 'passwords' | 'reread' | 'rpcTls' | 'undo';
+type RenewalFlag =
+  | 'applicationsReady'
+  | 'authority'
+  | 'passwords'
+  | 'reread'
+  | 'resetLogins'
+  | 'rpcTls'
+  | 'undo';
 
 /** The flags of `renew-certificates`. The first one that is given counts. */
 const renewalModes: readonly (readonly [RenewalFlag, RenewalMode])[] = [
@@ -82,6 +89,7 @@ const renewalModes: readonly (readonly [RenewalFlag, RenewalMode])[] = [
   ['authority', 'authority'],
   ['applicationsReady', 'applications-ready'],
   ['passwords', 'passwords'],
+  ['resetLogins', 'reset-logins'],
 ];
 
 /** Selects what `renew-certificates` does. Pure. */

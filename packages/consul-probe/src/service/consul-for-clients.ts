@@ -17,6 +17,7 @@ import {
   loopbackProvisioning,
 } from './consul-service.js';
 import { gossipKeyName, newGossipKey } from './gossip-key.js';
+import { consulLogins } from './logins.js';
 import { consulResize } from './resize.js';
 import { rpcTls } from './rpc-tls.js';
 import { certificatesFrom, renewServerCertificates } from './server-certificates.js';
@@ -56,6 +57,7 @@ export const networkProvisioning: Provisioning = {
     }
     await secrets.ensure(gossipKeyName, newGossipKey);
   },
+  logins: consulLogins,
   certificates: {
     isCertificate: (name) => name.startsWith('https-'),
     reissue: renewServerCertificates,

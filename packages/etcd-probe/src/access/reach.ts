@@ -80,7 +80,8 @@ export function loginOf(reach: EtcdReach): Login {
   return login;
 }
 
-async function operatorTls(reach: EtcdReach): Promise<Tls> {
+/** The operator's client certificate, and the CA that verifies members. */
+export async function operatorTls(reach: EtcdReach): Promise<Tls> {
   const secrets = await reach.secrets();
   const own = secretOf(secrets, etcdSecretNames.operator);
   return { ca: secretOf(secrets, etcdSecretNames.clientAuthority), cert: own, key: own };

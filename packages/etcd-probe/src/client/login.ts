@@ -111,6 +111,11 @@ function isTokenRefused(error: unknown): boolean {
   return error.code === grpcCodes.invalidArgument && error.says.includes('revision of auth store is old');
 }
 
+/** Whether etcd rejected a user's name or password. */
+export function isWrongPassword(error: unknown): boolean {
+  return error instanceof EtcdRefused && error.says.includes('authentication failed');
+}
+
 async function authenticate(
   transport: Transport,
   { name, password, nextPassword }: Credentials,
@@ -119,8 +124,7 @@ async function authenticate(
   try {
     return await authenticateWith(transport, { name, password }, signal);
   } catch (error) {
-    const isWrong = error instanceof EtcdRefused && error.says.includes('authentication failed');
-    if (nextPassword === undefined || !isWrong) throw error;
+    if (nextPassword === undefined || !isWrongPassword(error)) throw error;
     return authenticateWith(transport, { name, password: nextPassword }, signal);
   }
 }

@@ -3,6 +3,12 @@ export function varintField(field: number, value: number): Uint8Array {
   return Uint8Array.from([...varint(BigInt(field << 3)), ...varint(BigInt(value))]);
 }
 
+/** Encodes one string field of a protobuf message. */
+export function stringField(field: number, value: string): Uint8Array {
+  const bytes = Buffer.from(value);
+  return Uint8Array.from([...varint(BigInt((field << 3) | 2)), ...varint(BigInt(bytes.length)), ...bytes]);
+}
+
 /** Decodes the varint fields of a protobuf message by field number, and skips other fields. Null if the message is invalid. */
 export function fieldsOf(message: Uint8Array): ReadonlyMap<number, bigint> | null {
   const fields = new Map<number, bigint>();

@@ -4,8 +4,9 @@ import { listGrants } from '../access/grants.js';
 import { admit } from '../access/issue.js';
 import { ensureOperatorLogin } from '../access/operator-login.js';
 import { firstReachableTransport, memberOf } from '../access/reach.js';
+import { resetRootPassword } from '../access/reset-root-password.js';
 import { etcdAuth } from '../client/auth.js';
-import { newLogin } from '../client/login.js';
+import { isWrongPassword, newLogin } from '../client/login.js';
 import { operatorSecretNames } from '../secrets/access-authority.js';
 import { credentialsOf, passwordSecrets } from '../secrets/passwords.js';
 import { downloadSnapshot } from '../snapshot/download.js';
@@ -91,7 +92,7 @@ mv -T ${volume}/etcd.restored ${volume}/etcd
 }
 
 /** Changes the restored data's passwords to the stored ones, so that a rotated password does not become valid again. */
-async function repairLogins({ reach, operators, saved }: RestoreContext): Promise<void> {
+async function repairLogins({ reach, secrets, operators, saved }: RestoreContext): Promise<void> {
   for (const [name, grant] of saved) if (isGrant(name)) await operators.ensure(name, () => grant);
   const before = credentialsOf('root', saved);
   if (before === null) return;
@@ -103,7 +104,12 @@ async function repairLogins({ reach, operators, saved }: RestoreContext): Promis
   const auth = etcdAuth(transport, { login: newLogin(root) });
   await auth
     .rolesOf(root.name)
-    .catch(() => etcdAuth(transport, { login: newLogin(before) }).changePassword(root));
+    .catch(() => etcdAuth(transport, { login: newLogin(before) }).changePassword(root))
+    .catch((error: unknown) => {
+      if (!isWrongPassword(error)) throw error;
+      // The data has a password that was set outside Moult.
+      return resetRootPassword({ reach, secrets, operators });
+    });
   const password = stored.get(operatorPassword);
   if (password !== undefined && saved.has(operatorPassword) && (await auth.hasUser('operator')))
     await auth.changePassword({ name: 'operator', password });

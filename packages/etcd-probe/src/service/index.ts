@@ -7,6 +7,7 @@ import { etcdBackup } from './backup.js';
 import { createCertificateSupport } from './certificates.js';
 import { etcdDiagnostics } from './diagnostics.js';
 import { etcdService } from './etcd-service.js';
+import { etcdLogins } from './logins.js';
 import { etcdQuota } from './quota.js';
 import { etcdRebuild } from './rebuild.js';
 import { etcdResize } from './resize.js';
@@ -71,6 +72,7 @@ const provisioning: Provisioning = {
   },
   operatorSecrets: etcdService.operatorSecrets,
   operatorOnlySecrets: etcdService.operatorOnlySecrets,
+  logins: etcdLogins,
   limits: etcdQuota,
   certificates: createCertificateSupport(rotation, ['etcd']),
   // The command runs in a root shell, because only root can read the key files and expand the wildcards in their names.

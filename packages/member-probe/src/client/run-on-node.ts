@@ -12,3 +12,8 @@ export async function runOnNode(
   if (code !== 0) throw new Error(`${node}: ${(stderr.trim() || stdout.trim()).slice(0, 500)}`);
   return stdout.trim();
 }
+
+/** Quotes any text as one word of a script. Pure. */
+export function quoteForShell(text: string): string {
+  return `'${text.replaceAll("'", "'\\''")}'`;
+}

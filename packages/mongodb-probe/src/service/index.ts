@@ -10,6 +10,7 @@ import { client } from './client.js';
 import { diagnostics } from './diagnostics.js';
 import { finalization } from './finalization.js';
 import { initialize } from './initialize.js';
+import { logins } from './logins.js';
 import { rebuild } from './rebuild.js';
 import { resize } from './resize.js';
 import { certificates, passwords, rotation } from './rotation.js';
@@ -27,6 +28,7 @@ const provisioning: Provisioning = {
   operatorSecrets,
   certificates,
   passwords,
+  logins,
   // Suggest the system log for manual inspection, because the image does not include the MongoDB shell.
   inspectCommand: { anonymous: 'sudo journalctl -u mongodb -n 50' },
 };

@@ -42,23 +42,29 @@ export async function initialize(connection: ClusterConnection, layout: ClusterL
   if (replies.every(({ setName }) => setName === undefined))
     await members[0]?.run({ send: { replSetInitiate: configurationOf(layout) }, reply: acknowledged });
   const admin = await primaryOf(connection, 'admin');
-  const newUser = async (user: User, role: string): Promise<Document> => ({
-    createUser: user,
-    pwd: await secretOf(connection, secretNames.password(user)),
-    roles: [role],
-    mechanisms: ['SCRAM-SHA-256'],
-  });
   try {
     await admin.run(hello);
   } catch (error) {
     if (!hasCode(error, codes.authenticationFailed)) throw error;
-    await create(memberOf(connection, admin.node, 'anonymous'), await newUser('admin', 'root'));
+    await createUser(connection, memberOf(connection, admin.node, 'anonymous'), 'admin');
   }
   // Create the user `moult` last, because the members count as healthy as soon as it can log in.
-  for (const user of ['moult-finalize', 'moult'] as const) {
-    await create(admin, { createRole: user, privileges: privileges[user], roles: [] });
-    await create(admin, await newUser(user, user));
-  }
+  for (const user of ['moult-finalize', 'moult'] as const) await createUser(connection, admin, user);
+}
+
+/** Creates one of Moult's users and its role, unless they exist. */
+export async function createUser(
+  connection: ClusterConnection,
+  primary: MongoMember,
+  user: User,
+): Promise<void> {
+  if (user !== 'admin') await create(primary, { createRole: user, privileges: privileges[user], roles: [] });
+  await create(primary, {
+    createUser: user,
+    pwd: await secretOf(connection, secretNames.password(user)),
+    roles: [user === 'admin' ? 'root' : user],
+    mechanisms: ['SCRAM-SHA-256'],
+  });
 }
 
 function configurationOf({ cluster: name, nodes }: ClusterLayout): Document {

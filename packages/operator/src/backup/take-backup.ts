@@ -22,6 +22,7 @@ import { backupsOf, deleteBackups } from './stored-backups.js';
 import { readBackupPosition } from './survivor-choice.js';
 import { timeId } from './upgrade-copies.js';
 import { startSnapshots, verifySnapshots, waitForSnapshots } from './volume-backup.js';
+import { requireLogins } from '../provisioned/rollout/rejected-logins.js';
 
 /** The options of one backup. */
 export interface BackupJob {
@@ -101,6 +102,7 @@ async function readFacts(
   const { session } = leased;
   const { service } = session.release;
   const support = requireCapability(service, 'backup');
+  await requireLogins(session, stack, ['health', 'backup']);
   const now = session.now();
   const { node, version } = await chooseBackupSource(session, opened.eyes, stack);
   // Records the leader's own image and release, because before an upgrade, and after an aborted one, the Terraform stack names others.

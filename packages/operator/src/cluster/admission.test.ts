@@ -42,6 +42,7 @@ test.each([
   ['abandon-restore', 'restore --abandon'],
   ['rotate', 'renew-certificates'],
   ['rotate-passwords', 'renew-certificates --passwords'],
+  ['reset-logins', 'renew-certificates --reset-logins'],
   ['enable-access', 'access enable'],
 ] as const)('refusing %s in its cell refuses the real command', async (command, line) => {
   const operator = await createUpgradedCluster();

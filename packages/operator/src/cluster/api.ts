@@ -147,7 +147,8 @@ export type RenewalMode =
   | 'rpc-tls'
   | 'authority'
   | 'applications-ready'
-  | 'passwords';
+  | 'passwords'
+  | 'reset-logins';
 
 /**
  * One cluster of `moult.config.ts` in one environment. Each method does what the command of its name does, and reads the file again. It

@@ -36,6 +36,7 @@ const commands = [
   'abort',
   'outputs',
   'status',
+  'renew-certificates --reset-logins',
 ];
 
 /** A plain `npm test` runs every seventh case, which reaches every operation and every command. */

@@ -49,6 +49,13 @@ export interface ClusterStatus {
   readonly run: { readonly run: string; readonly intent: string; readonly since: string } | null;
   /** The operations that have begun and not finished, such as `upgrade` or `restore`. `next` is the command that continues each. */
   readonly unfinished?: readonly { readonly kind: string; readonly message: string; readonly next: string }[];
+  /** The stored logins that the members reject, with their SSM parameters. Absent if there are none. */
+  readonly rejectedLogins?: readonly {
+    readonly user: string;
+    readonly parameter: string;
+    readonly message: string;
+    readonly next: string;
+  }[];
   /** Absent if the service's upgrades need no finalization. */
   readonly finalization?: { readonly state: string };
   /** The newest backup, whose fields are null if there is none. Null if it cannot be read; absent if the cluster is adopted or does not exist. */

@@ -23,6 +23,7 @@ import {
   recordEvent,
   type Restarting,
 } from './settings-gates.js';
+import { requireLogins, restartUses } from '../provisioned/rollout/rejected-logins.js';
 
 /** How a change of cluster settings has ended for now. `unchanged`: every member already had the settings, or none are wanted. */
 export type SettingsEnd =
@@ -83,6 +84,8 @@ function warnOfDropped({ release, say }: ClusterSession, { parameters }: Setting
 
 async function runChange(restarting: Restarting, gates: readonly Gate[]): Promise<SettingsEnd> {
   const { leased, stack } = restarting;
+  if (leased.session.release.clusterSettings !== undefined)
+    await requireLogins(leased.session, stack, restartUses);
   await using opened = await openObservedCluster(leased.session, stack);
   const findStep = (deadlineMs = healthyMs): Promise<Step> =>
     waitForStep({ leased, opened, stack }, deadlineMs);

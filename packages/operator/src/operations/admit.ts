@@ -70,6 +70,7 @@ export const admissionTable: Readonly<Record<OperationCommand, Row>> = {
   rotate:             [whileNew, no,       no,        no,        no,        no,        ownRun,   no,      no,       sameVersion, yes,     yes],
   'replace-expired':  [yes,      no,       yes,       yes,       yes,       yes,       yes,      resumes, yes,      yes,         yes,     yes],
   'rotate-passwords': [whileNew, no,       ifBegun,   ifBegun,   ifBegun,   ifBegun,   ifBegun,  yes,     resumes,  yes,         yes,     yes],
+  'reset-logins':     [whileNew, yes,      yes,       yes,       yes,       yes,       yes,      yes,     no,       yes,         yes,     yes],
   'grant-access':     [whileNew, yes,      yes,       yes,       yes,       yes,       yes,      yes,     yes,      yes,         yes,     yes],
   'enable-access':    [whileNew, no,       no,        no,        no,        no,        noRun,    yes,     yes,      yes,         yes,     yes],
   destroy:            [yes,      no,       yes,       yes,       yes,       yes,       yes,      yes,     yes,      yes,         yes,     yes],

@@ -73,6 +73,7 @@ export type OperationCommand =
   | 'rotate'
   | 'replace-expired'
   | 'rotate-passwords'
+  | 'reset-logins'
   | 'grant-access'
   | 'enable-access'
   | 'destroy'

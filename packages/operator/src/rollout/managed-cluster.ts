@@ -25,6 +25,7 @@ import type { OperationScope } from '../operations/with-operation.js';
 import type { CommandContext } from './next-action.js';
 import type { Situation } from './situation.js';
 import type { Frontend } from '../program/frontend.js';
+import type { RejectedLogin } from './login-status.js';
 
 /**
  * The interface that the commands use for provisioned and adopted clusters. It is read at the start of one command, and targets that
@@ -87,7 +88,10 @@ export interface RepairAdvice {
 }
 
 /** The fields of `status --json` that describe the members. */
-export type Described = object & { readonly repair?: RepairAdvice | undefined };
+export type Described = object & {
+  readonly repair?: RepairAdvice | undefined;
+  readonly rejectedLogins?: readonly RejectedLogin[];
+};
 
 /** A service's finalization, and the members that it applies to. */
 export interface Finalizer {

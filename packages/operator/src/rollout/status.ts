@@ -13,6 +13,7 @@ import type { OperationScope } from '../operations/with-operation.js';
 import { type Outcome, reportOutcome } from '../program/outcome.js';
 import { assignCluster } from './admit-action.js';
 import { type FinalizationStatus, reportFinalization } from './finalization-state.js';
+import { adviseLoginsDuringRun } from './login-status.js';
 import type { Described, ManagedCluster, RepairAdvice } from './managed-cluster.js';
 import type { CommandContext } from './next-action.js';
 import { findUndecidedNodes, recoveryCommand, omitRollback } from './recovery-command.js';
@@ -56,6 +57,7 @@ export async function clusterStatus<Details extends Described>(
   const listed = listUnfinished(unfinished, scope);
   report(adviseUnfinished(listed, isIdle));
   const finalization = await reportFinalization(cluster, repair);
+  report(adviseLoginsDuringRun(situation, details.rejectedLogins));
   answer({
     situation: situation.kind,
     run: pointer.record,

@@ -22,6 +22,7 @@ const commands: Readonly<Record<OperationCommand, string>> = {
   rotate: '`renew-certificates`',
   'replace-expired': '`renew-certificates` after the expiry',
   'rotate-passwords': '`renew-certificates --passwords`',
+  'reset-logins': '`renew-certificates --reset-logins`',
   'grant-access': '`access issue`, `access end`',
   'enable-access': '`access enable`',
   destroy: '`destroy`',

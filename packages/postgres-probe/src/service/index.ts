@@ -15,6 +15,7 @@ import { postgresAdoption } from './adoption.js';
 import { postgresBackup } from './backup.js';
 import { clusterSettings } from './cluster-settings.js';
 import { diagnostics } from './diagnostics.js';
+import { logins } from './logins.js';
 import { passwords } from './passwords.js';
 import { postgresRenewal } from './postgres-renewal.js';
 import { rebuild, resize } from './resize.js';
@@ -82,6 +83,7 @@ const provisioning: Provisioning = {
   operatorSecrets: [...etcd.operatorSecrets, passwordNames.superuser, passwordNames.api],
   clusterSettings,
   passwords,
+  logins,
   certificates: createCertificateSupport(postgresRenewal, ['etcd', 'postgres']),
   inspectCommand: { anonymous: 'sudo -u postgres patronictl -c /run/postgres/patroni.json list' },
 };

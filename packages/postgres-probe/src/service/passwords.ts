@@ -1,5 +1,10 @@
-import { runOnNode } from '@moult/member-probe';
-import { type ClusterConnection, CommandFailed, type PasswordRotation } from '@moult/service';
+import { quoteForShell, runOnNode } from '@moult/member-probe';
+import {
+  type ClusterConnection,
+  CommandFailed,
+  type LoginResetContext,
+  type PasswordRotation,
+} from '@moult/service';
 import { passwordNames } from '../client/member.js';
 
 /** The role with which standbys replicate while the password of `replicator` changes. */
@@ -70,9 +75,7 @@ export const passwords: PasswordRotation = {
   names: Object.values(passwordNames),
   check: refuseKeptData,
   change: async ({ reach, running, secrets, next }) => {
-    const variables = Object.entries(passwordNames)
-      .map(([key, name]) => `export ${key}='${next(name)}'\n`)
-      .join('');
+    const variables = exportPasswords(next);
     const runOnPrimary = async (script: string): Promise<string> =>
       runScript(reach, await findPrimary(reach, running), variables + script);
     const runInTurn = async (script: string): Promise<void> => {
@@ -93,6 +96,37 @@ export const passwords: PasswordRotation = {
     await runInTurn(`rm -f ${dropIn}\nsystemctl daemon-reload`);
   },
 };
+
+const resetRoles = `# Commits may be waiting for standbys that cannot log in.
+commit=local
+set_password postgres "$superuser"
+set_password replicator "$replication"
+sql "alter role postgres valid until 'infinity'; alter role replicator valid until 'infinity'"`;
+
+/** A node has other passwords than the stored ones if a parameter was overwritten after its start. */
+const loadPasswords = `${Object.entries(passwordNames)
+  .map(([key, name]) => `printf %s "$${key}" >/run/etcd/secrets/${name}`)
+  .join('\n')}
+configure '.restapi.authentication.password = env.api
+  | .postgresql.authentication.superuser.password = env.superuser
+  | .postgresql.authentication.replication.password = env.replication'
+systemctl try-restart postgres-indexes`;
+
+/** Gives Patroni and the roles the stored passwords. The roles are last, so that they are still rejected after an interruption. */
+export async function resetPasswords({ reach, secrets, responding }: LoginResetContext): Promise<void> {
+  const stored = await secrets.read(Object.values(passwordNames));
+  const variables = exportPasswords((name) => stored.get(name) ?? '');
+  const primary = await findPrimary(reach, responding);
+  for (const node of responding) await runScript(reach, node, variables + loadPasswords);
+  await runScript(reach, primary, variables + resetRoles);
+}
+
+/** Builds the lines of a script that set `$superuser`, `$replication` and `$api`. */
+function exportPasswords(read: (name: string) => string): string {
+  return Object.entries(passwordNames)
+    .map(([key, name]) => `export ${key}=${quoteForShell(read(name))}\n`)
+    .join('');
+}
 
 /** Safety rule: passwords do not change while a major upgrade can be rolled back, because the kept data has the old ones. */
 async function refuseKeptData(reach: ClusterConnection): Promise<void> {

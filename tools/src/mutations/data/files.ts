@@ -1,5 +1,16 @@
 // The files that the mutation tables refer to. When a file moves, only its entry here changes.
 
+/** Files of `packages/operator` that test stored logins. */
+export const logins = inFolder('packages/operator/src', {
+  rejected: 'provisioned/rollout/rejected-logins.ts',
+  tested: 'provisioned/rollout/test-logins.ts',
+  target: 'provisioned/rollout/stack-target.ts',
+  rotation: 'provisioned/commands/write-secrets.ts',
+  settings: 'defined/settings-restarts.ts',
+  backup: 'backup/take-backup.ts',
+  test: 'provisioned/commands/reset-logins.test.ts',
+});
+
 /** Files of `packages/operator`. */
 export const operator = inFolder('packages/operator/src', {
   adopt: 'adopted/adopt.ts',

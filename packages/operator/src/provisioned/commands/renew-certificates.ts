@@ -11,11 +11,12 @@ import { renewPasswords } from './renew-passwords.js';
 import { replaceExpired } from './replace-expired.js';
 import { rollOut } from '../../rollout/upgrade.js';
 import { admitSession } from '../session/admit-session.js';
+import { resetLogins } from './reset-logins.js';
 
 /**
  * The mode of a rotation. `undo`: restores the previous secrets. `reread`: rotates nothing, and nodes reload the stored secrets. `rpc-tls`: enables TLS
  * for RPC. `authority`: replaces the CA. `applications-ready`: continues a rotation that waits for applications. `passwords`: rotates only the passwords
- * of users that Moult created.
+ * of users that Moult created. `reset-logins`: makes the members accept the stored passwords and tokens again.
  */
 export type Renewing =
   | 'renew'
@@ -24,7 +25,11 @@ export type Renewing =
   | 'rpc-tls'
   | 'authority'
   | 'applications-ready'
-  | 'passwords';
+  | 'passwords'
+  | 'reset-logins';
+
+/** The modes that replace nodes. */
+type StagedMode = Exclude<Renewing, 'passwords' | 'reset-logins'>;
 
 /**
  * Rotates a cluster's own secrets in stages. A stage is written only when every node runs with the previous one and the cluster is verified healthy.
@@ -32,12 +37,13 @@ export type Renewing =
  */
 export async function renewCertificates(session: ClusterSession, what: Renewing): Promise<ExitCode> {
   await session.login();
+  if (what === 'reset-logins') return resetLogins(session);
   const replaced = what === 'renew' || what === 'applications-ready' ? await replaceExpired(session) : null;
   if (replaced !== null) return replaced;
   return what === 'passwords' ? renewPasswords(session) : rotate(await admitSession(session, 'rotate'), what);
 }
 
-async function rotate(session: ClusterSession, what: Exclude<Renewing, 'passwords'>): Promise<ExitCode> {
+async function rotate(session: ClusterSession, what: StagedMode): Promise<ExitCode> {
   const note = await readSecretsNote(recordsOf(session));
   const renewal = renewalFor(session, note, what);
   const direction = what === 'undo' ? 'back' : 'forward';
@@ -64,7 +70,7 @@ async function rotate(session: ClusterSession, what: Exclude<Renewing, 'password
 function renewalFor(
   { release, config, typed }: ClusterSession,
   note: SecretsNote,
-  what: Exclude<Renewing, 'passwords'>,
+  what: StagedMode,
 ): Rotation {
   const { service } = release;
   const current = renewalUnderWay(service, note);

@@ -18,6 +18,7 @@ import { clearNextPasswords, createNextPasswords, readNextPasswords } from '../s
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 import { accessFailure } from './access.js';
 import { listRunning } from './replace-expired.js';
+import { requireLogins } from '../rollout/rejected-logins.js';
 
 /** How often members are observed after the change, at least a second apart, because it may still be replicating. */
 const observationsAfter = 30;
@@ -41,6 +42,7 @@ export async function renewPasswords(given: ClusterSession): Promise<ExitCode> {
     );
   const users = await runUnderLease(from, async (session) => {
     const description = await requireCluster(session);
+    await requireLogins(session, description, ['health']);
     await using opened = await openObservedCluster(session, description);
     const answer = await renew(accessContext(secretsOf(session), description, opened.reach, session.now()));
     if (answer.kind === 'refused') throw accessFailure(session, answer);
@@ -61,7 +63,8 @@ function runUnderLease<Value>(
   );
 }
 
-async function requireCluster(session: ClusterSession): Promise<ClusterDescription> {
+/** Reads the cluster's stack. Throws {@link CommandFailed} (1) if there is none. */
+export async function requireCluster(session: ClusterSession): Promise<ClusterDescription> {
   const description = (await readCurrentStackState(session))?.description ?? null;
   if (description !== null) return description;
   const because = `There is no cluster in ${session.config.environment}.`;
@@ -105,6 +108,7 @@ async function changePasswords(session: ClusterSession, rotation: PasswordRotati
   const running = listRunning(seen, stack);
   // Safety rule: only a healthy cluster begins a rotation. An unfinished one may itself be why members refuse Moult.
   if (begun === null) {
+    await requireLogins(session, stack, ['health']);
     if (isWaitedFor(seen) || running.length < stack.nodes.length) {
       const because = 'Passwords are rotated only while every member is healthy.';
       throw CommandFailed.of('member-unhealthy', 4, because, session.typed.other('status'));

@@ -16,6 +16,7 @@ import {
   writeSecretsNote,
 } from '../../operations/secrets-note.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
+import { requireLogins, restartUses } from '../rollout/rejected-logins.js';
 
 /** The direction of a rotation: forward to new secrets, or back to those from before it. */
 export type RenewalDirection = Parameters<Rotation['next']>[1];
@@ -39,6 +40,7 @@ export async function writeSecrets(from: ClusterSession, what: Renewal): Promise
       const description = await describe(session);
       let note = await readSecretsNote(recordsOf(session));
       refuseOvertaken(session, what.note, note);
+      await requireLogins(session, description, restartUses);
       for (;;) {
         const written = await writeStage(session, { ...what, note, description });
         note = written.note;

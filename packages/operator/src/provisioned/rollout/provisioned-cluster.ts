@@ -41,6 +41,7 @@ import type { StackRequest } from '../stack/stack-request.js';
 import { adviseWhileBlocked } from './blocked-repair.js';
 import { stackFinalizer } from './stack-finalizer.js';
 import { sayCluster } from './finish-creation.js';
+import { addRejectedLogins } from './rejected-logins.js';
 
 /** A cluster that Moult creates with Terraform. */
 export interface ProvisionedCluster extends ManagedCluster {
@@ -127,7 +128,7 @@ function buildCluster(
         ? undefined
         : async () => session.rollBack?.(session) ?? rollBackCluster(await readProvisioned(session)),
     resume: (record) => resume(session, { record, known }, options),
-    describe: () => describeCluster(session, stack),
+    describe: async () => addRejectedLogins(session, stack, await describeCluster(session, stack)),
     finalizer: () => Promise.resolve(stack === null ? null : stackFinalizer(session, stack)),
   };
   return cluster;

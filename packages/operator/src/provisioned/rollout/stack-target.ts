@@ -39,6 +39,7 @@ import { refuseHiddenRoll } from './refuse-hidden-roll.js';
 import { refuseUnreachable } from './refuse-unreachable.js';
 import { repairAdvice } from './repair-advice.js';
 import { type RunOrigin, runOrigin } from './run-origin.js';
+import { requireLogins, requireRunLogins, restartUses } from './rejected-logins.js';
 
 /** A stack that a run works on. */
 interface RunStack {
@@ -101,6 +102,7 @@ export function stackTarget(session: ClusterSession, stack: TargetStack): Target
       };
     },
     checkPlan: async (planned) => {
+      if (planned.kind === 'planned') await requireRunLogins(session, description, planned.plan);
       if (planned.kind === 'planned') await refuseUnreachable(clients, planned.plan, description.network);
       else if (stack.isUnapplied === true && planned.refusals.length > 0)
         refuseHiddenRoll(
@@ -112,6 +114,7 @@ export function stackTarget(session: ClusterSession, stack: TargetStack): Target
     advise: async (request, refusals, seen) => {
       const expired = await adviseExpiry(session);
       if (expired !== null) return { sentences: expired.problems, next: expired.next };
+      await requireLogins(session, description, restartUses);
       const current = stack.before?.release ?? release.name;
       const repair = await adviseStackRepair(session, description, seen);
       return adviseRefusal({ release, typed, current }, request, { refusals, seen, repair });
@@ -225,6 +228,7 @@ async function executeOnStack(
   // was stopped.
   if (stack.isResumed === true)
     await holdServiceAddresses(session.clients.ec2Reads, description, session.typed);
+  await requireRunLogins(session, description, plan);
   await applyDataLimits(session, description, plan);
   const { service } = release;
   if (isFirstCreation(plan))

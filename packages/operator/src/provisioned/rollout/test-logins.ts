@@ -1,0 +1,75 @@
+import type { ClusterDescription } from '@moult/cluster-stack';
+import type { StoredLogin } from '@moult/service';
+import { readUnfinished } from '../../operations/unfinished.js';
+import { observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
+import { nodesOf } from '../engine/release-of.js';
+import { openObservedCluster } from './open-run.js';
+import { assignCommand } from '../session/admit-session.js';
+import { accessContext } from '../session/cluster-secrets.js';
+import { type ClusterSession, secretsOf } from '../session/cluster-session.js';
+import { omitNewNodes } from '../session/resize-state.js';
+
+/** The members' verdict on a stored login. */
+export interface TestedLogin extends Omit<StoredLogin, 'isAccepted'> {
+  readonly verdict: 'accepted' | 'rejected' | 'unknown';
+  /** The nodes whose members accepted or rejected it. */
+  readonly responding: readonly string[];
+}
+
+type LoginFilter = (login: StoredLogin) => boolean;
+
+/** Tries the stored logins on every member. Rejects if they cannot be read. */
+export async function testLogins(
+  session: ClusterSession,
+  stack: ClusterDescription,
+  isWanted: LoginFilter = () => true,
+): Promise<readonly TestedLogin[]> {
+  const support = session.release.service.provisioning?.logins;
+  if (support === undefined) return [];
+  const nodes = omitNewNodes(stack).nodes.map(({ name }) => name);
+  await using opened = await openObservedCluster(session, stack);
+  const logins = await support.list(accessContext(secretsOf(session), stack, opened.reach, session.now()));
+  return await Promise.all(logins.filter(isWanted).map((login) => testLogin(login, nodes)));
+}
+
+/** Safety rule: a verdict needs a majority, because a single member may lag or have no data. A member that fails to respond has no say. */
+async function testLogin(login: StoredLogin, nodes: readonly string[]): Promise<TestedLogin> {
+  const answers = await Promise.all(nodes.map((node) => login.isAccepted(node).catch(() => null)));
+  const accepting = nodes.filter((_, at) => answers[at] === true);
+  const rejecting = nodes.filter((_, at) => answers[at] === false);
+  const { user, parameter, neededFor } = login;
+  const tested = { user, parameter, neededFor, responding: [...accepting, ...rejecting] };
+  if (rejecting.length > nodes.length / 2) return { ...tested, verdict: 'rejected' };
+  return { ...tested, verdict: accepting.length > nodes.length / 2 ? 'accepted' : 'unknown' };
+}
+
+/** Finds the logins that were changed outside Moult. Safety rule: a check that cannot be made finds none, so that it blocks no repair. */
+export async function findRejectedLogins(
+  session: ClusterSession,
+  stack: ClusterDescription,
+  isWanted?: LoginFilter,
+): Promise<readonly TestedLogin[]> {
+  const find = async (): Promise<readonly TestedLogin[]> =>
+    (await testLogins(session, stack, isWanted)).filter(({ verdict }) => verdict === 'rejected');
+  try {
+    if ((await find()).length === 0 || (await isSettingLogins(session, stack))) return [];
+    // The secrets are read again, because a rotation may have finished during the first test.
+    return await find();
+  } catch {
+    return [];
+  }
+}
+
+/** Whether Moult itself has yet to give the members the stored logins: in a password rotation, a restore or the first creation. */
+async function isSettingLogins(session: ClusterSession, stack: ClusterDescription): Promise<boolean> {
+  const { operations } = assignCommand(session, 'read');
+  const unfinished = await readUnfinished(operations, { kinds: ['passwords', 'restore'] });
+  if (unfinished.length > 0) return true;
+  await using opened = await openObservedCluster(session, stack);
+  const { cloud } = await observeUntilHealthy(
+    opened.eyes,
+    { cluster: stack.cluster, nodes: nodesOf(stack) },
+    1,
+  );
+  return cloud.volumes.some(({ founding }) => founding === true);
+}

@@ -1,0 +1,21 @@
+import type { Outcome } from '../program/outcome.js';
+import { isOngoing, type Situation } from './situation.js';
+
+/** A stored password or token that the members reject. */
+export interface RejectedLogin {
+  readonly user: string;
+  /** The full name of its SSM parameter. */
+  readonly parameter: string;
+  readonly message: string;
+  /** The command that resets it. */
+  readonly next: string;
+}
+
+/** The end of `status` during an unfinished run, which may need the login to resume. Otherwise the repair advice names the logins. Pure. */
+export function adviseLoginsDuringRun(
+  situation: Situation,
+  rejected: readonly RejectedLogin[] = [],
+): Outcome {
+  if (!isOngoing(situation)) return { lines: [] };
+  return { lines: rejected.map(({ message }) => message), next: rejected[0]?.next };
+}

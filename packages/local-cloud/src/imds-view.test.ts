@@ -24,3 +24,25 @@ test.each([
   await clock.advance(0);
   expect(tags()).toEqual({ is: 'new' });
 });
+
+test('under metadata-lag, each change of tags and addresses appears that much later, in order', async () => {
+  const { call, clock, context } = await paperCloud();
+  context.faults.add({ kind: 'metadata-lag', seconds: 60 });
+  await call('RunInstances', `ImageId=${baseImageId}&InstanceType=t3.small&MinCount=1&MaxCount=1`);
+  await clock.advance(0);
+  const [instance] = context.store.instances.all();
+  if (instance === undefined) throw new Error('no instance was launched');
+  const { id, placement, network } = instance;
+  const readAfter = async (ms: number) => {
+    await clock.advance(ms);
+    const facts = factsBySource(() => context)(placement.vpcId, network.assigned[0] ?? '');
+    return [facts?.tags, facts?.privateIps.length];
+  };
+  await call('CreateTags', `ResourceId.1=${id}&Tag.1.Key=is&Tag.1.Value=new`);
+  expect(await readAfter(10_000)).toEqual([{}, 1]);
+  await call('AssignPrivateIpAddresses', `NetworkInterfaceId=${network.id}&SecondaryPrivateIpAddressCount=1`);
+  await clock.advance(0);
+  expect(await readAfter(49_000)).toEqual([{}, 1]);
+  expect(await readAfter(1_000)).toEqual([{ is: 'new' }, 1]);
+  expect(await readAfter(10_000)).toEqual([{ is: 'new' }, 2]);
+});

@@ -22,8 +22,23 @@ export function factsBySource(context: () => Context): FactsBySource {
   };
 }
 
+/** Keeps an instance's current tags and addresses in its metadata for as long as a `metadata-lag` fault says. Call it before changing them. */
+export function holdMetadata(context: Context, resourceId: string): void {
+  const { store, faults, clock } = context;
+  const instance = store.instances.get(resourceId);
+  if (instance === undefined) return;
+  const struck = faults.strikeAll('metadata-lag', () => true, `metadata of ${resourceId}`);
+  if (struck.length === 0) return;
+  const until = clock.now() + Math.max(...struck.map(({ fault }) => fault.seconds * 1000));
+  const held = { until, tags: tagsFor(context, instance), privateIps: instance.network.delivered };
+  store.staleMetadata.set(resourceId, [...(store.staleMetadata.get(resourceId) ?? []), held]);
+}
+
 function factsOf(context: Context, instance: Instance): InstanceFacts {
   const { placement, network, key, profile } = instance;
+  const stale = context.store.staleMetadata
+    .get(instance.id)
+    ?.find(({ until }) => until > context.clock.now());
   return {
     instanceId: instance.id,
     imageId: instance.imageId,
@@ -43,11 +58,11 @@ function factsOf(context: Context, instance: Instance): InstanceFacts {
     subnetCidr: placement.subnetCidr,
     networkInterfaceId: network.id,
     securityGroups: instance.groups,
-    privateIps: network.delivered,
+    privateIps: stale?.privateIps ?? network.delivered,
     ...(instance.publicIp === undefined ? {} : { publicIp: instance.publicIp }),
     ...(instance.userData === '' ? {} : { userData: Buffer.from(instance.userData, 'base64') }),
     publicKeys: key === undefined ? [] : [{ name: key.name, openSshKey: key.openSshKey }],
-    tags: tagsFor(context, instance),
+    tags: stale?.tags ?? tagsFor(context, instance),
     metadataOptions: instance.metadata,
     ...(profile === undefined
       ? {}

@@ -1,4 +1,5 @@
 import type { Context } from '../context.js';
+import { holdMetadata } from '../imds-view.js';
 import type { Tags } from '../model/store.js';
 import { ApiError } from '../protocol/error.js';
 import { instanceOfInterface } from '../model/store.js';
@@ -62,6 +63,7 @@ export async function changeTags(
 ): Promise<void> {
   const { tags } = context.store;
   const changed = ids.map((id) => [id, change(tags.get(id) ?? {})] as const);
+  for (const id of ids) holdMetadata(context, id);
   for (const [id, next] of changed) tags.put(id, next);
   await context.imageStore.retag(ids);
 }

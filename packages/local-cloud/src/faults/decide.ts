@@ -86,6 +86,7 @@ const actsOn: { readonly [K in FaultKind]: K extends OnCall['kind'] ? 'calls' : 
   'late-address': 'others',
   'short-credentials': 'others',
   'tag-lag': 'others',
+  'metadata-lag': 'others',
   'not-visible-yet': 'others',
 };
 

@@ -150,6 +150,13 @@ interface TagLag {
   readonly seconds: number;
 }
 
+/** The instance metadata shows a change of an instance's tags or addresses late. Packets already follow a moved address. */
+interface MetadataLag {
+  readonly kind: 'metadata-lag';
+  readonly name?: string;
+  readonly seconds: number;
+}
+
 /** An injectable fault of the cloud's API. */
 export type Fault =
   | ErrorFault
@@ -166,7 +173,8 @@ export type Fault =
   | ExpiredCredentials
   | ShortCredentials
   | NotVisibleYet
-  | TagLag;
+  | TagLag
+  | MetadataLag;
 
 /** The kind of an API fault. */
 export type FaultKind = Fault['kind'];

@@ -119,6 +119,11 @@ const schema: z.ZodType<Fault> = z.discriminatedUnion('kind', [
     name,
     seconds: z.number().gt(0, 'must be above 0').max(3600, 'must not be above an hour'),
   }),
+  z.strictObject({
+    kind: z.literal('metadata-lag'),
+    name,
+    seconds: z.number().gt(0, 'must be above 0').max(3600, 'must not be above an hour'),
+  }),
 ]);
 
 /** Validates an API fault from user input. Throws a TypeError that names the invalid field. */

@@ -1,4 +1,5 @@
 import type { Context } from '../context.js';
+import { holdMetadata } from '../imds-view.js';
 
 /**
  * Updates the network to match the assigned addresses. List the previous holder first, so that an address is never routed to two instances.
@@ -26,6 +27,7 @@ async function deliver(context: Context, instanceId: string): Promise<void> {
   if (instance === undefined || ['terminated', 'shutting-down'].includes(instance.state)) return;
   const { assigned } = instance.network;
   await context.host.machines.setAddresses(instanceId, assigned);
+  holdMetadata(context, instanceId);
   instances.change(instanceId, (current) => ({
     ...current,
     network: { ...current.network, delivered: assigned },

@@ -9,6 +9,13 @@ import { LaggingTable, type Lag } from './versioned.js';
 /** A resource's tags. */
 export type Tags = Readonly<Record<string, string>>;
 
+/** An instance's tags and addresses before a change, and the time (ms) until which its metadata shows them. */
+interface StaleMetadata {
+  readonly until: number;
+  readonly tags: Tags;
+  readonly privateIps: readonly string[];
+}
+
 /** The records that the local cloud stores itself. moto stores all others. */
 export interface Store {
   readonly instances: LaggingTable<Instance>;
@@ -20,6 +27,8 @@ export interface Store {
   readonly modifications: LaggingTable<VolumeModification>;
   /** Tags by resource id. They lag separately, so Describe calls may show a resource before its tags. */
   readonly tags: LaggingTable<Tags>;
+  /** The outdated metadata of each instance, oldest first. */
+  readonly staleMetadata: Map<string, readonly StaleMetadata[]>;
   /** The descriptions that moto drops, by resource id. */
   readonly descriptions: Map<string, string>;
   /** The Auto Scaling groups by name. */
@@ -36,6 +45,7 @@ export function createStore(lag: Lag, now: () => number, tagLag: Lag = () => 0):
     rootTasks: new LaggingTable(lag, now),
     modifications: new LaggingTable(lag, now),
     tags: new LaggingTable((id) => Math.max(lag(id), tagLag(id)), now),
+    staleMetadata: new Map(),
     descriptions: new Map(),
     scalingGroups: new Map(),
   };

@@ -1,0 +1,72 @@
+import { removeResource } from '@moult/aws';
+import { etcdService } from '@moult/cli';
+import { imageStore, Laboratory } from '@moult/laboratory';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { defineSmallCluster } from './small-cluster.js';
+import { TeamFolder } from './team-folder.js';
+
+// The tests in this file share a cluster, and run in order.
+const lagMs = 60_000;
+const kept = new Map([['orders/1', 'paid']]);
+const later = new Map([['orders/2', 'paid']]);
+
+let team: TeamFolder;
+let lab: Laboratory;
+
+beforeAll(async () => {
+  team = await TeamFolder.withCheckout();
+  lab = await Laboratory.open(etcdService, 3, [], { imageStore });
+  await defineSmallCluster(team, lab, 'etcd');
+  lab.cloud.faults.add({ kind: 'metadata-lag', seconds: lagMs / 1000 });
+});
+afterAll(async () => {
+  await team[Symbol.asyncDispose]();
+  await lab[Symbol.asyncDispose]();
+});
+
+/** Runs a command that must succeed at its first attempt, although its changes reach the metadata late. */
+async function runWithLag(line: string): Promise<void> {
+  const before = lab.cloud.faults.events().length;
+  process.stdout.write(`${await team.moult(line)}\n`);
+  expect(lab.cloud.faults.events().length).toBeGreaterThan(before);
+  expect.soft(lab.audit.listDenials()).toEqual([]);
+  expect(await team.moult('status dev')).not.toContain('next:');
+}
+
+async function write(values: ReadonlyMap<string, string>): Promise<void> {
+  await using opened = await lab.openForObservation();
+  await etcdService.members(opened.reach).write(values);
+}
+
+async function findMissing(values: ReadonlyMap<string, string>): Promise<readonly unknown[]> {
+  await using opened = await lab.openForObservation();
+  return await etcdService.members(opened.reach).missing(values);
+}
+
+async function loseNode(node: string): Promise<void> {
+  const volume = (await lab.volumes())[node] ?? '';
+  await removeResource(lab.clients.ec2, { kind: 'instance', id: await lab.instanceOf(node) });
+  await removeResource(lab.clients.ec2, { kind: 'volume', id: volume });
+}
+
+test('etcd is created with late metadata', async () => {
+  await runWithLag('apply dev --yes');
+  await write(kept);
+  expect(await findMissing(kept)).toEqual([]);
+});
+
+test('a member is rebuilt on a new volume with late metadata', async () => {
+  await loseNode('etcd-2');
+  await runWithLag('replace dev etcd-2 --yes');
+  expect(await findMissing(kept)).toEqual([]);
+});
+
+test('a backup is restored with late metadata, also to a new instance and volume', async () => {
+  await team.moult('backup dev');
+  await write(later);
+  await loseNode('etcd-3');
+  await runWithLag('restore dev --yes');
+  expect(await findMissing(kept)).toEqual([]);
+  expect(await findMissing(later)).toHaveLength(3);
+  await team.moult('destroy dev --yes --delete-data');
+});

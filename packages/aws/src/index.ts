@@ -100,6 +100,7 @@ export { AwsObserver, type AwsObserverOptions } from './observe/aws-observer.js'
 export { S3Pins, type Pins } from './s3/pins.js';
 export { neededActions, type NeededAction } from './permissions/actions.js';
 export { environmentActions } from './permissions/environment-actions.js';
+export { withThrottleRetry } from './calls/throttle-retry.js';
 export { allows, type Asked } from './permissions/allows.js';
 export { operatorPolicy, type PolicyScope } from './permissions/operator-policy.js';
 export { withTunnel } from './permissions/tunnel-policy.js';

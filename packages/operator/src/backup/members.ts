@@ -1,6 +1,6 @@
-import { type ScriptTarget, SourceVolumes } from '@moult/aws';
+import { type ScriptTarget, SourceVolumes, tagKeys } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import type { LookPorts } from '@moult/rolling-upgrade';
+import { errorMessage, type LookPorts } from '@moult/rolling-upgrade';
 import type { ClusterTarget, SshPools } from '../provisioned/engine/open-cluster.js';
 import type { LeasedSession } from '../provisioned/stack/with-cluster-lease.js';
 
@@ -63,4 +63,13 @@ export function scriptTarget(
 /** The cluster's temporary volumes for reading a volume snapshot. */
 export function sourceVolumesOf({ clients, description, tags }: ClusterTarget): SourceVolumes {
   return new SourceVolumes(clients.ec2, { ...description, tags });
+}
+
+/** Removes the temporary volumes. A failure is only a warning, because it must not cost a verified backup or stop a restore. */
+export async function removeSourceVolumes({ session }: LeasedSession, sources: SourceVolumes): Promise<void> {
+  await sources.removeAll().catch((error: unknown) => {
+    session.say(
+      `warning: temporary volumes with the tag ${tagKeys.sourceFor} remain, and can be deleted: ${errorMessage(error)}`,
+    );
+  });
 }

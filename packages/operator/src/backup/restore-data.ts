@@ -16,7 +16,7 @@ import {
   requireCapability,
   type VolumeSource,
 } from '@moult/service';
-import { type Member, sourceVolumesOf } from './members.js';
+import { type Member, removeSourceVolumes, sourceVolumesOf } from './members.js';
 import type { RestoreNodes } from './restore-nodes.js';
 import { discardCopies } from './staged-copies.js';
 import type { Restorable } from './stored-backups.js';
@@ -68,7 +68,7 @@ export class RestoreData {
       // In a recovery the members are stopped already, so copying early gains nothing.
       if (survivor === undefined) await runOnEach(members, (member) => this.#stage(member, loader));
     } catch (error) {
-      await this.#sources.removeAll();
+      await removeSourceVolumes(leased, this.#sources);
       if (survivor === undefined) await discardCopies(leased, this.#nodes.target, members);
       leased.signals.leave.throwIfAborted();
       throw CommandFailed.of('backup-incompatible', 4, `No data was replaced. ${errorMessage(error)}`);
@@ -100,7 +100,12 @@ export class RestoreData {
         throw nodes.createHalt(errorMessage(error));
       });
     }
-    if (manifest.data.kind === 'volume') await this.#sources.removeAll();
+  }
+
+  /** Removes the temporary volumes. Call it once the members run, so that it adds no downtime. */
+  async cleanUp(): Promise<void> {
+    if (this.#job.manifest.data.kind === 'volume')
+      await removeSourceVolumes(this.#nodes.leased, this.#sources);
   }
 
   /** Safety rule: if the backup is a volume snapshot, every node verifies it before any data is replaced. */

@@ -68,6 +68,7 @@ export class RestoreStages {
     if (admission !== undefined)
       await this.#nodes.retry('the members to admit clients', () => admission.open(this.#buildContext()));
     this.#nodes.leased.session.say('the members are running with the data of the backup');
+    if (this.#data instanceof RestoreData) await this.#data.cleanUp();
   }
 
   /** Repairs the service's credentials after the load, and waits until every member is healthy. */

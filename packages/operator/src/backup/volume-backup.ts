@@ -15,7 +15,7 @@ import { clusterId, type ClusterSession } from '../provisioned/session/cluster-s
 import type { LeasedSession } from '../provisioned/stack/with-cluster-lease.js';
 import { renameRoles } from '../render/role-names.js';
 import { leaderOf } from './cluster-state.js';
-import { runningMembers, scriptTarget, sourceVolumesOf, stepMs } from './members.js';
+import { removeSourceVolumes, runningMembers, scriptTarget, sourceVolumesOf, stepMs } from './members.js';
 
 /** Timeout for an EBS snapshot to complete (ms). The first snapshot of a large volume can take many hours. */
 const completionMs = 24 * 3_600_000;
@@ -97,7 +97,7 @@ export async function verifySnapshots(
         support.verify(path),
       );
     } finally {
-      await temporary.removeAll();
+      await removeSourceVolumes(leased, temporary);
     }
   }
   const data = { kind: 'volume', snapshot: volumes[node] ?? '', sizeGiB: Math.max(...sizes), node } as const;

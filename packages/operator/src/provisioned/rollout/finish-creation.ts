@@ -73,14 +73,15 @@ export async function endFounding(
   { nodes }: ClusterDescription,
   serving: readonly string[],
 ): Promise<void> {
-  const { ec2, ec2Reads } = session.clients;
+  const { ec2Reads } = session.clients;
   const volumes = nodes.map(({ volumeId }) => volumeId);
   const [instances, existing] = await Promise.all([
     clusterInstances(ec2Reads, clusterId(session)),
     volumeUses(ec2Reads, volumes),
   ]);
   const ids = instances.map(({ id }) => id);
-  await withdrawInitialise({ ec2, now: Date.now }, ids, { notAfter: Date.now() + 20_000 });
+  // Deleting a tag is idempotent, so it may use the client that retries.
+  await withdrawInitialise({ ec2: ec2Reads, now: Date.now }, ids, { notAfter: Date.now() + 20_000 });
   if (existing.size > 0) await markFounding(ec2Reads, [...existing.keys()], 'done');
   // Safety rule: a node that reboots during its creation formats its volume and starts unaided, so the run skips the steps that tag it.
   const used = nodes.flatMap(({ name, volumeId }) =>

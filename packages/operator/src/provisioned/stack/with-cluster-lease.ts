@@ -1,4 +1,4 @@
-import { gated } from '@moult/aws';
+import { gated, withThrottleRetry } from '@moult/aws';
 import {
   type ClusterSession,
   type LeasedSession,
@@ -19,18 +19,15 @@ export async function withClusterLease<Value>(
 ): Promise<Value> {
   // A program that calls one of the exported steps itself has no command to admit.
   const { interrupts, operations = assignCommand(session, 'read').operations } = session;
-  return withOperation(operations, session, ({ lost, still }) =>
-    work({
-      // Safety rule: the shared SSH sessions are not used under the lease, because they would be reopened by AWS clients that do not check
-      // it.
-      session: { ...session, clients: gated(session.clients, still), sshPools: undefined },
-      signals: {
-        leave: AbortSignal.any([interrupts.first, lost]),
-        stop: AbortSignal.any([interrupts.second, lost]),
-      },
-      still,
-    }),
-  );
+  return withOperation(operations, session, async ({ lost, still }) => {
+    const signals = {
+      leave: AbortSignal.any([interrupts.first, lost]),
+      stop: AbortSignal.any([interrupts.second, lost]),
+    };
+    const clients = withThrottleRetry(gated(session.clients, still), signals.stop);
+    // Safety rule: the shared SSH sessions are not used under the lease, because they would be reopened by AWS clients that do not check it.
+    return await work({ session: { ...session, clients, sshPools: undefined }, signals, still });
+  });
 }
 
 /** The Terraform workspace of a leased session. */

@@ -6,7 +6,7 @@ export { dial } from './ssh/dial.js';
 export { fingerprint, parseHostKey, type HostKey } from './ssh/host-key.js';
 export { egressAddress, refuseJump } from './ssh/egress-address.js';
 export { userSshRoute } from './ssh/user-ssh-route.js';
-export { readVia, type Via, type ViaParts, viaTarget } from './ssh/via.js';
+export { endpointConnections, readVia, type Via, type ViaParts, viaTarget } from './ssh/via.js';
 export { viaAddress, type ViaRequest } from './ssh/via-address.js';
 export { publicKeysOf } from './ssh/public-keys.js';
 export { newLoginKey, type LoginKey } from './ssh/key-pair.js';

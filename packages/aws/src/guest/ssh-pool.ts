@@ -12,7 +12,10 @@ import { withTimeout } from '../wait/with-timeout.js';
 import { waitForScripts } from './query-guest.js';
 
 /** The SSH user, credentials and route. */
-export type SshLogin = Pick<SshTarget, 'auth' | 'directly' | 'lastsMs' | 'through' | 'user'>;
+export type SshLogin = Pick<
+  SshTarget,
+  'auth' | 'directly' | 'lastsMs' | 'maxConnections' | 'through' | 'user'
+>;
 
 /** The options of {@link SshPool}. */
 export interface SshPoolOptions {
@@ -34,6 +37,9 @@ const consoleMs = 60_000;
 
 /** A connection with a limited lifetime is replaced after this fraction of it. Its open channels can use the remainder. */
 const renewAtFraction = 0.75;
+
+/** The connections that renewals leave free on a limited route: for a new instance, and for a session that is being reopened. */
+const spareConnections = 2;
 
 /** The round trips of a first login: three each for the instance's address and its pinned host keys, and seven for SSH itself. */
 const firstLoginRoundTrips = 13;
@@ -107,9 +113,21 @@ export class SshPool implements AsyncDisposable {
     for (const instance of [...this.#sessions.keys()]) if (!kept.has(instance)) this.drop(instance);
   }
 
+  /** Closes all sessions if the route limits their number, so that another pool can connect. They are reopened on demand. */
+  async yieldConnections(): Promise<void> {
+    if (this.#parts.login.maxConnections === undefined) return;
+    // A login in progress may take a minute, so its session is closed when it ends.
+    for (const [instance, session] of this.#sessions) if (this.#loginBegan.has(session)) this.drop(instance);
+    await this.#closeSessions();
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     this.#closing.abort(new Error('the SSH pool is closed'));
-    const sessions = [...this.#sessions.values(), ...this.#replaced];
+    await this.#closeSessions();
+  }
+
+  async #closeSessions(): Promise<void> {
+    const sessions = [...new Set([...this.#sessions.values(), ...this.#replaced])];
     this.#sessions.clear();
     await Promise.all(
       sessions.map((one) => one.then((session) => session[Symbol.asyncDispose]()).catch(() => null)),
@@ -145,10 +163,13 @@ export class SshPool implements AsyncDisposable {
 
   /** Replaces a session before its lifetime ends, so that the instance never appears unreachable. */
   #renewBeforeExpiry(instance: string, session: Promise<SshSession>): void {
-    const { lastsMs } = this.#parts.login;
+    const { lastsMs, maxConnections = Infinity } = this.#parts.login;
     if (lastsMs === undefined) return;
     setTimeout(() => {
       if (this.#closing.signal.aborted || this.#sessions.get(instance) !== session) return;
+      // Both connections stay open until the old one expires. Without room for that, the next caller reconnects after the expiry.
+      if (this.#sessions.size + this.#replaced.size + spareConnections >= maxConnections) return;
+      this.#replaced.add(session);
       const next = this.#connect(instance);
       next.then(
         ({ over }) => {
@@ -156,14 +177,13 @@ export class SshPool implements AsyncDisposable {
             close(next);
             return;
           }
-          this.#replaced.add(session);
           this.#sessions.set(instance, next);
           void over?.then(() => this.#forget(instance, next));
           this.#renewBeforeExpiry(instance, next);
         },
         // Ignore a failure to open the replacement session. The old one still works for a while, and after that the next caller opens a new
         // one.
-        () => undefined,
+        () => this.#replaced.delete(session),
       );
     }, lastsMs * renewAtFraction).unref();
   }

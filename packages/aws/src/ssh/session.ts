@@ -41,6 +41,8 @@ export interface SshTarget {
   readonly directly?: 'never';
   /** The maximum lifetime (ms) of connections from `through`. Default: unlimited. */
   readonly lastsMs?: number;
+  /** How many connections the route carries at once. Omit if it has no limit. */
+  readonly maxConnections?: number;
 }
 
 /** How a remote command ended. */

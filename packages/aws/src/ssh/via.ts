@@ -25,6 +25,9 @@ export function readVia(text: string): Via | null {
 /** An EC2 Instance Connect Endpoint ends every connection after an hour (EC2 User Guide, "Quotas for EC2 Instance Connect Endpoint"). */
 const endpointMs = 3_600_000;
 
+/** The concurrent connections of an EC2 Instance Connect Endpoint. The quota is fixed, and a VPC has one endpoint (same source). */
+export const endpointConnections = 20;
+
 /** The settings for the programs that tunnel the connections. */
 export interface ViaParts {
   readonly environment: Environment;
@@ -36,10 +39,18 @@ export interface ViaParts {
 }
 
 /** The fields of an `SshTarget` that make it use only this route. */
-export function viaTarget(via: Via, parts: ViaParts): Pick<SshTarget, 'directly' | 'lastsMs' | 'through'> {
+export function viaTarget(
+  via: Via,
+  parts: ViaParts,
+): Pick<SshTarget, 'directly' | 'lastsMs' | 'maxConnections' | 'through'> {
   if (via.kind === 'endpoint') {
     const carrier = (to: Host) => new ProcessStream(endpointCarrier(via.id, to, parts));
-    return { through: (to) => Promise.resolve(carrier(to)), directly: 'never', lastsMs: endpointMs };
+    return {
+      through: (to) => Promise.resolve(carrier(to)),
+      directly: 'never',
+      lastsMs: endpointMs,
+      maxConnections: endpointConnections,
+    };
   }
   const { jump } = via;
   const carrier = (to: Host) => {

@@ -38,7 +38,7 @@ export class RestoreNodes implements AsyncDisposable {
     { restore, serviceVersion, sizeGiB }: RestoreScope,
   ) {
     this.leased = leased;
-    this.target = { ...target, sshPools: new SshPools() };
+    this.target = { ...target, sshPools: new SshPools(target.sshPools) };
     this.serviceVersion = serviceVersion;
     this.#restore = restore;
     this.#stepMs = stepMs(sizeGiB);

@@ -14,7 +14,7 @@ export async function removeRestoreLeftovers(leased: LeasedSession, entry: Resto
   if (entry.recovery !== undefined || !['prepare', 'stop', 'load'].includes(entry.stage)) return;
   const stack = (await readCurrentStackState(session))?.description ?? null;
   if (stack === null) return;
-  await using sshPools = new SshPools();
+  await using sshPools = new SshPools(session.sshPools);
   const target = { ...(await buildConnectionTarget(session, stack)), sshPools };
   await using opened = openForObservation(target);
   await discardCopies(leased, target, await runningMembers(opened.eyes, stack));

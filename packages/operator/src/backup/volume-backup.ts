@@ -41,7 +41,7 @@ export async function startSnapshots(
   { id, node }: { readonly id: string; readonly node: string },
 ): Promise<StartedSnapshots> {
   const { session } = leased;
-  await using sshPools = new SshPools();
+  await using sshPools = new SshPools(session.sshPools);
   const target = { ...(await buildConnectionTarget(session, stack)), sshPools };
   await using opened = openForObservation(target);
   const isWhole = support.listReplicaSets === undefined;
@@ -79,7 +79,7 @@ export async function verifySnapshots(
   { node, volumes }: StartedSnapshots,
 ): Promise<Pick<BackupManifest, 'data' | 'volumes'>> {
   const { session } = leased;
-  await using sshPools = new SshPools();
+  await using sshPools = new SshPools(session.sshPools);
   const target = { ...(await buildConnectionTarget(session, stack)), sshPools };
   await using opened = openForObservation(target);
   const sizes: number[] = [];

@@ -7,7 +7,6 @@ import {
   type ExitCode,
 } from '@moult/service';
 import { observeUntilHealthy, isWaitedFor } from '../../rollout/observe-until-healthy.js';
-import { SshPools } from '../engine/open-cluster.js';
 import { nodesOf } from '../engine/release-of.js';
 import { updateOutputs } from '../rollout/update-outputs.js';
 import { readExpiry } from '../rollout/expired-certificates.js';
@@ -43,9 +42,7 @@ export async function replaceExpired(given: ClusterSession): Promise<ExitCode | 
   const stack = (await readCurrentStackState(session))?.description ?? null;
   if (stack === null) return null;
   await openSsh(session);
-  const isHealthy = await withClusterLease(session, async (held) => {
-    await using sshPools = new SshPools();
-    const leased = { ...held, session: { ...held.session, sshPools } };
+  const isHealthy = await withClusterLease(session, async (leased) => {
     if ((await findStep(leased.session)) === 'reissue') await reissue(leased.session, stack, support);
     await updateOutputs(leased.session, stack);
     return await restartMembers(leased, stack, support);

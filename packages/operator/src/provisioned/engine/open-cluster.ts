@@ -85,13 +85,25 @@ type SshTarget = Omit<ClusterTarget, 'service'> & { readonly service: unknown };
 /** SSH sessions to the machines of a cluster: each is opened when it is first needed, and kept until this is disposed. */
 export class SshPools implements AsyncDisposable {
   readonly #opened = new Map<string, SshPool>();
+  readonly #shared: SshPools | undefined;
+
+  /** With `shared`, this uses those sessions and leaves them open, because an Instance Connect Endpoint carries only 20. */
+  constructor(shared?: SshPools) {
+    this.#shared = shared;
+  }
 
   /** The pool for one SSH user on one cluster. */
   to(way: SshTarget): SshPool {
+    if (this.#shared !== undefined) return this.#shared.to(way);
     const key = `${clusterPrefix(way.description)} ${way.login.user}`;
     const opened = this.#opened.get(key) ?? createSshPool(way);
     this.#opened.set(key, opened);
     return opened;
+  }
+
+  /** Closes the sessions whose route has few connections. They are reopened on demand. */
+  async yieldConnections(): Promise<void> {
+    await Promise.all([...this.#opened.values()].map((one) => one.yieldConnections()));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

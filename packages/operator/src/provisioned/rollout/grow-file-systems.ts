@@ -75,7 +75,7 @@ export async function growFileSystems(
   const growths = found.filter(({ node }) => only?.some((one) => one.node === node) ?? true);
   if (growths.length === 0) return;
   await withClusterLease(from, async ({ session, signals, still }) => {
-    await using sshPools = new SshPools();
+    await using sshPools = new SshPools(session.sshPools);
     const way = { ...(await buildConnectionTarget(session, description)), sshPools };
     const { eyes } = openForObservation(way);
     const release = { cluster: description.cluster, nodes: nodesOf(description) };

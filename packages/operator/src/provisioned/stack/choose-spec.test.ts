@@ -1,5 +1,6 @@
 import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack';
 import { expect, test } from 'vitest';
+import { requireEnoughConnections } from '../../account/connection-limit.js';
 import type { Config } from '../../config/config.js';
 import { account, testSession, description } from '../../testing/test-session.js';
 import { chooseSpec, isLockedOut } from './choose-spec.js';
@@ -62,4 +63,14 @@ test('SSH is opened to a new bastion, or to a new operator address if instances 
   const { network: without, ...own } = guest;
   expect(without).toEqual(network);
   expect(await opened(own)).toEqual(moved);
+});
+
+test('a cluster with more nodes than an Instance Connect Endpoint has connections is refused', async () => {
+  const { session } = testSession(account({}));
+  const config = { ...session.config, via: 'eice-0123456789abcdef0', nodes: 21 };
+  await expect(chooseSpec({ ...session, config }, null)).rejects.toThrow(
+    'allows 20 connections, and 21 nodes need 22',
+  );
+  expect(() => requireEnoughConnections(config.via, 19)).not.toThrow();
+  expect(() => requireEnoughConnections('ops@bastion', 48)).not.toThrow();
 });

@@ -3,6 +3,7 @@ import { availableZones } from '@moult/aws';
 import { type ClusterDescription, type ClusterSpec, clusterSpecSchema } from '@moult/cluster-stack';
 import type { StrategyName } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
+import { requireEnoughConnections } from '../../account/connection-limit.js';
 import type { Config } from '../../config/config.js';
 import { sources, typedIn } from '../../config/sources.js';
 import { addArchive, listAwsCalls } from './archive.js';
@@ -61,6 +62,7 @@ export async function chooseSpec(
     expires: lifetime.kind === 'throwaway' ? lifetime.expires : null,
   });
   if (refusals.length > 0) throw CommandFailed.of('setting-refused', 4, refusals);
+  requireEnoughConnections(config.via, settled.nodes);
   // The block differs between commands but not within one, so that `apply` creates the block that its plan showed.
   const firstBlock = createHash('sha256').update(session.holder).digest().readUInt8();
   const context = {

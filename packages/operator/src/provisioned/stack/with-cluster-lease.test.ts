@@ -81,14 +81,14 @@ test('the clients of a runner that has lost the lease send no more requests', as
   await session.clients.s3.send(new GetObjectCommand({ Bucket, Key: 'before' }));
 });
 
-// Safety rule: work under the lease must not use shared SSH sessions, which ignore the lease. Removing `sshPools: undefined` from
+// Safety rule: work under the lease must not use shared SSH sessions, which ignore the lease. Removing `sshPools` from
 // with-cluster-lease.ts makes this test fail.
 test('work under the lease has separate SSH sessions, which are not reopened once it is lost', async () => {
   await using sshPools = new SshPools();
   const session = { ...groundOf('ada'), sshPools };
-  expect(
-    await withClusterLease(session, (leased) => Promise.resolve(leased.session.sshPools)),
-  ).toBeUndefined();
+  expect(await withClusterLease(session, (leased) => Promise.resolve(leased.session.sshPools))).not.toBe(
+    sshPools,
+  );
 });
 
 test("the first interrupt stops Terraform's plan, and only the second stops an apply", async () => {

@@ -7,6 +7,7 @@ import {
   stateLocation,
 } from '../session/cluster-session.js';
 import { withOperation } from '../../operations/with-operation.js';
+import { SshPools } from '../engine/open-cluster.js';
 import { assignCommand } from '../session/admit-session.js';
 import type { Workspace } from './stack.js';
 
@@ -26,7 +27,9 @@ export async function withClusterLease<Value>(
     };
     const clients = withThrottleRetry(gated(session.clients, still), signals.stop);
     // Safety rule: the shared SSH sessions are not used under the lease, because they would be reopened by AWS clients that do not check it.
-    return await work({ session: { ...session, clients, sshPools: undefined }, signals, still });
+    await session.sshPools?.yieldConnections();
+    await using sshPools = new SshPools();
+    return await work({ session: { ...session, clients, sshPools }, signals, still });
   });
 }
 

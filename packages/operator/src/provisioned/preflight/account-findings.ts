@@ -101,7 +101,7 @@ export async function runAccountChecks(parts: Parts, need: Need): Promise<readon
   }
 }
 
-/** Simulates the operator's least-privilege policy with IAM. */
+/** Asks IAM's simulator whether the caller's own policies allow each action of the operator's policy. */
 async function checkPermissions(parts: Parts, { description }: Need): Promise<Finding> {
   const { config, image, clients, identity, hints } = parts;
   const { region, keyPair, stateBucket = defaultStateBucket(identity.account, region) } = config;
@@ -175,6 +175,8 @@ export async function runCheck(subject: string, question: () => Promise<Finding>
     const says = errorMessage(error);
     // Credentials that are invalid, or not valid in this region, would fail every later command too.
     if (error instanceof Error && error.name === 'AuthFailure') return { subject, state: 'refused', says };
+    if (error instanceof Error && error.name.startsWith('AccessDenied'))
+      return { subject, state: 'warning', says: `could not be checked: ${says}`, skipped: true };
     if (!(error instanceof CommandFailed))
       return { subject, state: 'warning', says: `could not be checked: ${says}` };
     return { subject, state: 'refused', says, ...(error.next === undefined ? {} : { next: error.next }) };

@@ -149,7 +149,7 @@ test('a caller that may not read the default EBS key is told which permissions i
   const GetEbsDefaultKmsKeyIdCommand = named('UnauthorizedOperation', 'no');
   const said: string[] = [];
   const session = onAws(full({ GetEbsDefaultKmsKeyIdCommand, GetEbsEncryptionByDefaultCommand: {} }));
-  await check({ ...session, say: (line) => void said.push(line) }, description);
+  await check({ ...session, say: (line) => void said.push(line) }, null);
   expect(said.find((line) => line.startsWith('! disk encryption'))).toMatch(
     /may not read the default key .*instances terminate right after launch without kms:CreateGrant, kms:Decrypt/,
   );
@@ -211,4 +211,23 @@ test('an account that requires a tag accepts the dry runs of a definition that h
   await expect(check(session, null)).rejects.toMatchObject({ reasons: ['account-not-ready'] });
   const release = { ...session.release, stack: { tags: { team: 'payments' } } };
   await expect(check({ ...session, release }, null)).resolves.toBeUndefined();
+});
+
+test("the checks that the operator's policy denies are reported at creation, and not at every upgrade", async () => {
+  const session = onAws(
+    full({
+      GetCallerIdentityCommand: { Account: '123456789012', Arn: 'arn:aws:iam::123456789012:user/ada' },
+      SimulatePrincipalPolicyCommand: named('AccessDenied', 'no'),
+      GetServiceQuotaCommand: named('AccessDeniedException', 'no'),
+      GetEbsDefaultKmsKeyIdCommand: named('UnauthorizedOperation', 'no'),
+      GetEbsEncryptionByDefaultCommand: named('UnauthorizedOperation', 'no'),
+    }),
+  );
+  const listWarnings = async (current: typeof description | null): Promise<readonly string[]> => {
+    const said: string[] = [];
+    await check({ ...session, say: (line) => void said.push(line) }, current);
+    return said.filter((line) => /^! (permissions|disk encryption|quota)/.test(line));
+  };
+  expect(await listWarnings(null)).toHaveLength(3);
+  expect(await listWarnings(description)).toEqual([]);
 });

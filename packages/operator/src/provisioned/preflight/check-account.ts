@@ -25,7 +25,9 @@ export async function checkAccount(
   const findings = await runAccountChecks({ ...check, identity, now: Date.now }, need);
   const against = findings.filter(({ state, subject }) => state !== 'fine' && subject !== 'credentials');
   const refused = against.filter(({ state }) => state === 'refused');
-  for (const finding of against) if (finding.state === 'warning') say(findingLine(finding));
+  // The operator's policy denies some checks, so its holder would get the same warnings at every upgrade. `preflight` still lists them.
+  const news = against.filter(({ skipped }) => current === null || skipped !== true);
+  for (const finding of news) if (finding.state === 'warning') say(findingLine(finding));
   if (refused.length > 0)
     throw CommandFailed.of(
       'account-not-ready',

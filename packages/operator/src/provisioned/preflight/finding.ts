@@ -7,6 +7,8 @@ export interface Finding {
   readonly says: string;
   /** The remedy, as a command or a sentence. */
   readonly next?: string;
+  /** Set if the caller lacks the permission for the check itself, as with only the operator's policy. */
+  readonly skipped?: true;
 }
 
 const marks = { fine: '✓', warning: '!', refused: '✗' } as const;

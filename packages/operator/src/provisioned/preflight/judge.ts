@@ -52,12 +52,17 @@ export function judgeClock(aheadMs: number): Finding {
 }
 
 /**
- * Reports the actions that IAM's policy simulation denies. It only warns, because the simulation ignores session policies and organisation
+ * Reports the actions that IAM's simulator denies the caller. It only warns, because the simulation ignores session policies and organisation
  * policies. Pure.
  */
 export function judgePermissions(denied: readonly string[], next: string): Finding {
   const subject = 'permissions';
-  if (denied.length === 0) return { subject, state: 'fine', says: 'all required actions are allowed' };
+  if (denied.length === 0)
+    return {
+      subject,
+      state: 'fine',
+      says: "IAM's simulator allows these credentials the required actions; the generated policy itself and the nodes' role are not simulated",
+    };
   const named = denied.slice(0, 5).join(', ');
   const more = denied.length > 5 ? ` and ${String(denied.length - 5)} more` : '';
   return { subject, state: 'warning', says: `possibly denied: ${named}${more}`, next };
@@ -107,7 +112,7 @@ export function judgeDiskKey(key: DiskKey | null | undefined, denied: readonly s
   if (key === null) return { subject, state: 'fine', says: 'with the AWS managed key' };
   if (key === undefined) {
     const says = `you may not read the default key (ec2:GetEbsDefaultKmsKeyId); if it is customer managed, ${end} without ${denied.join(', ')} on it`;
-    return { subject, state: 'warning', says, next };
+    return { subject, state: 'warning', says, next, skipped: true };
   }
   const says = `${key.encrypts === 'all' ? 'all new disks' : 'encrypted disks'} of this account use the customer managed key ${key.arn}`;
   if (denied.length === 0) return { subject, state: 'fine', says };

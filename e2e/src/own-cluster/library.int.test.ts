@@ -31,6 +31,9 @@ test("the manual's program compiles against the packed package, and runs a clust
   team.variables = { ...lab.env('staging'), ...terraformVariables(), MOULT_HOME: '' };
   await team.moult('init etcd --service-version 3.5.16');
   await team.edit('nodes: 3,', 'nodes: 3, volume: { sizeGiB: 1 },');
+  // The program also builds images, for which the manual prescribes full access to EC2.
+  const Statement = [{ Sid: 'Build', Effect: 'Allow', Action: ['ec2:*'], Resource: ['*'] }] as const;
+  team.variables = await team.authorize('apply staging', { Version: '2012-10-17', Statement });
   const { code, said } = await team.run(process.execPath, 'upgrade.mjs');
   expect(code, said).toBe(0);
   expect(said).toContain('cancelled; next: apply\n');

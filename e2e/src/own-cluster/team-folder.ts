@@ -1,6 +1,7 @@
 import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import type { PolicyDocument } from '@moult/aws';
 import { PermissionAudit } from '@moult/laboratory';
 import { bundleMoult } from '@moult/tools';
 import { execa } from 'execa';
@@ -108,15 +109,21 @@ export class TeamFolder implements AsyncDisposable {
     return all;
   }
 
-  /** The environment variables for a command line of `moult`, with a key that has only the policies for that command. */
-  async authorize(line: string): Promise<Readonly<Record<string, string>>> {
+  /** The environment variables for a command line of `moult`, with a key that has only the policies for that command, and `more`. */
+  async authorize(
+    line: string,
+    ...more: readonly PolicyDocument[]
+  ): Promise<Readonly<Record<string, string>>> {
     const audit = PermissionAudit.find(this.variables);
     if (audit === undefined) return this.variables;
     const words = line.split(' ');
     const policies = await readPolicies(this.path, words, (args) =>
       this.#start(process.execPath, [builtMoult, ...args]),
     );
-    return { ...this.variables, ...(policies && audit.issueKey(words.slice(0, 2).join(' '), policies)) };
+    return {
+      ...this.variables,
+      ...(policies && audit.issueKey(words.slice(0, 2).join(' '), [...policies, ...more])),
+    };
   }
 
   #start(program: string, args: readonly string[], variables = this.variables) {

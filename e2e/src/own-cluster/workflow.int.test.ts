@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { DescribeSecurityGroupRulesCommand, ModifySecurityGroupRulesCommand } from '@aws-sdk/client-ec2';
-import { clusterInstances } from '@moult/aws';
+import { clusterInstances, type PolicyDocument } from '@moult/aws';
 import { etcdService } from '@moult/cli';
 import { bakerySubnet, Laboratory, takeBlock } from '@moult/laboratory';
 import { expect, test } from 'vitest';
@@ -66,6 +66,17 @@ async function openGitHub(team: TeamFolder, lab: Laboratory, network: string): P
   });
 }
 
+/** Gives the workflow's role the policies that the generated file asks for. */
+async function attachPolicies(team: TeamFolder, lab: Laboratory): Promise<void> {
+  const workflow = await readFile(resolve(team.path, '.github/workflows/moult.yml'), 'utf8');
+  const lines = workflow.match(/policy ENV( --\w+)?/g) ?? [];
+  const printed = await Promise.all(lines.map((line) => team.moult(line.replace('ENV', 'prod'))));
+  lab.audit.attachToRole(
+    'ci',
+    printed.map((text) => JSON.parse(text.slice(text.search(/^\{/m))) as PolicyDocument),
+  );
+}
+
 function expectPassed(jobs: readonly JobResult[], names: readonly string[]): void {
   const logs = jobs.map(({ log }) => log).join('\n');
   expect(
@@ -98,9 +109,14 @@ test('the generated workflow plans, rehearses, backs up and upgrades, each job f
   const before = await instances();
   await team.write('moult.config.ts', definition('3.5.30', network));
   await team.moult(build);
+  await attachPolicies(team, lab);
+  // The role predates this tag, which the workflow adds to the image. Its value is new, because tests share their images.
+  await team.edit('"volume"', `"tags":{"change":"${lab.cloud.cloudId}"},"volume"`);
 
   await using github = await openGitHub(team, lab, network);
   expectPassed(await github.run('moult.yml', 'push'), ['list', 'plan prod']);
+  const [retag] = lab.cloud.calls({ action: 'CreateTags', parameters: { 'Tag.1.Key': 'change' } });
+  expect(retag?.caller.principal).toContain(':assumed-role/ci/');
   expect([await instances(), await backups()]).toEqual([before, []]);
   const planned = (await github.artifacts(1)).join('\n');
   expect(planned).toMatch(/reports\.plan.*\.moult\/reports\/.*\.html/);

@@ -102,6 +102,7 @@ export { neededActions, type NeededAction } from './permissions/actions.js';
 export { environmentActions } from './permissions/environment-actions.js';
 export { withThrottleRetry } from './calls/throttle-retry.js';
 export { allows, type Asked } from './permissions/allows.js';
+export { imagePolicy } from './permissions/image-policy.js';
 export { operatorPolicy, type PolicyScope } from './permissions/operator-policy.js';
 export { withTunnel } from './permissions/tunnel-policy.js';
 export type { PolicyDocument } from './permissions/policy-document.js';

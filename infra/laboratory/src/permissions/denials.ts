@@ -60,5 +60,8 @@ function trackRoles(
 function isAllowed(policies: readonly PolicyDocument[], asked: Asked): boolean {
   if (exempt.has(asked.action)) return true;
   if (asked.resource !== unknownResource) return policies.some((policy) => allows(policy, asked));
-  return policies.some(({ Statement }) => Statement.some(({ Action }) => Action.includes(asked.action)));
+  const Statement = policies
+    .flatMap((policy) => policy.Statement)
+    .map((one) => ({ ...one, Resource: ['*'], Condition: {} }));
+  return allows({ Version: '2012-10-17', Statement }, asked);
 }

@@ -20,7 +20,7 @@ export function allows({ Statement }: PolicyDocument, asked: Asked): boolean {
 function covers({ Action, Resource, Condition = {} }: Statement, asked: Asked): boolean {
   const { action, resource, context = {} } = asked;
   return (
-    Action.includes(action) &&
+    Action.some((pattern) => (pattern.includes('*') ? isLike(pattern, action) : pattern === action)) &&
     Resource.some((pattern) => isLike(pattern, resource)) &&
     holds(Condition, context)
   );

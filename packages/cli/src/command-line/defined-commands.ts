@@ -23,7 +23,6 @@ const shared = [
   'destroy',
   'sweep',
   'preflight',
-  'policy',
 ] as const;
 
 /** The commands that take an environment of `moult.config.ts` as their first operand. */
@@ -35,6 +34,7 @@ export type DefinedCommandName =
   | 'repair'
   | 'logs'
   | 'ssh'
+  | 'policy'
   | (typeof shared)[number];
 
 const rehearsal = new Option('--rehearsal <file>', 'rehearsal record from another machine or CI job');
@@ -82,6 +82,13 @@ const commands: readonly NamedCommand<DefinedCommandName>[] = [
   },
   ...nodeCommands,
   ...pickCommands(shared),
+  ...pickCommands(['policy']).map((command) => ({
+    ...command,
+    options: [
+      ...command.options,
+      new Option('--images', 'print the additional policy for build --locked and for kmsKey'),
+    ],
+  })),
 ];
 
 /** Adds the commands for the clusters of `moult.config.ts`. */

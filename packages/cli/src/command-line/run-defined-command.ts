@@ -39,6 +39,7 @@ interface Options
         | 'deleteData'
         | 'dryRun'
         | 'follow'
+        | 'images'
         | 'json'
         | 'rebuild'
         | 'tty'
@@ -158,8 +159,8 @@ const commands: Readonly<Record<DefinedCommandName, Run>> = {
     show(options, findings);
     return findings.some(({ state }) => state === 'refused') ? 4 : 0;
   },
-  policy: async (cluster, { account, part }) =>
-    printJson(await cluster.policy({ account, part: parseCount('--part', part) })),
+  policy: async (cluster, { account, part, images }) =>
+    printJson(await cluster.policy({ account, images, part: parseCount('--part', part) })),
 };
 
 /** Runs a command for the clusters of the working folder. The first operand is the environment. Returns the exit code. */

@@ -34,7 +34,8 @@ const everyCluster = (
 # environments with requireRehearsal: for those, a person starts moult-apply.yml with the command in this run's summary.
 #
 # Set up in the repository:
-#   variables  MOULT_ROLE (or MOULT_ROLE_<environment>): an IAM role with the trust policy in ../moult-trust-policy.json
+#   variables  MOULT_ROLE (or MOULT_ROLE_<environment>): an IAM role with the trust policy in ../moult-trust-policy.json,
+#                and the permissions of both moult policy ENV and moult policy ENV --images
 #              AWS_REGION and MOULT_KEY_PAIR, unless moult.config.ts names them
 #              MOULT_KNOWN_HOSTS, with a bastion: its lines of known_hosts
 #   secret     MOULT_SSH_KEY: the private key of that key pair, which a bastion must accept too

@@ -22,7 +22,12 @@ export async function provideImage(context: BuildContext, request: CopyRequest):
     image = await ensureCopy(context, ec2, request);
     requireTested(image, cluster);
   }
-  await addTags(ec2, image, tags);
+  await addTags(ec2, image, tags).catch((error: unknown) => {
+    if (!(error instanceof Error && error.name === 'UnauthorizedOperation')) throw error;
+    context.say(
+      `warning: ${image.ImageId ?? ''} keeps its old tags, because ec2:CreateTags is denied. Required permissions: ${cluster.hints.other('policy', '--images')}`,
+    );
+  });
   const { definition, environment } = cluster;
   frontendOf(context).onResult({
     images: [{ cluster: definition.name, environment, region, imageId: image.ImageId }],

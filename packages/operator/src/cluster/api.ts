@@ -222,7 +222,12 @@ export interface Cluster extends AsyncDisposable {
   /** Resolves also if a check fails. */
   preflight(options?: CommandOptions): Promise<readonly PreflightFinding[]>;
   policy(
-    options?: CommandOptions & { readonly account?: string | undefined; readonly part?: number | undefined },
+    options?: CommandOptions & {
+      readonly account?: string | undefined;
+      readonly part?: number | undefined;
+      /** Returns the additional policy for copying and tagging pinned images, and for their KMS keys. */
+      readonly images?: boolean | undefined;
+    },
   ): Promise<OperatorPolicy>;
   /** Stops the running commands at their next safe point, and waits for them. Later commands are refused. */
   close(): Promise<void>;

@@ -170,9 +170,9 @@ function createReadCommands(
       runner.ask('preflight', options, (command, answer) =>
         withProvisionedOptions(command, (parts) => preflight(parts, answer)).then(() => 0),
       ),
-    policy: ({ account, part, ...options } = {}) =>
+    policy: ({ account, part, images, ...options } = {}) =>
       runner.ask('policy', options, (command, answer) =>
-        buildPolicy(command, { ...(account === undefined ? {} : { account }), part }, answer),
+        buildPolicy(command, { ...(account === undefined ? {} : { account }), part, images }, answer),
       ),
   };
 }

@@ -5,6 +5,7 @@ import { connectAdopted } from '../adopted/connect-adopted.js';
 import { runRecordsOf } from '../adopted/managed-adopted.js';
 import { policyFor } from '../adopted/policy-for.js';
 import type { RunRecords } from '../operations/current-run.js';
+import { deriveImagePolicy } from '../build/image-permissions.js';
 import { policyToPrint } from '../program/policy-parts.js';
 import { connect as connectProvisioned } from '../provisioned/commands/connect.js';
 import type { Status } from '../provisioned/commands/operate.js';
@@ -93,9 +94,14 @@ export function connect(
 /** Builds the least-privilege IAM policy for operators. */
 export function buildPolicy(
   command: Command,
-  request: Omit<PolicyRequest, 'answer'>,
+  request: Omit<PolicyRequest, 'answer'> & { readonly images?: boolean | undefined },
   answer: (policy: PolicyDocument) => void,
 ): Promise<number> {
+  if (request.images === true)
+    return withProvisionedOptions(command, async () => {
+      answer(policyToPrint(await deriveImagePolicy(command.cluster), request.part));
+      return 0;
+    });
   if (command.cluster.adopted === null)
     return withProvisionedOptions(command, (options) => provisionedPolicy(options, { ...request, answer }));
   return withAdopted(command, async ({ account, cluster }) => {

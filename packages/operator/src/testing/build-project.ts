@@ -7,6 +7,8 @@ import { onTestFinished } from 'vitest';
 import type { BuildContext } from '../build/build-context.js';
 import { buildImages } from '../build/build-images.js';
 import type { ClusterDefinition } from '../config/define-cluster.js';
+import { type DefinedCluster, definedCluster } from '../defined/context.js';
+import { loadClusters } from '../definition/load.js';
 import { type PinnedImage, readLockFile } from '../definition/lock-file.js';
 
 /** The account and the effects of a test's `moult build`. */
@@ -23,6 +25,8 @@ export interface BuildProject {
     environment?: string,
     options?: Readonly<Record<string, unknown>>,
   ): Promise<string>;
+  /** Resolves the first cluster in an environment. */
+  load(environment: string): Promise<DefinedCluster>;
   pins(cluster?: string): Promise<readonly PinnedImage[]>;
 }
 
@@ -65,6 +69,14 @@ export async function buildProject(): Promise<BuildProject> {
       const invocation = { args: ['build'], options, environment: {}, services, folder };
       await buildImages({ invocation, environment, say, open: () => Promise.resolve(context) });
       return lines.join('\n');
+    },
+    load: async (environment) => {
+      const [written = orders] = await loadClusters(folder);
+      return definedCluster(
+        { args: [], options: {}, environment: {}, services, folder },
+        written,
+        environment,
+      );
     },
     pins: async (cluster = 'orders') => Object.values((await readLockFile(folder))[cluster] ?? {}),
   };

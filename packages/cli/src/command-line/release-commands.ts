@@ -111,6 +111,7 @@ const backups: readonly ReleaseCommand[] = [
     operands: { are: '[what...]', says: 'list or delete ID; omit to create a backup' },
     options: [
       new Option('--keep-days <number>', 'days until the backup expires; default: 30'),
+      new Option('--keep-ssh', 'leave SSH open to this machine afterwards'),
       new Option('--yes', 'do not ask for confirmation'),
       jsonOption('print the result as JSON'),
       eventsOption,

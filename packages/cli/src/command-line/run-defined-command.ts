@@ -41,6 +41,7 @@ interface Options
         | 'follow'
         | 'images'
         | 'json'
+        | 'keepSsh'
         | 'rebuild'
         | 'tty'
         | 'ui'
@@ -144,7 +145,7 @@ const commands: Readonly<Record<DefinedCommandName, Run>> = {
     cluster.manageAccess(accessRequest(words, options), options.json && printJson),
   'renew-certificates': (cluster, options) => cluster.renewCertificates(selectRenewalMode(options), options),
   backup: async (cluster, options, operands) => {
-    const request = parseBackupCommand(operands, options.keepDays);
+    const request = parseBackupCommand(operands, options.keepDays, options.keepSsh);
     if (request.does === 'delete') await cluster.deleteBackup(request.id);
     else show(options, await (request.does === 'list' ? cluster.listBackups() : cluster.backup(request)));
   },

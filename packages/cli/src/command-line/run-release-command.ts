@@ -128,11 +128,12 @@ const promptOf = ({ typed, interrupts }: ClusterSession, yes: Flag): ReturnType<
   confirmer({ yes: yes === true, next: `${typed.again} --yes` }, terminalOf(interrupts.first));
 
 const backingUp: Work = ({ operands = [], ...invocation }) =>
-  onSession((session, { keepDays, yes, ...typed }: Json & { keepDays?: string; yes: Flag }) =>
-    manageBackups(session, parseBackupCommand(operands, keepDays), {
-      confirm: promptOf(session, yes),
-      answer: createResultPrinter(typed),
-    }),
+  onSession(
+    (session, { keepDays, keepSsh, yes, ...typed }: Json & { keepDays?: string; keepSsh: Flag; yes: Flag }) =>
+      manageBackups(session, parseBackupCommand(operands, keepDays, keepSsh), {
+        confirm: promptOf(session, yes),
+        answer: createResultPrinter(typed),
+      }),
   )(invocation);
 
 const restoring: Work = ({ operands: [id] = [], ...invocation }) =>

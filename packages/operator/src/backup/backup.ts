@@ -3,6 +3,7 @@ import type { BackupManifest } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { CommandFailed, type ExitCode, requireCapability } from '@moult/service';
 import { reportDeclined } from '../program/outcome.js';
+import { withBorrowedSsh } from '../provisioned/rollout/open-ssh.js';
 import { admitSession, assignCommand, type CommandSession } from '../provisioned/session/admit-session.js';
 import {
   clusterLabel,
@@ -19,7 +20,7 @@ import { upgradeCopies } from './upgrade-copies.js';
 
 /** A parsed request of `backup`. */
 export type BackupCommand =
-  | { readonly does: 'take'; readonly keepDays?: number | undefined }
+  | { readonly does: 'take'; readonly keepDays?: number | undefined; readonly keepSsh?: boolean | undefined }
   | { readonly does: 'list' }
   | { readonly does: 'delete'; readonly id: string };
 
@@ -45,16 +46,22 @@ export async function manageBackups(
   if (!Number.isInteger(keepDays) || keepDays < 1 || keepDays > 9_999)
     throw CommandFailed.of('invalid-input', 1, '--keep-days must be a whole number from 1 to 9999.');
   const session = await admitSession(given, 'backup');
-  await openSsh(session);
-  const manifest = await takeBackup(session, {
-    keepDays,
-    readStack: readRunningStack,
-    reopenSsh: async () => {
-      // Terraform must not be applied to a cluster that has been destroyed.
-      await readRunningStack(session);
-      await openSsh(session);
-    },
-  });
+  const take = async (open: () => Promise<void>): Promise<BackupManifest> => {
+    await open();
+    return takeBackup(session, {
+      keepDays,
+      readStack: readRunningStack,
+      reopenSsh: async () => {
+        // Terraform must not be applied to a cluster that has been destroyed.
+        await readRunningStack(session);
+        await open();
+      },
+    });
+  };
+  // A scheduled backup would otherwise take SSH away from the operator every night.
+  const manifest = await (request.keepSsh === true
+    ? take(() => openSsh(session))
+    : withBorrowedSsh(session, take));
   session.say(`done: ${storedLine(manifest)}`);
   dialog.answer(manifest);
   return 0;

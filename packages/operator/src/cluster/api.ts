@@ -204,7 +204,13 @@ export interface Cluster extends AsyncDisposable {
   revokeAccess(application: string, options?: CommandOptions): Promise<void>;
   enableAuthentication(options?: CommandOptions): Promise<void>;
   renewCertificates(mode?: RenewalMode, options?: RolloutOptions): Promise<ChangeResult>;
-  backup(options?: CommandOptions & { readonly keepDays?: number | undefined }): Promise<ClusterBackup>;
+  backup(
+    options?: CommandOptions & {
+      readonly keepDays?: number | undefined;
+      /** Leaves SSH open to this machine, instead of returning it to the address that had it. */
+      readonly keepSsh?: boolean | undefined;
+    },
+  ): Promise<ClusterBackup>;
   listBackups(options?: CommandOptions): Promise<readonly ClusterBackup[]>;
   deleteBackup(id: string, options?: CommandOptions): Promise<void>;
   /** Restores a backup, by default the newest. `from` is the environment that has it. `to` names a point in time instead (ISO 8601). */

@@ -229,9 +229,9 @@ function createDataCommands(
       }),
     );
   return {
-    backup: ({ keepDays, ...options } = {}) =>
-      runner.ask(['backup', { 'keep-days': keepDays }], options, (command, answer) =>
-        manage(command, { does: 'take', keepDays }, answer),
+    backup: ({ keepDays, keepSsh, ...options } = {}) =>
+      runner.ask(['backup', { 'keep-days': keepDays, 'keep-ssh': keepSsh }], options, (command, answer) =>
+        manage(command, { does: 'take', keepDays, keepSsh }, answer),
       ),
     listBackups: (options) =>
       runner.ask(['backup', 'list'], options, (command, answer) => manage(command, { does: 'list' }, answer)),

@@ -61,7 +61,7 @@ export function withNodeAccess(
           ? []
           : [
               `SSH to the machines is open to ${stack.choices.operatorCidr}.`,
-              `If that is not your address, a backup opens it to you: ${typed.other('backup')}`,
+              `If that is not your address, a backup opens it to you: ${typed.other('backup', '--keep-ssh')}`,
             ],
       say,
       signal: interrupts.first,

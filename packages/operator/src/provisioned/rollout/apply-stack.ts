@@ -225,7 +225,7 @@ async function chooseWithKept(
   kept: ReclaimedData | null,
 ): Promise<{ readonly chosen: ChosenSpec; readonly holdsData: boolean }> {
   const existing = state?.description ?? null;
-  const chosen = await chooseSpec(session, existing, { resize: request.resize, kept: kept ?? undefined });
+  const chosen = await chooseSpec(session, existing, { ...request, kept: kept ?? undefined });
   const volumes = kept?.volumes ?? {};
   refuseStrays(chosen.spec, volumes, session.typed);
   const holdsData = kept !== null && kept.block !== null;

@@ -36,7 +36,7 @@ export interface ChosenSpec {
   readonly isSshBlocked: boolean;
 }
 
-interface SpecRequest extends Pick<StackRequest, 'resize'> {
+interface SpecRequest extends Pick<StackRequest, 'operatorBlock' | 'resize'> {
   /** The previous placement recorded on retained volumes. */
   readonly kept?: KnownPlacement | undefined;
 }
@@ -58,7 +58,7 @@ export async function chooseSpec(
     current: existing,
     release: release.name,
     clientPorts: release.clientPorts,
-    seenFrom: await detectOperatorBlock(session, existing),
+    seenFrom: await detectOperatorBlock(session, existing, request),
     expires: lifetime.kind === 'throwaway' ? lifetime.expires : null,
   });
   if (refusals.length > 0) throw CommandFailed.of('setting-refused', 4, refusals);
@@ -197,8 +197,10 @@ export async function isLockedOut(session: ClusterSession, current: ClusterDescr
 async function detectOperatorBlock(
   session: ClusterSession,
   existing: ClusterDescription | null,
+  request: SpecRequest = {},
 ): Promise<string | null> {
   if (existing === null || !followsOperator(session.config, existing)) return null;
+  if (request.operatorBlock !== undefined) return request.operatorBlock;
   const { via, publicAddresses } = session.config;
   // Safety rule: for a private cluster, omitting `--via` must not replace the bastion's SSH rule with this machine's public address, which
   // cannot reach the instances.

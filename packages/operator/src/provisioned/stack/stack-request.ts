@@ -11,6 +11,8 @@ export interface StackRequest {
    * modification that EC2 refuses cannot block a repair.
    */
   readonly volumes?: 'kept' | 'modified' | undefined;
+  /** The CIDR block that gets SSH access instead of this machine's detected address. */
+  readonly operatorBlock?: string | undefined;
   /** Whether the command has shown Terraform's plan, which is then applied if it is still current. Default: Terraform plans again. */
   readonly hasShownPlan?: boolean | undefined;
   /** Runs under the lease, just before Terraform applies a release, with the state from when the lease was taken. If it rejects, nothing is applied. */

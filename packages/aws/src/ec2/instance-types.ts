@@ -19,6 +19,8 @@ export interface InstanceTypeFound {
   readonly cores?: number;
   readonly threadsPerCore?: number;
   readonly memoryMiB?: number;
+  /** The sustained throughput to all EBS volumes together. Small types exceed it for about 30 minutes a day. */
+  readonly ebsMiBps?: number;
 }
 
 /** An instance type; null when the region has none of that name. */
@@ -29,11 +31,16 @@ export async function findInstanceType(ec2: EC2Client, name: string): Promise<In
       new DescribeInstanceTypesCommand({ InstanceTypes }),
     );
     if (found === undefined) return null;
-    return typeFrom(found);
+    return { ...typeFrom(found), ...readBandwidth(found) };
   } catch (error) {
     if (error instanceof Error && error.name === 'InvalidInstanceType') return null;
     throw error;
   }
+}
+
+function readBandwidth({ EbsInfo }: InstanceTypeInfo): Pick<InstanceTypeFound, 'ebsMiBps'> {
+  const megabytes = EbsInfo?.EbsOptimizedInfo?.BaselineThroughputInMBps;
+  return megabytes === undefined ? {} : { ebsMiBps: (megabytes * 1e6) / 2 ** 20 };
 }
 
 function typeFrom({

@@ -1,4 +1,4 @@
-import { type BackupManifest, initializationMiBps, volumeSnapshots } from '@moult/aws';
+import { type BackupManifest, findInstanceType, initializationMiBps, volumeSnapshots } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { type BackupSupport, requireCapability } from '@moult/service';
 import { clusterId, type ClusterSession } from '../provisioned/session/cluster-session.js';
@@ -24,6 +24,25 @@ interface RestoreSize {
   readonly sizeMiB: number;
   readonly nodes: number;
   readonly isNew: boolean;
+  /** The sustained EBS bandwidth of an instance, which its volumes share. Omit if it is unknown. */
+  readonly instanceMiBps?: number | undefined;
+}
+
+/** Reads the EBS bandwidth of the cluster's instance type (MiB/s). Undefined if that fails, because an estimate must not block a restore. */
+export async function readInstanceBandwidth(
+  { clients, config }: ClusterSession,
+  stack: ClusterDescription | null,
+): Promise<number | undefined> {
+  const name = stack?.choices?.instanceType ?? config.instanceType ?? defaults.instanceType;
+  return (await findInstanceType(clients.ec2Reads, name).catch(() => null))?.ebsMiBps;
+}
+
+/** Describes the throughput that an estimate assumes. Pure. */
+export function describeThroughput(instanceMiBps: number | undefined): string {
+  const volume = `${String(volumeMiBps)} MiB/s for each volume`;
+  return instanceMiBps === undefined
+    ? `${volume} (the instance's EBS bandwidth is unknown)`
+    : `${volume} within the instance's sustained ${instanceMiBps.toFixed(0)} MiB/s`;
 }
 
 /** Prints how long the cluster will not accept writes. `stack` is null if the restore creates the cluster. */
@@ -38,12 +57,15 @@ export async function sayDowntime(
     sizeMiB: (await readBytes(session, manifest)) / 2 ** 20,
     nodes: stack?.nodes.length ?? session.config.nodes ?? defaults.nodes,
     isNew: stack === null,
+    instanceMiBps: await readInstanceBandwidth(session, stack),
   });
   for (const line of lines) session.say(line);
 }
 
 /** Prints an upper limit for a point in time, whose data is recovered before the members stop, and has a size that only the archive knows. */
-export function sayArchiveDowntime({ config, release, say }: ClusterSession): void {
+export async function sayArchiveDowntime(session: ClusterSession): Promise<void> {
+  const { config, release, say } = session;
+  const instanceMiBps = await readInstanceBandwidth(session, null);
   const { dataVolumeGiB = defaults.dataVolumeGiB, nodes = defaults.nodes } = config;
   const { loader } = requireCapability(release.service, 'backup');
   const { restart } = estimateSeconds({
@@ -52,11 +74,12 @@ export function sayArchiveDowntime({ config, release, say }: ClusterSession): vo
     sizeMiB: dataVolumeGiB * 1024,
     nodes,
     isNew: false,
+    instanceMiBps,
   });
   say(
     `Estimated downtime: up to ${formatDuration(restart)}, after the recovery, during which the members run.`,
   );
-  say(`This assumes full volumes, and ${String(volumeMiBps)} MiB/s for each.`);
+  say(`This assumes full volumes, and ${describeThroughput(instanceMiBps)}.`);
 }
 
 /** For an EBS snapshot this is an upper limit, because it includes the blocks of deleted files. */
@@ -72,7 +95,7 @@ export function describeDowntime(size: RestoreSize): readonly string[] {
   const { initialize, transfer, restart } = estimateSeconds(size);
   const amount = sizeMiB < 1024 ? `${String(Math.ceil(sizeMiB))} MiB` : `${(sizeMiB / 1024).toFixed(1)} GiB`;
   const uplink = kind === 'snapshot' ? `, and ${String(uplinkMiBps)} MiB/s from this machine` : '';
-  const basis = `This assumes ${amount}, and ${String(volumeMiBps)} MiB/s for each volume${uplink}.`;
+  const basis = `This assumes ${amount}, and ${describeThroughput(size.instanceMiBps)}${uplink}.`;
   const lead = 'Estimated downtime:';
   if (isNew) {
     const whole = fixedSeconds.creation + initialize + transfer + restart;
@@ -94,13 +117,16 @@ export function estimateSeconds({
   loader,
   sizeMiB,
   nodes,
+  instanceMiBps = Infinity,
 }: RestoreSize): Record<'initialize' | 'restart' | 'transfer', number> {
-  const pass = sizeMiB / volumeMiBps;
+  const pass = sizeMiB / Math.min(volumeMiBps, instanceMiBps);
+  // A copy between two volumes passes through the instance twice.
+  const copy = sizeMiB / Math.min(volumeMiBps, instanceMiBps / 2);
   const fixed = fixedSeconds.election + nodes * fixedSeconds.perNode;
   const isFromLeader = loader.kind === 'online' || loader.clonesLeader === true;
   // The other members copy at the same time, so they share the throughput of the leader's volume.
   const restart = fixed + (isFromLeader ? (nodes - 1) * pass : 0);
-  if (kind === 'volume') return { initialize: sizeMiB / initializationMiBps, transfer: pass, restart };
+  if (kind === 'volume') return { initialize: sizeMiB / initializationMiBps, transfer: copy, restart };
   const uploads = loader.kind === 'online' ? 1 : nodes;
   return {
     initialize: 0,

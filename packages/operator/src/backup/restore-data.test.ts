@@ -127,6 +127,12 @@ test.each<[string, Partial<Parameters<typeof describeDowntime>[0]>, string[]]>([
     { loader: { ...loader, clonesLeader: true } },
     ['2.3 h', '97 min', '3.5 h'],
   ],
+  ["the instance's bandwidth, twice for a copy", { instanceMiBps: 20 }, ['2 min', '14.7 h', '14.3 h']],
+  [
+    'no gain from an instance that is faster than its volumes',
+    { instanceMiBps: 1_000 },
+    ['2 min', '97 min', '70 min'],
+  ],
   ['a new cluster', { isNew: true }, ['104 min']],
   ['an upload to each member', { kind: 'snapshot', sizeMiB: 8192 }, ['6 min', '82 min', '88 min']],
   [

@@ -150,7 +150,7 @@ async function sayEffects(
 ): Promise<void> {
   await sayLostWrites(session, chosen);
   if (chosen.time === undefined) await sayDowntime(session, chosen.manifest, stack);
-  else sayArchiveDowntime(session);
+  else await sayArchiveDowntime(session);
 }
 
 const nameSource = ({ time, manifest }: Restorable): string => time ?? `backup ${manifest.id}`;

@@ -3,15 +3,22 @@ import type { Observation } from '@moult/rolling-upgrade';
 import { requireCapability } from '@moult/service';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { defaults } from '../provisioned/session/resolve-settings.js';
-import { estimateSeconds, formatDuration } from './downtime-estimate.js';
+import {
+  describeThroughput,
+  estimateSeconds,
+  formatDuration,
+  readInstanceBandwidth,
+} from './downtime-estimate.js';
 
 /** Prints how long a recovery keeps the cluster down. Unlike the restore of a backup, it can prepare nothing while the members run. */
-export function sayRecoveryDowntime(
-  { release, say }: ClusterSession,
+export async function sayRecoveryDowntime(
+  session: ClusterSession,
   stack: ClusterDescription,
   seen: Observation,
   candidates: readonly string[],
-): void {
+): Promise<void> {
+  const { release, say } = session;
+  const instanceMiBps = await readInstanceBandwidth(session, stack);
   const support = requireCapability(release.service, 'backup');
   const { loader } = ('fromVolume' in support ? support.fromVolume : undefined) ?? support;
   const volumeGiB = stack.choices?.dataVolumeGiB ?? defaults.dataVolumeGiB;
@@ -22,6 +29,7 @@ export function sayRecoveryDowntime(
     sizeMiB: sizeGiB * 1024,
     nodes: stack.nodes.length,
     isNew: false,
+    instanceMiBps,
   });
   // The survivor copies the data only after the other nodes have. A repair reads the data, streams it, and compacts it.
   const [seconds, more] =
@@ -34,6 +42,7 @@ export function sayRecoveryDowntime(
   say(
     `Estimated downtime: ${formatDuration(seconds + restart)} for ${sizeGiB.toFixed(1)} GiB, plus ${more}.`,
   );
+  say(`This assumes ${describeThroughput(instanceMiBps)}.`);
   say('Snapshots usually take minutes, but the first one of a large volume can take hours.');
 }
 

@@ -78,7 +78,7 @@ export async function recoverFromSurvivor(
     : planSingle();
   const losses = await findVolumeLosses(session, stack, entry);
   await sayConsequences(session, recovery, unreachable);
-  if (!hasStarted(entry)) sayRecoveryDowntime(session, stack, seen, listCandidates(recovery));
+  if (!hasStarted(entry)) await sayRecoveryDowntime(session, stack, seen, listCandidates(recovery));
   await checkCredentials(session, entry);
   const label = clusterLabel(session.config);
   if (!(await request.confirm(`Stop ${label} and rebuild it from a survivor?`)))

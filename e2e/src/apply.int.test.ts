@@ -36,6 +36,10 @@ test('apply creates a defined cluster, is killed in its upgrade, and resumes wit
   await using cluster = await lab.openForObservation();
   expect(await etcdService.members(cluster.reach).missing(values)).toEqual([]);
 
+  // The laboratory compares calls with policies only if they have a command's own key.
+  const callers = lab.cloud.calls({ action: 'CreateRole' }).map(({ caller }) => caller.principal);
+  expect(callers).toEqual(['apply dev (command 1)']);
+
   // Terraform planned the creation, the upgrade and the final check for drift, and nothing else.
   const log = await readFile(join(team.path, '.moult/dev/etcd/terraform.log'), 'utf8');
   expect(log.match(/"operation":"plan"/g)).toHaveLength(3);

@@ -35,6 +35,7 @@ import { resizeInvariants } from './data/resize.js';
 import { rotationInvariants } from './data/rotation.js';
 import { secretInvariants } from './data/secrets.js';
 import { terraformInvariants } from './data/terraform.js';
+import { throttlingInvariants } from './data/throttling.js';
 import { volumeInvariants } from './data/volumes.js';
 import { checkPointRules } from './engine/check-point-rules.js';
 import { checkResultRules } from './engine/check-result-rules.js';
@@ -79,6 +80,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...removalInvariants,
   ...operationInvariants,
   ...leaseInvariants,
+  ...throttlingInvariants,
   ...loginInvariants,
   ...secretInvariants,
   ...rotationInvariants,

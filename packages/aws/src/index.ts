@@ -102,7 +102,7 @@ export { neededActions, type NeededAction } from './permissions/actions.js';
 export { environmentActions } from './permissions/environment-actions.js';
 export { withThrottleRetry } from './calls/throttle-retry.js';
 export { allows, type Asked } from './permissions/allows.js';
-export { imagePolicy } from './permissions/image-policy.js';
+export { diskKeyPolicy, imagePolicy } from './permissions/image-policy.js';
 export { operatorPolicy, type PolicyScope } from './permissions/operator-policy.js';
 export { withTunnel } from './permissions/tunnel-policy.js';
 export type { PolicyDocument } from './permissions/policy-document.js';
@@ -178,7 +178,7 @@ export {
 export { clockOffset } from './preflight/clock-offset.js';
 export { type BaseImageFound, newestBase } from './preflight/base-image.js';
 export { deniedActions } from './preflight/denied-actions.js';
-export { type DiskKey, diskKey, diskKeyPolicy } from './preflight/disk-key.js';
+export { type DiskKey, diskKey } from './preflight/disk-key.js';
 export { type DeniedCall, deniedCalls, type PlannedResources } from './preflight/dry-runs.js';
 export { isStandardType, processorQuota, type Quota, vpcQuota } from './preflight/quotas.js';
 export { quotasBeside } from './preflight/quotas-client.js';
@@ -286,13 +286,8 @@ export {
 export { othersInVpc, othersUsing } from './deprecated.js';
 export { retagCluster } from './environment/retag.js';
 export { type UnfinishedModification, volumesBeingModified } from './ec2/volume-modifications.js';
-export {
-  markFounding,
-  parseVolumeUse,
-  type VolumeUse,
-  volumeUseCommand,
-  volumeUses,
-} from './ec2/volume-tags.js';
+export type { VolumeUse } from './ec2/volume-tags.js';
+export { markFounding, parseVolumeUse, volumeUseCommand, volumeUses } from './ec2/volume-tags.js';
 export {
   markVolumesRemoved,
   readVolumeNodes,

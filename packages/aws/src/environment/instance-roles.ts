@@ -36,18 +36,7 @@ const rolePath = '/moult/';
  * `sweep` needs.
  */
 export async function listInstanceRoles(iam: IAMClient): Promise<readonly InstanceRoleFound[]> {
-  const found = new Map<string, InstanceRoleFound>();
-  for await (const { Roles = [] } of paginateListRoles({ client: iam }, below)) {
-    for (const { RoleName = '', Path } of Roles) {
-      const role = await readListed(iam.send(new ListRoleTagsCommand({ RoleName })));
-      if (role === null) continue;
-      const one = roleFound(RoleName, Path, role.Tags);
-      found.set(
-        RoleName,
-        one.region === null ? { ...one, region: await regionFromPolicy(iam, RoleName) } : one,
-      );
-    }
-  }
+  const found = await listRoles(iam);
   for await (const { InstanceProfiles = [] } of paginateListInstanceProfiles({ client: iam }, below)) {
     for (const { InstanceProfileName = '', Path } of InstanceProfiles) {
       // Skip an instance profile whose role has already been read, because both have the same name and tags.
@@ -58,6 +47,19 @@ export async function listInstanceRoles(iam: IAMClient): Promise<readonly Instan
     }
   }
   return [...found.values()];
+}
+
+async function listRoles(iam: IAMClient): Promise<Map<string, InstanceRoleFound>> {
+  const found = new Map<string, InstanceRoleFound>();
+  for await (const { Roles = [] } of paginateListRoles({ client: iam }, below)) {
+    for (const { RoleName = '', Path } of Roles) {
+      const role = await readListed(iam.send(new ListRoleTagsCommand({ RoleName })));
+      if (role === null) continue;
+      const one = roleFound(RoleName, Path, role.Tags);
+      found.set(RoleName, { ...one, region: one.region ?? (await regionFromPolicy(iam, RoleName)) });
+    }
+  }
+  return found;
 }
 
 /**

@@ -1,5 +1,4 @@
 import { tagKeys } from '../ec2/tags.js';
-import { diskKeyPolicy } from '../preflight/disk-key.js';
 import type { PolicyDocument } from './policy-document.js';
 
 /** The images that a policy is for. */
@@ -41,4 +40,21 @@ export function imagePolicy({ partition, region, image, kmsKeys }: ImageScope): 
       ...keys.map((statement, at) => ({ ...statement, Sid: `ImageKey${String(at + 1)}` })),
     ],
   };
+}
+
+/**
+ * The IAM policy that launching instances needs on the key of an image, or the account's default EBS key. EC2 uses the key with the caller's permissions, and
+ * terminates an instance whose volume it cannot decrypt. It is separate because the operator policy has no room for it. Pure.
+ * https://docs.aws.amazon.com/ebs/latest/userguide/ebs-encryption-requirements.html
+ */
+export function diskKeyPolicy(arn: string): PolicyDocument {
+  const Action = [
+    'kms:CreateGrant',
+    'kms:Decrypt',
+    'kms:DescribeKey',
+    'kms:GenerateDataKeyWithoutPlaintext',
+    'kms:ReEncryptFrom',
+    'kms:ReEncryptTo',
+  ];
+  return { Version: '2012-10-17', Statement: [{ Sid: 'DiskKey', Effect: 'Allow', Action, Resource: [arn] }] };
 }

@@ -4,7 +4,6 @@ import {
   GetEbsEncryptionByDefaultCommand,
 } from '@aws-sdk/client-ec2';
 import { ifReadable } from '../ec2/instance-settings.js';
-import type { PolicyDocument } from '../permissions/policy-document.js';
 
 /** A customer-managed KMS key that is the account's default for EBS encryption. */
 export interface DiskKey {
@@ -29,21 +28,4 @@ export async function diskKey(ec2: EC2Client): Promise<DiskKey | null | undefine
   const { KmsKeyId: arn = 'alias/aws/ebs' } = key;
   if (arn.endsWith('alias/aws/ebs')) return null;
   return { arn, encrypts: byDefault?.EbsEncryptionByDefault === true ? 'all' : 'asked' };
-}
-
-/**
- * The IAM policy that launching instances needs on the account's default EBS key. EC2 uses the key with the caller's permissions, and
- * terminates an instance whose volume it cannot decrypt. It is separate because the operator policy has no room for it. Pure.
- * https://docs.aws.amazon.com/ebs/latest/userguide/ebs-encryption-requirements.html
- */
-export function diskKeyPolicy(arn: string): PolicyDocument {
-  const Action = [
-    'kms:CreateGrant',
-    'kms:Decrypt',
-    'kms:DescribeKey',
-    'kms:GenerateDataKeyWithoutPlaintext',
-    'kms:ReEncryptFrom',
-    'kms:ReEncryptTo',
-  ];
-  return { Version: '2012-10-17', Statement: [{ Sid: 'DiskKey', Effect: 'Allow', Action, Resource: [arn] }] };
 }

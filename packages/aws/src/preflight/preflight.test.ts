@@ -3,11 +3,12 @@ import { IAMClient, type SimulatePrincipalPolicyCommandInput } from '@aws-sdk/cl
 import { ServiceQuotasClient } from '@aws-sdk/client-service-quotas';
 import { expect, test } from 'vitest';
 import { allows } from '../permissions/allows.js';
+import { diskKeyPolicy } from '../permissions/image-policy.js';
 import { operatorPolicy } from '../permissions/operator-policy.js';
 import type { PolicyDocument } from '../permissions/policy-document.js';
 import { newestBase } from './base-image.js';
 import { deniedActions } from './denied-actions.js';
-import { diskKey, diskKeyPolicy } from './disk-key.js';
+import { diskKey } from './disk-key.js';
 import { deniedCalls } from './dry-runs.js';
 import { processorQuota, vpcQuota } from './quotas.js';
 

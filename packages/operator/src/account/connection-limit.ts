@@ -2,7 +2,7 @@ import { endpointConnections, readVia } from '@moult/aws';
 import { CommandFailed } from '@moult/service';
 
 /**
- * Refuses a cluster that has too many nodes for its route. A run connects to every node, and to one new instance.
+ * Refuses a cluster that has too many nodes for its route. A run connects to every node, and to one new instance or root volume.
  * @throws {CommandFailed} (4)
  */
 export function requireEnoughConnections(via: string | undefined, nodes: number): void {

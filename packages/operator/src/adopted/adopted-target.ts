@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { credentialsExpiry } from '@moult/aws';
 import { knownRoots, type NodeSpec, type Observation, releaseSchema } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
+import { requireEnoughConnections } from '../account/connection-limit.js';
 import { runEnvironment } from '../report/environment.js';
 import { rulesForRun } from '../rollout/execute-run.js';
 import { settleLocalSnapshots } from '../rollout/local-snapshots.js';
@@ -40,6 +41,7 @@ export function adoptedTarget(
   const { image, nodeTargets = [] } = wanted;
   return {
     observe: async ({ intent, last, maxObservations }) => {
+      requireEnoughConnections(account.via, cluster.nodes.length);
       // Only an upgrade is checked for blockers such as unsafe user data. A rollback restores each node's old root volume, on which user
       // data has already run.
       if (intent === 'upgrade') await refuseObstacles(account, cluster);

@@ -22,7 +22,7 @@ export const throttlingInvariants: readonly DataInvariant[] = [
         file: operator.withClusterLease,
         find: '= withThrottleRetry(',
         put: '= ((clients) => clients)(',
-        test: [tests, 'a volume backup ends the same'],
+        test: [tests, 'ends the same if every AWS call is throttled'],
       },
       {
         rule: 'a failed cleanup does not cost a verified backup',

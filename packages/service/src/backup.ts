@@ -130,6 +130,13 @@ export interface ArchiveSupport {
   buildLoadScript(input: LoadInput, recovery: ArchiveRecovery, hasFolder: boolean): string;
 }
 
+/** The version that wrote a backup. */
+interface BackupVersion {
+  readonly serviceVersion: string;
+  /** The value of `formatFact`. Absent in the copies that runs take, and in backups of older versions of Moult. */
+  readonly dataFormat?: string;
+}
+
 /** The capability to back up and restore a cluster. */
 export type BackupSupport = (SnapshotMethod | VolumeMethod) & {
   /**
@@ -137,6 +144,8 @@ export type BackupSupport = (SnapshotMethod | VolumeMethod) & {
    * has its own snapshot in a backup. In a recovery the survivors keep their data, and `admission.open` must copy it to the other nodes.
    */
   listReplicaSets?(nodes: ClusterLayout['nodes'], initialSize?: number): readonly (readonly string[])[];
+  /** For such a service: the pairs of nodes of which each needs the other for its rebuild. Default: consecutive nodes, as a ring. */
+  listNeighbours?(nodes: ClusterLayout['nodes'], initialSize?: number): readonly (readonly string[])[];
   /** For such a service that can grow: the node count at creation, on which the parts depend. `secrets` must return it as `initial-size`. */
   readonly initialSize?: {
     /** Undefined if the cluster's secrets have not been created. */
@@ -154,6 +163,10 @@ export type BackupSupport = (SnapshotMethod | VolumeMethod) & {
   };
   /** Versions of one series share a data format. Default: `MAJOR.MINOR`. */
   series?(version: string): string;
+  /** Whether a version of a later series opens a backup without a conversion. Omit if none does. Pure. */
+  opensOlder?(backup: BackupVersion, version: string): boolean;
+  /** The driver's fact that names the data's format, if that can be older than the version. A backup records it as `dataFormat`. */
+  readonly formatFact?: string;
   /**
    * Reads the log position of the leader, or of a member that was started while all others are stopped. It must reject until that member has
    * replayed its log. Omit if a cluster cannot be recovered from a survivor.

@@ -4,7 +4,7 @@ import type { ServiceDefinition } from './definition.js';
 /** The name of an optional property of `ServiceDefinition` that a command may require, such as `backup`. */
 export type Capability = Exclude<
   keyof ServiceDefinition,
-  'contractVersion' | 'driver' | 'markerWrites' | 'name' | 'observer' | 'roleNames' | 'rules'
+  'contractVersion' | 'driver' | 'markerWrites' | 'name' | 'observer' | 'lostSettings' | 'roleNames' | 'rules'
 >;
 
 const purposes: Readonly<Record<Capability, string>> = {

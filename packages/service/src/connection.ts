@@ -60,6 +60,8 @@ export interface ScriptResult {
 /** Connects a service's clients to the members of a cluster. */
 export interface ClusterConnection extends MemberTiming {
   readonly nodes: readonly string[];
+  /** The service address of each node, in a cluster that Moult has created. */
+  readonly serviceAddresses?: ReadonlyMap<string, string>;
   /** Tunnels through SSH to a port on the loopback interface of the node's current instance. */
   forward(node: string, port: number): Promise<Dial>;
   /**

@@ -55,6 +55,8 @@ export interface ServiceDefinition {
   readonly finalization?: Finalization;
   /** For `replace`: rebuilds a member that has lost its data. */
   readonly rebuild?: Rebuild;
+  /** For each plan, a warning that names the settings of single members which it does not keep. `resize` concerns added members. */
+  readonly lostSettings?: Readonly<Partial<Record<'rebuild' | 'resize' | 'restore', string>>>;
   /** Omit if the number of nodes cannot change. */
   readonly resize?: Resize;
   /** For `access`: issues credentials to applications. */

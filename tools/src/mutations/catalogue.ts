@@ -18,6 +18,7 @@ import { adviceInvariants } from './data/advice.js';
 import { evidenceInvariants } from './data/evidence.js';
 import { formattingInvariants } from './data/formatting.js';
 import { imageInvariants } from './data/images.js';
+import { keptStateInvariants } from './data/kept-state.js';
 import { leaseInvariants } from './data/leases.js';
 import { loginInvariants } from './data/logins.js';
 import { membershipInvariants } from './data/membership.js';
@@ -101,6 +102,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...clusterNameInvariants,
   ...remedyInvariants,
   ...restoreCheckInvariants,
+  ...keptStateInvariants,
   ...backupInvariants,
   ...stagedCopyInvariants,
   ...survivorInvariants,

@@ -18,6 +18,8 @@ export interface BackupManifest {
   readonly environment: string;
   readonly service: string;
   readonly serviceVersion: string;
+  /** The data's format, if it can be older than the service version until an upgrade is finalized. */
+  readonly dataFormat?: string;
   readonly release: string;
   readonly imageId: string;
   readonly requiresLogin: boolean;
@@ -52,6 +54,7 @@ const manifestSchema: z.ZodType<BackupManifest> = z.object({
   environment: z.string(),
   service: z.string(),
   serviceVersion: z.string(),
+  dataFormat: z.string().exactOptional(),
   release: z.string(),
   imageId: z.string(),
   requiresLogin: z.boolean(),

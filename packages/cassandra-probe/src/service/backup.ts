@@ -4,7 +4,7 @@ import { grantPrefix } from './access.js';
 import { buildTaskScript, dropIns, volumePath } from './node-scripts.js';
 import { rebuildDropIn, streamDirectory } from './rebuild.js';
 import { adminPassword, passwordHistory, resetPasswords } from './rotation.js';
-import { listReplicaSets } from './ring-place.js';
+import { listNeighbours, listReplicaSets } from './ring-place.js';
 import { initialSize } from './secrets.js';
 
 /** The deadline (ms) for flushing all memtables, which can hold several GiB. */
@@ -49,7 +49,31 @@ chmod 755 ${dropIns}
 chmod 644 ${closedDropIn}
 systemctl daemon-reload`;
 
+/** The file with the streaming limits that the running server had. A restart resets them, so it belongs to one start. */
+const savedLimits = '/run/cassandra/limits-$(systemctl show --value -p InvocationID cassandra.service)';
+
+/**
+ * Lifts a closed node's limits for streaming parts of SSTables (`-m`) and entire ones (`-e`). Their default of 24 MiB/s protects clients,
+ * and would only prolong the downtime. `nodetool` sets whole MiB/s, and 0 is unlimited.
+ */
+const unthrottleScript = `[ -e ${closedDropIn} ] || exit 0
+limits=${savedLimits}
+[ ! -e "$limits.lifted" ] || exit 0
+if [ ! -e "$limits" ]; then
+  for kind in -m -e; do
+    current=$(nodetool getstreamthroughput $kind)
+    echo "$current" | awk -F ': ' -v kind=$kind '/throughput: / { print kind, int($2 + 0.999) }'
+  done >"$limits.new"
+  mv "$limits.new" "$limits"
+fi
+while read -r kind _; do nodetool setstreamthroughput "$kind" 0 </dev/null; done <"$limits"
+: >"$limits.lifted"`;
+
 const openScript = `[ -e ${closedDropIn} ] || exit 0
+limits=${savedLimits}
+if [ -e "$limits" ]; then
+  while read -r kind limit; do nodetool setstreamthroughput "$kind" "$limit" </dev/null; done <"$limits"
+fi
 nodetool enablebinary
 rm ${closedDropIn}
 systemctl daemon-reload`;
@@ -78,13 +102,32 @@ async function runInTurn(connection: ClusterConnection, script: string): Promise
   for (const node of connection.nodes) await runOnNode(connection, node, script);
 }
 
+async function hasEmptyNode(connection: ClusterConnection): Promise<boolean> {
+  const script = `[ ! -e ${volumePath}/cassandra/empty ] || echo empty`;
+  const outputs = await Promise.all(connection.nodes.map((node) => runOnNode(connection, node, script)));
+  return outputs.includes('empty');
+}
+
+/** The supported series, oldest first. */
+const allSeries = ['4.1', '5.0+cassandra-4', '5.0'];
+
+/** The modes UPGRADING and NONE write the same format. */
+function parseSeries(version: string): string {
+  return version.replace(/^(\d+\.\d+)\.\d+/, '$1').replace('+upgrading', '');
+}
+
 /** Backups of Cassandra as snapshots of every node's volume. */
 export const backup: BackupSupport = {
   method: 'volume',
   listReplicaSets,
+  listNeighbours,
   initialSize,
-  // The modes UPGRADING and NONE write the same format.
-  series: (version) => version.replace(/^(\d+\.\d+)\.\d+/, '$1').replace('+upgrading', ''),
+  series: parseSeries,
+  // The storage compatibility modes protect mixed clusters and rollbacks. Each of them reads the SSTables of 4.1.
+  opensOlder: ({ serviceVersion }, version) => {
+    const from = allSeries.indexOf(parseSeries(serviceVersion));
+    return from >= 0 && from < allSeries.indexOf(parseSeries(version));
+  },
   flush: async (connection, node) => {
     await runOnNode(connection, node, 'nodetool flush', flushMs);
   },
@@ -112,6 +155,7 @@ export const backup: BackupSupport = {
     open: async (context) => {
       const { reach } = context;
       await runInTurn(reach, buildRingScript(reach.nodes.length));
+      if (await hasEmptyNode(reach)) await runInTurn(reach, unthrottleScript);
       // Safety rule: two empty replicas could answer a read at QUORUM, so they are filled before any client connects.
       await runInTurn(reach, buildRepairScript('empty'));
       await runInTurn(reach, openScript);

@@ -41,6 +41,12 @@ export const cassandra: ServiceDefinition = {
   },
   adoption,
   finalization,
+  lostSettings: {
+    rebuild:
+      'A rebuilt node does not keep settings that were made with nodetool or JMX, such as throughput limits and disableautocompaction.',
+    restore:
+      'Settings that were made with nodetool or JMX, such as throughput limits and disableautocompaction, are not kept.',
+  },
   rebuild,
   resize,
   backup,

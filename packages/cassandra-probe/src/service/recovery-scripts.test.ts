@@ -92,6 +92,34 @@ test.each([
   expect(readCalls()).not.toContain('enablebinary');
 });
 
+test('streaming is unlimited while an empty node is filled, and limited again before clients connect', async () => {
+  put(
+    'nodetool',
+    `case $1 in
+status) echo 'UN 1' ;;
+describecluster) echo ' ${'a'.repeat(36)}: [1]' ;;
+getstreamthroughput) echo "Current stream throughput: $(cat limit$2) MiB/s" ;;
+setstreamthroughput) [ ! -e fail$2 ] && echo $3 >limit$2 ;;
+enablebinary) echo open $(cat limit-m limit-e) >>calls ;;
+esac`,
+  );
+  put('systemd-run', 'echo repair $(cat limit-m limit-e) >>calls; rm cassandra/empty');
+  put('systemctl', 'case $1 in is-*) exit 1 ;; esac');
+  put('limit-m', '24.0');
+  put('limit-e', '50.0');
+  put('cassandra/empty', '');
+  run(backup.admission?.closeScript ?? '');
+  const reach = { nodes: ['a'], run: (_: string, { text }: { text: string }) => Promise.resolve(run(text)) };
+  // The last step, which resets the passwords, has no server here.
+  const attempt = () => backup.admission?.open({ reach } as never).catch(() => undefined);
+  put('fail-e', '');
+  await attempt();
+  rmSync(join(folder, 'fail-e'));
+  await attempt();
+  await attempt();
+  expect(readCalls()).toEqual(['repair 0 0', 'open 24 50']);
+});
+
 test('versions share a series if they write the same format', () => {
   const versions = ['4.1.10', '5.0.8+cassandra-4', '5.0.9+upgrading', '5.0.9'];
   expect(versions.map((one) => backup.series?.(one))).toEqual(['4.1', '5.0+cassandra-4', '5.0', '5.0']);
@@ -101,4 +129,12 @@ test('nodes of one zone share no replica set', () => {
   const nodes = ['a', 'b', 'c', 'a', 'b', 'c'].map((zone, at) => ({ name: String(at + 1), zone }));
   const sets = backup.listReplicaSets?.(nodes as never).map((set) => set.join(''));
   expect(sets).toEqual(['123', '234', '345', '456', '561', '612']);
+});
+
+test('in a grown ring, neighbours are not only consecutive nodes', () => {
+  const nodes = Array.from({ length: 9 }, (_, at) => ({ name: String(at + 1), zone: String(at % 3) }));
+  const listPairs = (initial: number) =>
+    backup.listNeighbours?.(nodes as never, initial).map((pair) => pair.join(''));
+  expect(listPairs(9)).toEqual(['12', '23', '34', '45', '56', '67', '78', '89', '19']);
+  expect(listPairs(3)).toContain('17');
 });

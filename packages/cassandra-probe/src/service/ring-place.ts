@@ -94,3 +94,13 @@ export function listReplicaSets(
   const sets = replicasByRange(buildRing(nodes, initial), { class: 'NetworkTopologyStrategy', dc1: '3' });
   return [...new Map(sets.flat().map((set) => [set.join(), set])).values()];
 }
+
+/** The distinct pairs of nodes with adjacent tokens. They hold the same ranges of `system_traces`, which has only two replicas. Pure. */
+export function listNeighbours(nodes: Nodes, initial: number = nodes.length): readonly (readonly string[])[] {
+  const ranges = replicasByRange(buildRing(nodes, initial), {
+    class: 'SimpleStrategy',
+    replication_factor: '2',
+  });
+  const pairs = ranges.flat().map((pair) => pair.toSorted());
+  return [...new Map(pairs.map((pair) => [pair.join(), pair])).values()];
+}

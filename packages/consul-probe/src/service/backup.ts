@@ -9,6 +9,7 @@ import { ask, askFor, type Caller } from '../client/ask.js';
 import { consulClient, type ConsulClient } from '../client/client.js';
 import { inspectSnapshot } from '../snapshot/inspect.js';
 import { readCa, replaceCa } from '../snapshot/replace-ca.js';
+import { versionPath } from '../version/version-path.js';
 import { fromVolume, readPosition } from './recovery.js';
 
 const { first, agent } = serverSecretNames;
@@ -25,6 +26,8 @@ const isApplication = (name: string): boolean => name.startsWith(operatorSecretN
 /** Backups of Consul. A restore loads the snapshot through the leader. */
 export const consulBackup: BackupSupport = {
   method: 'snapshot',
+  // An upgraded server starts from the old version's Raft snapshot, which holds the same records as a backup.
+  opensOlder: ({ serviceVersion }, version) => versionPath(serviceVersion, version).kind === 'allowed',
   save: async (connection, node) => takeSnapshot(await consulMember(connection, node)),
   requiresLogin: async ({ secrets, operators }) => (await readAccessMode(secrets, operators)) !== 'off',
   secrets: async (stores) => {

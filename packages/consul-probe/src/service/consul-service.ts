@@ -127,6 +127,12 @@ export const consulLoopback: ServiceDefinition = {
   }),
   provisioning: loopbackProvisioning,
   adoption: consulAdoption,
+  lostSettings: {
+    rebuild:
+      'A rebuilt server does not keep its maintenance mode, or the services, checks and tokens that were given to its own agent.',
+    restore:
+      "A server's maintenance mode, and the services, checks and tokens of its own agent, are not part of a backup. Set them again where they are missing.",
+  },
   rebuild: consulRebuild,
   backup: consulBackup,
   rotations: { default: gossipRotation },

@@ -1,4 +1,4 @@
-import { snapshotInMemory } from '@moult/member-probe';
+import { readVersion, snapshotInMemory } from '@moult/member-probe';
 import type { BackupSupport, LoadInput, RestoreContext } from '@moult/service';
 import { listGrants } from '../access/grants.js';
 import { admit } from '../access/issue.js';
@@ -33,6 +33,11 @@ const isGrant = (name: string): boolean => name.startsWith(operatorSecretNames.a
 /** Backups of etcd. A restore creates new members from the snapshot. */
 export const etcdBackup: BackupSupport = {
   method: 'snapshot',
+  // An upgrade's rules for patch levels concern mixed clusters and old member lists, and a restore has neither.
+  opensOlder: ({ serviceVersion }, version) => {
+    const [old, next] = [readVersion(serviceVersion), readVersion(version)];
+    return old !== null && next?.major === old.major && next.minor === old.minor + 1;
+  },
   passwords: passwordSecrets,
   save: async (connection, node) => {
     const member = await memberOf(connection, node);

@@ -91,6 +91,12 @@ export const etcd: ServiceDefinition = {
   provisioning,
   adoption: etcdAdoption,
   rotations: { default: rotation },
+  lostSettings: {
+    rebuild:
+      'A rebuilt member gets a new member ID, and does not keep peer URLs that were added with etcdctl member update.',
+    restore:
+      'Members get new member IDs, and do not keep peer URLs that were added with etcdctl member update.',
+  },
   rebuild: etcdRebuild,
   resize: etcdResize,
   access: accessToEtcd,

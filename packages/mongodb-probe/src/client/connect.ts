@@ -30,5 +30,6 @@ export function memberOf(
   const route: MemberOptions['route'] = () => memberRoute(connection, node, port);
   const login: MemberOptions['login'] = async () =>
     user === 'anonymous' ? undefined : passwordLogin(connection, user);
-  return cached(connection, `${user} ${node}`, () => new MongoMember({ node, route, login }));
+  const addresses = connection.serviceAddresses;
+  return cached(connection, `${user} ${node}`, () => new MongoMember({ node, addresses, route, login }));
 }

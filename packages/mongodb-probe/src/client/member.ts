@@ -22,6 +22,8 @@ export interface Login {
 /** How to connect to one member. */
 export interface MemberOptions {
   readonly node: string;
+  /** The address of each node of the replica set, if Moult has created it. */
+  readonly addresses?: ReadonlyMap<string, string> | undefined;
   /** Returns the route to the member. It is called for every new session, because the node's instance may have been replaced. */
   readonly route: () => Promise<ConnectionOptions>;
   /** Resolves to undefined for an anonymous client. */
@@ -55,10 +57,12 @@ const writeErrors = z.object({ writeErrors: z.array(writeError).optional() });
  */
 export class MongoMember {
   readonly node: string;
+  readonly addresses: ReadonlyMap<string, string>;
   readonly #session: MemberSession<MongoClient>;
 
   constructor(options: MemberOptions) {
     this.node = options.node;
+    this.addresses = options.addresses ?? new Map<string, string>();
     this.#session = new MemberSession({
       protocol: 'mongodb',
       route: options.route,

@@ -103,7 +103,14 @@ export async function readReplicaSet(member: MongoMember, limits?: CallOptions):
     member.run({ send: { replSetGetConfig: 1 }, reply: configReply }, limits),
     member.run({ send: { replSetGetStatus: 1 }, reply: statusReply }, limits),
   ]);
-  const names = new Map(config.members.map(({ _id, host, tags }) => [_id, tags[nodeTag] ?? hostName(host)]));
+  // An operator who assigns a member's tags may drop Moult's.
+  const nodes = new Map([...member.addresses].map(([node, address]) => [address, node]));
+  const names = new Map(
+    config.members.map(({ _id, host, tags }) => [
+      _id,
+      nodes.get(hostName(host)) ?? tags[nodeTag] ?? hostName(host),
+    ]),
+  );
   const nameOf = (one: { readonly _id: number } | undefined): string | null =>
     names.get(one?._id ?? -1) ?? null;
   const self = status.members.find((one) => one.self);

@@ -46,6 +46,16 @@ export function mongodbRules(seen: Pick<ServiceSeen, 'electionTimeoutMs'>): Serv
   };
 }
 
+/**
+ * Whether a version opens the data of an earlier series. Safety rule: the upgrade to that series must have been finalized. That is certain
+ * without a record only for the first series, to which Moult cannot upgrade.
+ */
+export function opensOlderData(from: string, to: string, compatibility: string | undefined): boolean {
+  const series = seriesOf(from) ?? '';
+  const isFinalized = series === (compatibility ?? Object.keys(successors)[0]);
+  return isFinalized && successors[series]?.includes(seriesOf(to) ?? '') === true;
+}
+
 function change(from: string, to: string, compatibility: string | undefined): Ruling {
   const [old, next] = [seriesOf(from), seriesOf(to)];
   if (from === to || (old !== null && old === next)) return { kind: 'allowed' };

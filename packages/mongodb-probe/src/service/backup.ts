@@ -1,11 +1,11 @@
 import { secretOf } from '@moult/member-probe';
 import type { BackupSupport, RestoreContext } from '@moult/service';
-import { memberOf, port, secretNames, users } from '../client/connect.js';
+import { memberOf, secretNames, users } from '../client/connect.js';
 import { acknowledged, type MongoMember } from '../client/member.js';
 import { findPrimary } from '../client/primary.js';
-import { nodeTag } from '../client/replica-set.js';
+import { compatibilityFact, opensOlderData } from '../driver/rules.js';
 import { grantPrefix } from './access.js';
-import { configReply } from './rebuild.js';
+import { configReply, moveMembers } from './member-settings.js';
 import { readPosition } from './recovery.js';
 import { internalClients, setPassword } from './rotation.js';
 
@@ -15,6 +15,9 @@ const flushMs = 600_000;
 /** Backups of MongoDB as snapshots of the primary's volume. Every member starts from a copy, and replays its journal. */
 export const backup: BackupSupport = {
   method: 'volume',
+  formatFact: compatibilityFact,
+  opensOlder: ({ serviceVersion, dataFormat }, version) =>
+    opensOlderData(serviceVersion, version, dataFormat),
   // Flush the primary before its volume is snapshotted, because two secondaries can acknowledge a majority write before the primary has it
   // on disk.
   flush: async (connection, node) => {
@@ -56,13 +59,7 @@ async function adoptAddresses(
   { description: { nodes } }: RestoreContext,
 ): Promise<void> {
   const { config } = await member.run({ send: { replSetGetConfig: 1 }, reply: configReply });
-  const unused = Math.max(...config.members.map(({ _id }) => _id)) + 1;
-  const members = nodes.map(({ name, serviceAddress }, at) => {
-    const host = `${serviceAddress}:${String(port)}`;
-    // A backup of another size shares some hosts, and MongoDB refuses to change their ids.
-    const _id = config.members.find((one) => one.host === host)?._id ?? unused + at;
-    return { _id, host, tags: { [nodeTag]: name } };
-  });
+  const members = moveMembers(config.members, nodes);
   const hosts = (all: readonly { readonly host: string }[]): string =>
     all
       .map(({ host }) => host)

@@ -4,7 +4,8 @@ import type { RebuildContext, Resize } from '@moult/service';
 import { memberOf } from '../client/connect.js';
 import { primaryOf } from '../client/primary.js';
 import { positionMs, readReplicaSet, votersOf } from '../client/replica-set.js';
-import { rebuild, setMember } from './rebuild.js';
+import { dropMember } from './member-settings.js';
+import { rebuild, reconfigure, setMember } from './rebuild.js';
 
 /** Adds each member without a vote, so that majority writes never wait for its initial sync. */
 export const resize: Resize = {
@@ -17,7 +18,7 @@ export const resize: Resize = {
     await requireCaughtUp(context);
     await setMember(context, { votes: 1, priority: 1 });
   },
-  remove: (context) => rebuild.remove(context),
+  remove: (context) => reconfigure(context, dropMember),
 };
 
 /** Safety rule: MongoDB would give a vote to a member in any state. */

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -40,6 +40,7 @@ export class ReplicaSet implements AsyncDisposable {
     this.layout = { environment: 'test', cluster: 'orders', nodes };
     this.connection = {
       nodes: this.nodes,
+      serviceAddresses: new Map(nodes.map((node) => [node.name, node.serviceAddress])),
       now: Date.now,
       secrets: () => Promise.resolve(this.secrets),
       forward: (node) => Promise.resolve(() => this.dial(node)),
@@ -136,6 +137,14 @@ export class ReplicaSet implements AsyncDisposable {
 
   async eraseData(node: string): Promise<void> {
     await rm(join(this.#folder, node), { recursive: true });
+  }
+
+  /** Gives every stopped member the files of a stopped member of another set, as a restore does. */
+  async loadData(source: ReplicaSet, origin: string): Promise<void> {
+    for (const node of this.nodes) {
+      await this.eraseData(node);
+      await cp(join(source.#folder, origin), join(this.#folder, node), { recursive: true });
+    }
   }
 
   /** Runs a command as `admin`. */

@@ -14,6 +14,7 @@ import { withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
 import { columnLines } from '../render/column-lines.js';
 import { withBackupLease } from './backup-leases.js';
 import { openSsh, readRunningStack } from './cluster-state.js';
+import { sayUnrestorable } from './restorable-backups.js';
 import { backupsOf, deleteBackups, findBackup } from './stored-backups.js';
 import { takeBackup } from './take-backup.js';
 import { upgradeCopies } from './upgrade-copies.js';
@@ -91,11 +92,13 @@ function storedLine({ id, expires }: BackupManifest): string {
 
 async function list(session: ClusterSession, answer: BackupDialog['answer']): Promise<ExitCode> {
   const { complete } = await backupsOf(session).list();
-  const copies = (await upgradeCopies(session, session.config.environment)).map(({ manifest }) => manifest);
+  const ofRuns = await upgradeCopies(session, session.config.environment);
+  const copies = ofRuns.map(({ manifest }) => manifest);
   answer([...complete, ...copies.map((one) => ({ ...one, copy: true }))]);
   if (complete.length === 0) session.say(`${clusterLabel(session.config)} has no backup`);
   for (const line of [...table('backup (UTC)', complete), ...table('copy of a run (UTC)', copies)])
     session.say(line);
+  await sayUnrestorable(session, [...complete.map((manifest) => ({ manifest })), ...ofRuns]);
   return 0;
 }
 

@@ -1,17 +1,12 @@
 import { clusterInstances, tagKeys, tagOf } from '@moult/aws';
-import { CommandFailed, requireCapability } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 import { readRestoreBlocker } from '../operations/restore-record.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { chooseImage } from '../provisioned/session/choose-image.js';
-import {
-  type ClusterSession,
-  recordsOf,
-  secretsOf,
-  clusterId,
-} from '../provisioned/session/cluster-session.js';
-import { defaults } from '../provisioned/session/resolve-settings.js';
+import { type ClusterSession, recordsOf, clusterId } from '../provisioned/session/cluster-session.js';
 import { readRunningStack } from './cluster-state.js';
 import { refuseIncompatible } from './compatibility.js';
+import { readRestoreTarget } from './restorable-backups.js';
 import type { Restorable } from './stored-backups.js';
 
 /** The image that a restored cluster runs. */
@@ -39,15 +34,9 @@ export async function checkCluster(
     const because = `The cluster runs ${other}. Restore it with that release, finish its upgrade first, or destroy it without --delete-data and restore again.`;
     throw CommandFailed.of('other-release', 4, because, typed.other('status'));
   }
-  const { nodes: secrets, operators } = secretsOf(session);
   const imageId = stack.release === release.name ? stack.imageId : (config.imageId ?? null);
   const { serviceVersion, image } = await chooseImage(clients.ec2Reads, release, imageId, typed);
-  refuseIncompatible(session, backup, {
-    volumeGiB: stack.choices?.dataVolumeGiB ?? defaults.dataVolumeGiB,
-    nodes: stack.nodes.length,
-    serviceVersion,
-    requiresLogin: await requireCapability(release.service, 'backup').requiresLogin({ secrets, operators }),
-  });
+  refuseIncompatible(session, backup, await readRestoreTarget(session, stack, serviceVersion));
   const instances = hasBegun ? await clusterInstances(clients.ec2Reads, clusterId(session)) : [];
   const isMixed = instances.some(
     ({ tags }) => (tagOf(tags, tagKeys.release) ?? release.name) !== release.name,

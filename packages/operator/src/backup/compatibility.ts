@@ -2,10 +2,12 @@ import { CommandFailed, requireCapability } from '@moult/service';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import type { Restorable } from './stored-backups.js';
 
+const lacksAuthentication = 'The backup requires authentication, and the cluster does not.';
+
 const minorOf = (version: string): string => version.split('.').slice(0, 2).join('.');
 
 /** The cluster that a backup is restored to. */
-interface Target {
+export interface RestoreTarget {
   readonly serviceVersion: string;
   readonly volumeGiB: number;
   /** The number of nodes. Absent if that is unknown. */
@@ -22,9 +24,9 @@ interface Target {
  * @throws {CommandFailed} (4)
  */
 export function refuseIncompatible(
-  session: Pick<ClusterSession, 'release' | 'typed'>,
+  session: Pick<ClusterSession, 'config' | 'release' | 'typed'>,
   backup: Omit<Restorable, 'read'>,
-  target: Target,
+  target: RestoreTarget,
 ): void {
   // The node that recovers a point in time checks its version and size.
   if (backup.time === undefined) refuseIncompatibleBackup(session, backup, target);
@@ -38,54 +40,86 @@ export function refuseIncompatible(
 }
 
 function refuseIncompatibleBackup(
-  { release, typed }: Pick<ClusterSession, 'release' | 'typed'>,
-  { manifest: backup, upgradedTo }: Omit<Restorable, 'read'>,
-  target: Target,
+  { config, release, typed }: Pick<ClusterSession, 'config' | 'release' | 'typed'>,
+  backup: Omit<Restorable, 'read'>,
+  target: RestoreTarget,
 ): void {
-  const refusal = (because: string, next?: string): CommandFailed =>
-    CommandFailed.of('backup-incompatible', 4, because, next);
-  const { service } = release;
+  const because = findIncompatibility(release, backup, target);
+  if (because === null) return;
+  const { environment } = backup.manifest;
+  const source = environment === config.environment ? typed : typed.within(environment);
+  const next =
+    because === lacksAuthentication && target.isNew !== true
+      ? typed.other('access', 'enable')
+      : source.other('backup', 'list');
+  throw CommandFailed.of('backup-incompatible', 4, because, next);
+}
+
+/** Why a cluster cannot load a backup, with the remedy. Null if it can. Pure. */
+export function findIncompatibility(
+  release: ClusterSession['release'],
+  backup: Omit<Restorable, 'read'>,
+  target: RestoreTarget,
+): string | null {
+  const { manifest } = backup;
+  return (
+    checkVersion(release, backup, target) ??
+    checkVolumeSize(manifest, target) ??
+    checkSnapshotSize(release, manifest.data, target) ??
+    checkNodeCount(manifest, target) ??
+    checkAuthentication(manifest, target)
+  );
+}
+
+function checkVersion(
+  { service }: ClusterSession['release'],
+  { manifest: backup, upgradedTo }: Omit<Restorable, 'read'>,
+  { serviceVersion }: RestoreTarget,
+): string | null {
   const support = requireCapability(service, 'backup');
   const seriesOf = (version: string): string => support.series?.(version) ?? minorOf(version);
   const isLater = (version: string): boolean =>
     version.localeCompare(backup.serviceVersion, 'en', { numeric: true }) > 0;
   const readers = [backup.serviceVersion, ...[upgradedTo ?? ''].filter(isLater)].map(seriesOf);
-  if (backup.service !== service.name || !readers.includes(seriesOf(target.serviceVersion)))
-    throw refusal(
-      `The backup is of ${backup.service} ${backup.serviceVersion}, and the image has ${service.name} ${target.serviceVersion}. Restore it to a cluster of version ${readers.join(' or ')}, such as one with ${backup.imageId}.`,
-    );
-  if (backup.data.kind === 'volume' && backup.data.sizeGiB > target.volumeGiB)
-    throw refusal(
-      `The backup is of a volume of ${String(backup.data.sizeGiB)} GiB, and the cluster's volumes have ${String(target.volumeGiB)} GiB. Enlarge them first.`,
-    );
-  refuseLargeSnapshot(release, backup.data, target);
-  refuseOtherCount(backup, target);
-  if ((target.requiresLogin ?? backup.requiresLogin) === backup.requiresLogin) return;
-  throw backup.requiresLogin
-    ? refusal(
-        'The backup requires authentication, and the cluster does not.',
-        target.isNew === true ? undefined : typed.other('access', 'enable'),
-      )
-    : refusal(
-        'The cluster requires authentication, and the backup was taken without it. Restore it to a new cluster without authentication.',
-      );
+  const isReadable =
+    readers.includes(seriesOf(serviceVersion)) || support.opensOlder?.(backup, serviceVersion) === true;
+  if (backup.service === service.name && isReadable) return null;
+  const format =
+    support.formatFact === undefined
+      ? ''
+      : ` (${support.formatFact}: ${backup.dataFormat ?? 'not recorded'})`;
+  return `The backup is of ${backup.service} ${backup.serviceVersion}${format}, and the image has ${service.name} ${serviceVersion}. Restore it to a cluster of version ${readers.join(' or ')}, such as one with ${backup.imageId}.`;
+}
+
+function checkVolumeSize({ data }: Restorable['manifest'], { volumeGiB }: RestoreTarget): string | null {
+  if (data.kind !== 'volume' || data.sizeGiB <= volumeGiB) return null;
+  return `The backup is of a volume of ${String(data.sizeGiB)} GiB, and the cluster's volumes have ${String(volumeGiB)} GiB. Enlarge them first.`;
+}
+
+function checkAuthentication(
+  { requiresLogin }: Restorable['manifest'],
+  target: RestoreTarget,
+): string | null {
+  if ((target.requiresLogin ?? requiresLogin) === requiresLogin) return null;
+  return requiresLogin
+    ? lacksAuthentication
+    : 'The cluster requires authentication, and the backup was taken without it. Restore it to a new cluster without authentication.';
 }
 
 /** Safety rule: a partitioned backup needs the node count that it was taken with, which decides where each part of the data belongs. */
-function refuseOtherCount({ volumes }: Restorable['manifest'], { nodes }: Target): void {
+function checkNodeCount({ volumes }: Restorable['manifest'], { nodes }: RestoreTarget): string | null {
   const count = Object.keys(volumes ?? {}).length;
-  if (volumes === undefined || (nodes ?? count) === count) return;
-  const because = `The backup is of ${String(count)} nodes that each hold a part of the data, and the cluster has ${String(nodes)}. Restore it to a cluster of the same size.`;
-  throw CommandFailed.of('backup-incompatible', 4, because);
+  if (volumes === undefined || (nodes ?? count) === count) return null;
+  return `The backup is of ${String(count)} nodes that each hold a part of the data, and the cluster has ${String(nodes)}. Restore it to a cluster of the same size.`;
 }
 
 /** Safety rule: no data is replaced by a snapshot that the members cannot unpack, or with which they would accept no writes. */
-function refuseLargeSnapshot(
+function checkSnapshotSize(
   { service, serviceSettings }: ClusterSession['release'],
   data: Restorable['manifest']['data'],
-  { volumeGiB }: Target,
-): void {
-  if (data.kind !== 'snapshot') return;
+  { volumeGiB }: RestoreTarget,
+): string | null {
+  if (data.kind !== 'snapshot') return null;
   // A node holds the uploaded snapshot and the data that it is unpacked to, and the file system takes up to a tenth of the volume.
   const neededGiB = Math.ceil((2 * data.bytes) / 0.9 / 1024 ** 3);
   const isTooLarge = service.backup?.loader.kind === 'offline' && neededGiB > volumeGiB;
@@ -93,8 +127,8 @@ function refuseLargeSnapshot(
   const overLimit =
     serviceSettings && service.provisioning?.limits?.checkSnapshot(data.bytes, serviceSettings);
   const problem = isTooLarge ? `Loading the backup needs volumes of ${String(neededGiB)} GiB.` : overLimit;
-  if (problem == null) return;
+  if (problem == null) return null;
   const remedy =
     'Apply that change first. If the cluster is beyond repair, run destroy without --delete-data, and restore with the change.';
-  throw CommandFailed.of('backup-incompatible', 4, [problem, remedy]);
+  return `${problem} ${remedy}`;
 }

@@ -18,6 +18,7 @@ export async function sayLostWrites(
   if (time === undefined)
     say(`backup ${manifest.id} of ${manifest.environment}: ${manifest.service} ${manifest.serviceVersion}`);
   say(`All data of ${clusterLabel(config)} is replaced. Writes after ${manifest.at} are lost${earlier}.`);
+  sayLostSettings(session);
   if (manifest.environment !== config.environment || time !== undefined) return;
   // Only the copies of runs count, because a restore also takes snapshots of empty and damaged volumes.
   const newest = (await upgradeCopies(session, manifest.environment)).findLast(
@@ -29,6 +30,11 @@ export async function sayLostWrites(
     say(
       `If the quorum is lost but a member still has its data, keep that instead: ${typed.other('restore', '--from-survivor')}`,
     );
+}
+
+function sayLostSettings({ release, say }: ClusterSession): void {
+  const warning = release.service.lostSettings?.restore;
+  if (warning !== undefined) say(warning);
 }
 
 /** Says where a recovery takes the data from, and which writes it loses. */
@@ -46,6 +52,7 @@ export async function sayConsequences(
   say(
     'Acknowledged writes that had not reached that member are lost: the last ones, or all since it was down or cut off. Writes that were never acknowledged may appear.',
   );
+  sayLostSettings(session);
   for (const { id, node } of unreachable)
     say(`The instance ${id} of ${node} is unreachable. It is shut down, and a new one gets its volume.`);
   if (source !== undefined) return;

@@ -35,10 +35,7 @@ export async function sayRecoveryDowntime(
   const [seconds, more] =
     support.listReplicaSets === undefined
       ? [initialize + 2 * transfer, 'two rounds of EBS snapshots']
-      : [
-          3 * transfer * (stack.nodes.length - candidates.length),
-          'EBS snapshots, if no setting throttles the repair of each lost node',
-        ];
+      : [3 * transfer * (stack.nodes.length - candidates.length), 'EBS snapshots'];
   say(
     `Estimated downtime: ${formatDuration(seconds + restart)} for ${sizeGiB.toFixed(1)} GiB, plus ${more}.`,
   );

@@ -119,6 +119,7 @@ async function readFacts(
     environment: stack.environment,
     service: service.name,
     serviceVersion: version,
+    ...(await readDataFormat(support, opened)),
     release: release ?? stack.release,
     imageId,
     requiresLogin: await support.requiresLogin({ secrets, operators }),
@@ -128,6 +129,15 @@ async function readFacts(
     expires: new Date(now.getTime() + days * dayMs).toISOString(),
   };
   return { node, fields, saved: await support.secrets({ secrets, operators }) };
+}
+
+async function readDataFormat(
+  { formatFact }: BackupSupport,
+  { eyes, reach }: ObservedCluster,
+): Promise<Pick<BackupManifest, 'dataFormat'>> {
+  if (formatFact === undefined) return {};
+  const dataFormat = (await eyes.driver.look(reach.nodes)).facts?.[formatFact];
+  return dataFormat === undefined ? {} : { dataFormat };
 }
 
 async function warnOfAlarms({ say }: ClusterSession, { eyes, reach }: ObservedCluster): Promise<void> {

@@ -1,6 +1,6 @@
 import { basename, join } from 'node:path';
 import { type AcceptedPlan, acceptedPlans, type BackupManifest, volumeSnapshots } from '@moult/aws';
-import { guardFound, guardLeft, nothingYet, replay } from '@moult/rolling-upgrade';
+import { guardFound, guardLeft, nothingYet, type Plan, replay } from '@moult/rolling-upgrade';
 import { CommandFailed, requireCapability } from '@moult/service';
 import { clusterPrefix } from '../provisioned/engine/open-cluster.js';
 import { isOut } from '../provisioned/engine/rebuild-member.js';
@@ -87,7 +87,7 @@ export async function findCopy(
 }
 
 /**
- * Builds the manifest for a copy of the data that a run took before replacing a node. It names the service version from before that run,
+ * Builds the manifest for a copy of the data that a run took before replacing a node. It names the service version that the node ran,
  * but the version that the run installed can read the copy too. Pure.
  */
 function describeCopy(
@@ -96,10 +96,11 @@ function describeCopy(
   cluster: Pick<BackupManifest, 'environment' | 'requiresLogin' | 'service'>,
 ): Omit<Restorable, 'read'> | null {
   const earlier = plans.filter((one) => one.at <= at);
-  const before = earlier.findLast((one) => one.plan.hash !== plan)?.plan;
+  const own = earlier.findLast((one) => one.plan.hash === plan)?.plan;
+  const others = earlier.map((one) => one.plan).filter(({ hash }) => hash !== plan);
+  const before = findInstallingPlan(others, own, node) ?? others.at(-1);
   if (before === undefined) return null;
   if (before.nodes.some(({ name }) => volumes !== undefined && !(name in volumes))) return null;
-  const own = earlier.findLast((one) => one.plan.hash === plan)?.plan;
   // Safety rule: the volume snapshot of a node that was already down is not offered, because its data may be days older than the snapshot.
   const wasOut = own?.moves.some((one) => one.node === node && isOut(one)) === true;
   if (data.kind === 'volume' && wasOut) return null;
@@ -107,7 +108,7 @@ function describeCopy(
     ...cluster,
     version: 1,
     id: `${timeId(new Date(at))}-${node}`,
-    serviceVersion: before.serviceVersion,
+    serviceVersion: findDataVersion(before, own),
     release: before.release,
     imageId: before.image.id,
     at: new Date(at).toISOString(),
@@ -116,6 +117,27 @@ function describeCopy(
     ...(volumes && { volumes }),
   };
   return { manifest, isCopy: true, ...(own === undefined ? {} : { upgradedTo: own.serviceVersion }) };
+}
+
+/**
+ * The plan that gave a node the image on which `own` found it. An aborted plan never reached the node if it found the same instance with
+ * the same root volume. Pure.
+ */
+function findInstallingPlan(earlier: readonly Plan[], own: Plan | undefined, node: string): Plan | undefined {
+  const found = own?.moves.find((move) => move.node === node);
+  if (found === undefined) return undefined;
+  return earlier.findLast(({ moves }) =>
+    moves.some(
+      (move) => move.node === node && (move.from !== found.from || move.was?.image !== found.was?.image),
+    ),
+  );
+}
+
+/** An image that converts the data runs the old version until the conversion, which follows the last node. Pure. */
+function findDataVersion(installing: Plan, own: Plan | undefined): string {
+  // A rollback returns to the unconverted data before its first node.
+  if (own?.intent === 'rollback' && installing.conversion?.way === 'forth') return installing.conversion.from;
+  return own?.conversion?.way === 'forth' ? own.conversion.from : installing.serviceVersion;
 }
 
 async function listCopies(session: ClusterSession, environment: string): Promise<readonly Copy[]> {

@@ -1,14 +1,14 @@
 import { X509Certificate } from 'node:crypto';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { describeExpiry } from '../adopted/certificate-ends.js';
-import { backupsOf } from '../backup/stored-backups.js';
+import { assessBackups, describeUnrestorable } from '../backup/restorable-backups.js';
 import { parseDuration } from '../config/duration.js';
 import { type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
 import type { ClusterStatus } from './results.js';
 
 type Monitoring = Required<Pick<ClusterStatus, 'backup' | 'certificates'>>;
 
-/** Reads the newest backup and the stored certificates, and warns of an overdue backup. A part that cannot be read is null. */
+/** Reads the newest restorable backup and the stored certificates, and warns of an overdue backup. A part that cannot be read is null. */
 export async function readMonitoring(
   session: ClusterSession,
   maxAge: string | undefined,
@@ -25,19 +25,22 @@ export async function readMonitoring(
 }
 
 async function readBackupAge(session: ClusterSession, maxAge = ''): Promise<Monitoring['backup']> {
-  const { id = null, at = null } = (await backupsOf(session).list('newest')).complete[0] ?? {};
+  const { restorable, ...problem } = await assessBackups(session);
+  if (problem.unrestorable !== undefined) session.say(describeUnrestorable(session, problem.unrestorable));
+  const noun = problem.unrestorable === undefined ? 'backup' : 'restorable backup';
+  const { id, at } = restorable ?? { id: null, at: null };
   const ageMs = at === null ? Infinity : Math.max(0, session.now().getTime() - Date.parse(at));
   const isOverdue = ageMs > (parseDuration(maxAge) ?? Infinity);
   const state =
     id === null
-      ? 'there is no backup'
-      : `the newest backup, ${id}, is ${(ageMs / 3_600_000).toFixed(1)} h old`;
+      ? `there is no ${noun}`
+      : `the newest ${noun}, ${id}, is ${(ageMs / 3_600_000).toFixed(1)} h old`;
   session.say(
     isOverdue
       ? `warning: ${state}, but backup.maxAge is ${maxAge}. To take one: ${session.typed.other('backup')}`
       : state,
   );
-  return { id, at, ageSeconds: at === null ? null : Math.floor(ageMs / 1_000), isOverdue };
+  return { id, at, ageSeconds: at === null ? null : Math.floor(ageMs / 1_000), isOverdue, ...problem };
 }
 
 async function readCertificates(session: ClusterSession): Promise<Monitoring['certificates']> {

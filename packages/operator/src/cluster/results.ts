@@ -30,6 +30,8 @@ export interface ChangeResult {
     readonly end: { readonly kind: string };
   }[];
   readonly reports: readonly { readonly run: string; readonly json: string; readonly html: string }[];
+  /** Present if `restore` would now refuse the newest backup. */
+  readonly unrestorableBackup?: { readonly id: string; readonly because: string };
 }
 
 /** The current run, and the health of every member. */
@@ -58,13 +60,15 @@ export interface ClusterStatus {
   }[];
   /** Absent if the service's upgrades need no finalization. */
   readonly finalization?: { readonly state: string };
-  /** The newest backup, whose fields are null if there is none. Null if it cannot be read; absent if the cluster is adopted or does not exist. */
+  /** The newest backup that the cluster can load, whose fields are null if there is none. Null if it cannot be read; absent if the cluster is adopted or does not exist. */
   readonly backup?: {
     readonly id: string | null;
     readonly at: string | null;
     readonly ageSeconds: number | null;
     /** Whether `backup.maxAge` is set, and no backup is that recent. */
     readonly isOverdue: boolean;
+    /** Present if `restore` would refuse the newest backup. */
+    readonly unrestorable?: { readonly id: string; readonly because: string };
   } | null;
   /** `daysLeft` is rounded down, and negative after the expiry. Null if they cannot be read; absent if there is no cluster. */
   readonly certificates?:

@@ -1,5 +1,6 @@
 import { clusterInstances } from '@moult/aws';
 import { CommandFailed, type ExitCode } from '@moult/service';
+import { warnOfOutdatedBackup } from '../backup/restorable-backups.js';
 import { differences } from '../definition/differences.js';
 import { digestOf } from '../definition/resolved.js';
 import { admitCommand } from '../operations/with-operation.js';
@@ -134,6 +135,7 @@ function createUpgradeChange(given: Upgrading): Change {
       await admitCommand(assignCommand(session, 'plan', facts).operations, { last: managed.last });
       if (from !== null) sayEdits(session, from, wanted, running);
       await sayWarnings(cluster, session, decision);
+      await warnOfOutdatedBackup(session, wanted.definition);
       const code = await planCluster(managed, answer);
       // Reports pending changes if the definition differs from the applied one, even with an empty plan: an edit may affect only the record
       // or Terraform's outputs.

@@ -1,5 +1,6 @@
 import type { Selection } from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode } from '@moult/service';
+import { warnOfUnrestorableBackup } from '../backup/restorable-backups.js';
 import { create } from '../provisioned/commands/create.js';
 import { rollback } from '../provisioned/commands/operate.js';
 import { replace } from '../provisioned/commands/replace.js';
@@ -120,7 +121,9 @@ export async function finalizeDefined(
 ): Promise<ExitCode> {
   if (cluster.service.finalization !== undefined)
     await openSsh(cluster, await admitSession(opened, 'finalize'));
-  return finalizeCluster(await readProvisioned(await loadRecordedSession(cluster, opened)), confirm);
+  const session = await loadRecordedSession(cluster, opened);
+  await warnOfUnrestorableBackup(session);
+  return finalizeCluster(await readProvisioned(session), confirm);
 }
 
 /** Allows SSH from this machine without changing the definition, so that the members can be checked before anything else is changed. */

@@ -1,6 +1,7 @@
 import { readVolumeNodes, removedNode } from '@moult/aws';
 import type { ClusterDescription, StackResize } from '@moult/cluster-stack';
 import { CommandFailed, type ExitCode, requireCapability } from '@moult/service';
+import { warnOfOutdatedBackup } from '../backup/restorable-backups.js';
 import { backUpBeforeChange } from '../backup/backup.js';
 import { reasonPlaceholder } from '../render/command-hints.js';
 import { countKeptNodes, endResize } from '../provisioned/rollout/end-resize.js';
@@ -72,6 +73,9 @@ export async function readResizeChange(given: Resizing): Promise<Change> {
       session.say(`definition: nodes: ${String(resize.from)} → ${String(resize.to)}`);
       session.say(cautionLine(requireCapability(cluster.service, 'resize').clients));
       session.say(cautionLine('After a resize, rollback undoes neither it nor the upgrade before it.'));
+      const lostSettings = cluster.service.lostSettings?.resize;
+      if (lostSettings !== undefined && resize.to > resize.from) session.say(cautionLine(lostSettings));
+      await warnOfOutdatedBackup(session, wanted.definition);
       if (!hasRun) return planCluster(await readProvisioned(session, { request }), answer);
       reportOutcome(session, describeLastRun(last, session.typed, cluster.service.roleNames));
       answer({ roll: last.progress.plan });

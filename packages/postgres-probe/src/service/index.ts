@@ -109,6 +109,13 @@ export const postgres: ServiceDefinition = {
   },
   adoption: postgresAdoption,
   provisioning,
+  lostSettings: {
+    rebuild:
+      "A rebuilt member gets the primary's ALTER SYSTEM settings in place of its own, and does not keep Patroni tags that were set by hand, such as nofailover and nosync.",
+    resize: "A new member copies the primary's ALTER SYSTEM settings, and no Patroni tags.",
+    restore:
+      'Every member gets the ALTER SYSTEM settings of the restored data in place of its own. Patroni tags that were set by hand, such as nofailover and nosync, are not kept.',
+  },
   rebuild,
   resize,
   backup: postgresBackup,

@@ -88,7 +88,7 @@ export const cassandraInvariants: readonly DataInvariant[] = [
       {
         rule: 'a restore compares the node count',
         file: `${operator}/compatibility.ts`,
-        find: 'refuseOtherCount(backup, target);',
+        find: 'checkNodeCount(manifest, target) ??',
         put: '',
         test: [ring, 'another node count'],
       },

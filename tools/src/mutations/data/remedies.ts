@@ -57,7 +57,7 @@ export const remedyInvariants: readonly DataInvariant[] = [
       backup(
         'a restore checks',
         'compatibility.ts',
-        ['refuseLargeSnapshot(release, backup.data, target);', ''],
+        ['checkSnapshotSize(release, manifest.data, target) ??', ''],
         'must fit the quota',
       ),
     ],

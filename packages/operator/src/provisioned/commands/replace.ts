@@ -108,6 +108,8 @@ export async function confirmRebuild(
     throw CommandFailed.of('other-node-out', 4, because, typed.other('status'));
   }
   const question = `Discard the data of ${nodes.join(', ')}, and copy it from the other members? A snapshot of the volume is kept.`;
-  if (!(await confirm(question)))
+  // The plan, which has this warning too, is printed only after the confirmation.
+  const warning = service.lostSettings?.rebuild;
+  if (!(await confirm(warning === undefined ? question : `${warning} ${question}`)))
     throw CommandFailed.of('declined', 1, 'The confirmation was declined: no node was changed.');
 }

@@ -181,6 +181,7 @@ function connectCluster(way: ClusterTarget, readMemberMs = () => way.memberMs) {
   const observer = new AwsObserver({ ec2Reads, site, doors: sshPool, service: service.name, now, extraMs });
   const reach: ClusterConnection = {
     nodes: description.nodes.map(({ name }) => name),
+    serviceAddresses: new Map(description.nodes.map((node) => [node.name, node.serviceAddress])),
     secrets: memoize(() => new ClusterSecrets(clients.ssm, description).read(provisioning.operatorSecrets)),
     operatorOnly: memoize(() => readOperatorSecrets(way)),
     forward: createForwarder(sessionOf, observer),

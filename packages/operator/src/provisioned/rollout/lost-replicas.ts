@@ -24,8 +24,12 @@ export function classifyLoss(
   const worst = Math.max(0, ...shares);
   if (worst === 1) return 'all';
   // Neighbours in the ring also share the service's own tables, which have only two replicas.
+  const neighbours = backup?.listNeighbours?.(nodes, initialSize) ?? pairConsecutiveNodes(nodes);
   const hasNeighbours =
-    shares.length > 0 &&
-    nodes.some(({ name }, at) => lost.includes(name) && lost.includes(nodes.at(at - 1)?.name ?? ''));
+    shares.length > 0 && neighbours.some((pair) => pair.every((node) => lost.includes(node)));
   return worst > 0.5 || hasNeighbours ? 'majority' : 'minority';
+}
+
+function pairConsecutiveNodes(nodes: ClusterLayout['nodes']): readonly (readonly string[])[] {
+  return nodes.map(({ name }, at) => [name, nodes.at(at - 1)?.name ?? '']);
 }

@@ -34,7 +34,9 @@ export async function repairTarget(
   const from = last.pointer.record?.from;
   const origin = { ...(from === undefined ? {} : { from }), keepsImage: true } as const;
   const strategy = session.config.strategy ?? stack.choices?.strategy ?? 'swap';
-  return stackTarget(session, { description, before: stack, image, strategy, origin, observed });
+  const warning = session.release.service.lostSettings?.rebuild;
+  const cautions = warning !== undefined && keeping.length < only.nodes.length ? [warning] : [];
+  return stackTarget(session, { description, before: stack, image, strategy, origin, observed, cautions });
 }
 
 /** The release, image and launch template of a repair. */

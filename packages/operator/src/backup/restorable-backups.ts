@@ -1,0 +1,137 @@
+import { type BackupManifest, findImage } from '@moult/aws';
+import type { ClusterDescription } from '@moult/cluster-stack';
+import { errorMessage } from '@moult/rolling-upgrade';
+import { requireCapability } from '@moult/service';
+import type { ResolvedCluster } from '../definition/resolved.js';
+import { frontendOf } from '../program/frontend.js';
+import {
+  type ClusterSession,
+  readCurrentStackState,
+  secretsOf,
+} from '../provisioned/session/cluster-session.js';
+import { defaults } from '../provisioned/session/resolve-settings.js';
+import { findIncompatibility, type RestoreTarget } from './compatibility.js';
+import { backupsOf, type Restorable } from './stored-backups.js';
+
+/** A backup that `restore` would refuse. */
+interface UnrestorableBackup {
+  readonly id: string;
+  readonly because: string;
+}
+
+/** Which backups count for a cluster. */
+interface BackupAssessment {
+  /** The newest backup that the cluster can load. */
+  readonly restorable?: BackupManifest | undefined;
+  /** The newest backup, if the cluster cannot load it. */
+  readonly unrestorable?: UnrestorableBackup;
+}
+
+/** The properties of a cluster that a planned change sets. */
+type PlannedTarget = Pick<RestoreTarget, 'nodes' | 'serviceVersion' | 'volumeGiB'>;
+
+/** Reads the properties of a cluster that decide which backups it can load. */
+export async function readRestoreTarget(
+  session: ClusterSession,
+  stack: ClusterDescription,
+  serviceVersion: string,
+): Promise<RestoreTarget> {
+  const { nodes: secrets, operators } = secretsOf(session);
+  const support = requireCapability(session.release.service, 'backup');
+  return {
+    serviceVersion,
+    volumeGiB: stack.choices?.dataVolumeGiB ?? defaults.dataVolumeGiB,
+    nodes: stack.nodes.length,
+    requiresLogin: await support.requiresLogin({ secrets, operators }),
+  };
+}
+
+/** Compares the backups with the cluster as it is, or as a planned change leaves it. */
+export async function assessBackups(
+  session: ClusterSession,
+  planned?: PlannedTarget,
+): Promise<BackupAssessment> {
+  const store = backupsOf(session);
+  const [newest] = (await store.list('newest')).complete;
+  const target = newest === undefined ? null : await readTarget(session, planned);
+  if (newest === undefined || target === null) return { restorable: newest };
+  const check = (manifest: BackupManifest): string | null =>
+    findIncompatibility(session.release, { manifest }, target);
+  const because = check(newest);
+  if (because === null) return { restorable: newest };
+  const restorable = (await store.list()).complete.findLast((one) => check(one) === null);
+  return { restorable, unrestorable: { id: newest.id, because } };
+}
+
+/** The warning about a newest backup that cannot be restored. Pure. */
+export function describeUnrestorable({ typed }: ClusterSession, { id, because }: UnrestorableBackup): string {
+  return `warning: the newest backup, ${id}, cannot be restored to this cluster. ${because} To take a new one: ${typed.other('backup')}`;
+}
+
+/** Warns if the newest backup cannot be restored, also in the command's result. Never rejects. */
+export async function warnOfUnrestorableBackup(session: ClusterSession): Promise<void> {
+  const { unrestorable } = await tryToAssess(session);
+  if (unrestorable === undefined) return;
+  session.say(describeUnrestorable(session, unrestorable));
+  frontendOf(session).onResult({ unrestorableBackup: unrestorable });
+}
+
+/** Warns if the newest backup cannot be restored once this definition is applied. Never rejects. */
+export async function warnOfOutdatedBackup(
+  session: ClusterSession,
+  { service, nodes, volume }: ResolvedCluster,
+): Promise<void> {
+  const planned = { serviceVersion: service.version, nodes, volumeGiB: volume.sizeGiB };
+  const { unrestorable } = await tryToAssess(session, planned);
+  if (unrestorable === undefined) return;
+  session.say(
+    `warning: with this definition, the newest backup, ${unrestorable.id}, cannot be restored. ${unrestorable.because} Once it is applied, take a new one: ${session.typed.other('backup')}`,
+  );
+}
+
+/** Names the backups and copies that the cluster cannot load. Prints nothing if all fit. */
+export async function sayUnrestorable(
+  session: ClusterSession,
+  all: readonly Omit<Restorable, 'read'>[],
+): Promise<void> {
+  const { release, say, typed } = session;
+  const target = await readTarget(session).catch((error: unknown) => sayUnchecked(session, error));
+  if (target === null) return;
+  const fitting = all.filter((one) => findIncompatibility(release, one, target) === null);
+  const others = all.filter((one) => !fitting.includes(one)).map(({ manifest }) => manifest.id);
+  if (others.length === 0) return;
+  say(`warning: these cannot be restored to this cluster: ${others.join(', ')}`);
+  const elsewhere = typed.within('OTHER').other('restore', `ID --from ${session.config.environment}`);
+  say(`To use one, define another environment as this one was at the time: ${elsewhere}`);
+}
+
+/** A warning must not make a command fail. */
+async function tryToAssess(session: ClusterSession, planned?: PlannedTarget): Promise<BackupAssessment> {
+  if (session.release.service.backup === undefined) return {};
+  return (
+    (await assessBackups(session, planned).catch((error: unknown) => sayUnchecked(session, error))) ?? {}
+  );
+}
+
+function sayUnchecked({ say }: ClusterSession, error: unknown): null {
+  say(`warning: cannot check whether the backups can be restored: ${errorMessage(error)}`);
+  return null;
+}
+
+/** Null if there is no cluster, or its version is unknown. */
+async function readTarget(session: ClusterSession, planned?: PlannedTarget): Promise<RestoreTarget | null> {
+  const stack = (await readCurrentStackState(session))?.description ?? null;
+  if (stack === null) return null;
+  const version = planned?.serviceVersion ?? (await readImageVersion(session, stack));
+  return version === null ? null : { ...(await readRestoreTarget(session, stack, version)), ...planned };
+}
+
+async function readImageVersion(
+  session: ClusterSession,
+  { imageId }: ClusterDescription,
+): Promise<string | null> {
+  const { clients, release } = session;
+  const found = await findImage(clients.ec2Reads, release.image, imageId);
+  if (found.kind === 'none') return sayUnchecked(session, found.because);
+  return found.versions[release.service.name] ?? null;
+}

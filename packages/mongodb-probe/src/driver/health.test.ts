@@ -54,6 +54,15 @@ test.each<[Partial<MemberFacts>, string[]]>([
   ).toEqual(problems);
 });
 
+test('a delayed member is behind only beyond its delay', () => {
+  const members = member('c').members.map((one) => (one.name === 'c' ? { ...one, delaySeconds: 30 } : one));
+  const findProblems = (name: string, appliedIndex: number) =>
+    problemsOf(member(name, { members, appliedIndex }), consensusOf([member('a')]));
+  expect(findProblems('c', 400)).toEqual([]);
+  expect(findProblems('c', 100)).toMatchObject([{ kind: 'catching-up' }]);
+  expect(findProblems('b', 400)).toMatchObject([{ kind: 'catching-up' }]);
+});
+
 test('the oplog window is projected until the oplog is full', () => {
   expect(oplogWindowMs(oplog)).toBe(60_000);
   expect(oplogWindowMs({ ...oplog, bytes: 1_200 })).toBe(60_000);

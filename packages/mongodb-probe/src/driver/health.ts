@@ -33,7 +33,7 @@ const passingStates: readonly string[] = ['STARTUP', 'STARTUP2', 'ROLLBACK'];
 export function problemsOf(member: MemberFacts, consensus: Consensus): readonly MemberProblem[] {
   const voters = votersOf(member);
   const reachable = voters.filter((name) => member.reachable.includes(name));
-  const lag = consensus.furthest - member.appliedIndex;
+  const lag = consensus.furthest - member.appliedIndex - findDelayMs(member) / positionMs;
   const isServing = member.state === 'PRIMARY' || member.state === 'SECONDARY';
   const rules: readonly (readonly [boolean, ProblemKind, string])[] = [
     [
@@ -58,6 +58,11 @@ export function problemsOf(member: MemberFacts, consensus: Consensus): readonly 
     ],
   ];
   return rules.flatMap(([applies, kind, message]) => (applies ? [{ kind, message }] : []));
+}
+
+/** How far a member is configured to stay behind the primary (ms). */
+export function findDelayMs({ name, members }: MemberFacts): number {
+  return (members.find((one) => one.name === name)?.delaySeconds ?? 0) * 1_000;
 }
 
 /** The findings about the replica set as a whole: unsafe settings, warnings and the oplog window. */

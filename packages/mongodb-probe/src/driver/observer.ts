@@ -12,7 +12,7 @@ import type { MongoMember } from '../client/member.js';
 import { readReplicaSet, type Timestamp, votersOf } from '../client/replica-set.js';
 import { readServer } from '../client/server.js';
 import { uriVariable } from '../service/client.js';
-import { clusterFindings, consensusOf, type MemberFacts, problemsOf } from './health.js';
+import { clusterFindings, consensusOf, findDelayMs, type MemberFacts, problemsOf } from './health.js';
 
 /** Reads everything that the health check needs from one member. */
 export async function readFacts(member: MongoMember, limits?: CallOptions): Promise<MemberFacts> {
@@ -39,16 +39,21 @@ export function mongodbObserver(
     assess: async (seen) => {
       const all = answersOf(seen);
       const consensus = consensusOf(all);
-      const at = commonTime(all.filter((one) => problemsOf(one, consensus).length === 0));
+      const at = commonTime(
+        all.filter((one) => findDelayMs(one) === 0 && problemsOf(one, consensus).length === 0),
+      );
       const copies = await Promise.all(
-        seen.members.map(async ({ client }) =>
-          at === undefined || client === null
+        seen.members.map(async (member) =>
+          at === undefined || member.client === null || findDelayMs(member.answer) > 0
             ? null
-            : readSentinels(client, { prefix, at }, { deadlineMs: context.questionMs }).catch(() => null),
+            : readSentinels(member.client, { prefix, at }, { deadlineMs: context.questionMs }).catch(
+                () => null,
+              ),
         ),
       );
       const primary = seen.members.find(({ label }) => label === consensus.leader);
       const written = primary?.client ? primary.sentinels : null;
+      const current = copies.find((copy) => copy !== null) ?? null;
       return {
         ...clusterFindings(all),
         answerOf: ({ answer, sentinels }, index) => ({
@@ -58,13 +63,17 @@ export function mongodbObserver(
           term: answer.term,
           leader: answer.primary,
           voters: votersOf(answer),
+          ...(isNonVoter(answer) && { isNonVoter: true }),
           appliedIndex: answer.appliedIndex,
           member: answer.id,
           mayLead: answer.members.some(({ name, priority }) => name === answer.name && priority > 0),
           sentinel: sentinelState(
             sentinels && (written?.map((one) => stateOf(one, sentinels, answer.appliedIndex)) ?? null),
           ),
-          digest: digestOf(answer, copies[index] ?? null),
+          digest: digestOf(
+            answer,
+            findDelayMs(answer) > 0 ? projectCopy(sentinels, current) : (copies[index] ?? null),
+          ),
         }),
       };
     },
@@ -93,6 +102,19 @@ function reportHealth(
 function commonTime(members: readonly MemberFacts[]): Timestamp | undefined {
   const times = members.flatMap(({ committed }) => committed ?? []);
   return times.toSorted((one, other) => one.t - other.t || one.i - other.i)[0];
+}
+
+function isNonVoter({ name, members }: MemberFacts): boolean {
+  return members.some((one) => one.name === name && one.votes === 0);
+}
+
+/** A delayed member cannot read at the others' timestamp. It counts as having their copy, unless its own contradicts that. */
+function projectCopy(
+  own: readonly Sentinel[] | null,
+  current: readonly Sentinel[] | null,
+): readonly Sentinel[] | null {
+  const values = new Map(current?.map(({ key, value }) => [key, value]));
+  return own?.every(({ key, value }) => (values.get(key) ?? value) === value) === true ? current : null;
 }
 
 function stateOf(

@@ -1,3 +1,4 @@
+import { defaultSettings } from '@moult/rolling-upgrade';
 import type { RestoreContext } from '@moult/service';
 import { expect, test, vi } from 'vitest';
 import { memorySecrets } from '../test-support/memory-secrets.js';
@@ -54,3 +55,18 @@ test('a hidden member stays healthy and hidden through a rebuild, and a restore 
   ).toMatchObject({ values: [1] });
   expect((await copy.look()).facts).toEqual({ featureCompatibilityVersion: '7.0' });
 }, 360_000);
+
+test('a delayed member without a vote is healthy, and agrees with the others', async () => {
+  await using set = await ReplicaSet.create('8.0.23');
+  const { primary, secondaries } = await set.roles();
+  const [name] = secondaries;
+  await set.reconfigure(name, { ...reporting, votes: 0, secondaryDelaySecs: 3_600 });
+  const measureLag = async () => {
+    await set.run(primary, { insert: 'orders', documents: [{}] }, 'shop');
+    const [ahead, behind] = [await set.answer(primary), await set.answer(name)];
+    return Number(ahead?.appliedIndex) - Number(behind?.appliedIndex);
+  };
+  await expect.poll(measureLag, patience).toBeGreaterThan(defaultSettings.maxLag);
+  await set.settled();
+  expect(await set.answer(name)).toMatchObject({ healthy: true, isNonVoter: true, mayLead: false });
+}, 240_000);

@@ -49,7 +49,7 @@ function listProvisionedNodes({ cluster }: Status): readonly NodeStatus[] {
     node,
     instance,
     version,
-    isHealthy: ['leader', 'voter', 'replica'].includes(role) && problems === undefined,
+    isHealthy: ['leader', 'voter', 'not a voter', 'replica'].includes(role) && problems === undefined,
     ...(problems && { problems }),
   }));
 }

@@ -32,12 +32,13 @@ export function leadershipOf({ members, groups }: ServiceSeen): Leadership {
   // A named leader counts only if it responds or a healthy voter exists, because followers keep naming a stopped leader until their
   // election timeout expires.
   const isLed = voting.length > 0 || answers.some(({ node }) => node === leader);
+  const nonVoters = answers.filter(({ answer }) => answer.healthy && answer.isNonVoter === true);
   return {
     ...(!isLed && answers.length > members.length / 2 ? { isElecting: true } : {}),
     leader,
     term: latest,
     voters: voting.length,
-    members: members.length,
+    members: members.length - nonVoters.length,
   };
 }
 

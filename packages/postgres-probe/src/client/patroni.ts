@@ -71,6 +71,8 @@ export interface ListedMember {
   readonly address: string;
   /** False with the tag `nofailover`, or with a `failover_priority` of 0 or less. */
   readonly mayLead: boolean;
+  /** The member that the tag `replicatefrom` names. */
+  readonly upstream?: string;
 }
 
 const listed: z.ZodType<readonly ListedMember[]> = z
@@ -93,6 +95,7 @@ const listed: z.ZodType<readonly ListedMember[]> = z
       state,
       address: `${host}:${String(port)}`,
       mayLead: !isBarred(tags),
+      ...(typeof tags?.['replicatefrom'] === 'string' && { upstream: tags['replicatefrom'] }),
     })),
   );
 

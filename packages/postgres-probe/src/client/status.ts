@@ -26,6 +26,8 @@ export interface DatabaseStatus {
   readonly history: History;
   /** The WAL position in bytes: written on a primary, replayed on a standby. */
   readonly position: number;
+  /** `recovery_min_apply_delay` (ms). Omitted if unknown. */
+  readonly delayMs?: number;
   readonly receiver: Receiver | null;
   /** The standbys that stream from this member. `sync` is `sync` or `quorum` for those that commits wait for. */
   readonly standbys: readonly {
@@ -72,6 +74,7 @@ const status: z.ZodType<Omit<DatabaseStatus, 'history' | 'kept'>> = z.object({
   recovering: z.boolean(),
   timeline: count,
   position: count,
+  delayMs: count.exactOptional(),
   receiver: z
     .object({
       status: text,
@@ -114,6 +117,7 @@ select json_build_object(
     else ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int end,
   'position', coalesce(
     case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_lsn() end - '0/0', 0),
+  'delayMs', (select setting::int from pg_settings where name = 'recovery_min_apply_delay'),
   'receiver', (select json_build_object('status', status, 'timeline', received_tli,
       'sender', sender_host || ':' || sender_port,
       'received', flushed_lsn - '0/0',

@@ -1,7 +1,7 @@
 import { answersOf, compareVersions, readVersion } from '@moult/member-probe';
 import type { UnsafeSetting } from '@moult/rolling-upgrade';
 import type { ClusterSeen, MemberFacts } from '../gather/seen.js';
-import type { Consensus } from '../health/consensus.js';
+import { type Consensus, findUpstreamStandby, isDelayed } from '../health/consensus.js';
 import { synchronousMode } from '../health/judge.js';
 
 /** Settings that make an upgrade unsafe, each with its remedy. */
@@ -9,7 +9,15 @@ export function unsafeSettings(seen: ClusterSeen, { leader }: Consensus): readon
   return [
     ...(leader === null ? [] : [...paused(leader), ...unarchived(leader)]),
     ...answersOf(seen).flatMap(ownSettings),
+    ...answersOf(seen).flatMap(reportCascade),
   ];
+}
+
+function reportCascade(facts: MemberFacts): readonly UnsafeSetting[] {
+  const value = findUpstreamStandby(facts);
+  const because =
+    'it cannot be a synchronous standby, and loses its stream when that member stops; remove the tag first';
+  return value === null ? [] : [{ node: facts.patroni.name, setting: 'replicatefrom', value, because }];
 }
 
 function paused({ patroni }: MemberFacts): readonly UnsafeSetting[] {
@@ -69,6 +77,12 @@ export function cautionsOf(seen: ClusterSeen, { leader }: Consensus): readonly s
           'Replication is asynchronous: a switchover loses nothing, but if the primary fails during the upgrade, its last acknowledged commits can be lost.',
         ]
       : []),
+    ...answersOf(seen)
+      .filter(isDelayed)
+      .map(
+        ({ patroni: { name } }) =>
+          `${name} has a recovery_min_apply_delay. Remove it before an upgrade, which waits for members to replay the WAL.`,
+      ),
     ...early.map(
       ({ patroni: { name, version } }) =>
         `Patroni ${version} on ${name} retains no WAL for an absent member: one that is down for long needs patronictl reinit.`,

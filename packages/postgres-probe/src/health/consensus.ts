@@ -41,13 +41,31 @@ export function leads({ database, patroni }: MemberFacts): boolean {
   return !database.recovering && !patroni.unlocked;
 }
 
-/** The leader according to this member: itself, the sender of its WAL stream, or null. */
+/** The leader according to this member: itself, the origin of its WAL stream, or null. */
 export function followed(facts: MemberFacts, { leader }: Consensus, freshMs: number): string | null {
   const { database, members, patroni } = facts;
   if (leads(facts)) return patroni.name;
   const { receiver } = database;
   if (receiver?.status !== 'streaming' || isSenderSilent(facts, leader, freshMs)) return null;
-  return members.find(({ address }) => address === receiver.sender)?.name ?? receiver.sender;
+  const source =
+    findUpstreamStandby(facts) === null
+      ? members.find(({ address }) => address === receiver.sender)
+      : members.find(({ role }) => role === 'leader');
+  return source?.name ?? receiver.sender;
+}
+
+/** The standby from which this member streams because its tag `replicatefrom` says so. Null if there is none. */
+export function findUpstreamStandby({ database, members, patroni }: MemberFacts): string | null {
+  const sender = members.find(({ address }) => address === database.receiver?.sender);
+  if (sender === undefined || sender.role === 'leader') return null;
+  return members.some(({ name, upstream }) => name === patroni.name && upstream === sender.name)
+    ? sender.name
+    : null;
+}
+
+/** Whether a standby is configured to replay its WAL late. */
+export function isDelayed({ database: { recovering, delayMs = 0 } }: MemberFacts): boolean {
+  return recovering && delayMs > 0;
 }
 
 /**

@@ -1,6 +1,6 @@
 import { judgeReport } from '@moult/member-probe';
 import type { MemberFacts, MemberReport } from '../gather/seen.js';
-import { type Consensus, followed, isSenderSilent, leads } from './consensus.js';
+import { type Consensus, followed, isDelayed, isSenderSilent, leads } from './consensus.js';
 import type { HealthBounds, MemberHealth, MemberNumbers } from './health.js';
 import type { MemberReason } from './reason.js';
 
@@ -82,8 +82,11 @@ function timeline({ database }: MemberFacts, { consensus }: Standard): readonly 
   return isSame ? [] : [{ kind: 'other-history', timeline: database.timeline }];
 }
 
-function lag({ database }: MemberFacts, { consensus, bounds }: Standard): readonly MemberReason[] {
-  const entries = Math.max(0, consensus.furthest - database.position);
+/** A delayed standby only has to receive the WAL in time. */
+function lag(facts: MemberFacts, { consensus, bounds }: Standard): readonly MemberReason[] {
+  const { position, receiver } = facts.database;
+  const reached = isDelayed(facts) ? (receiver?.received ?? position) : position;
+  const entries = Math.max(0, consensus.furthest - reached);
   return entries > bounds.maxLag ? [{ kind: 'behind', entries, allowed: bounds.maxLag }] : [];
 }
 

@@ -12,7 +12,9 @@ const symptoms: ReadonlySet<ProblemKind> = new Set<ProblemKind>([
 /** Why a member is not healthy, causes before symptoms. Empty if it is healthy. Also covers drivers that report no problems. Pure. */
 export function listProblems({ node, answer }: Omit<MemberSeen, 'at'>): readonly MemberProblem[] {
   if (answer.kind === 'answered' && answer.healthy)
-    return answer.voters.includes(node) ? [] : [{ kind: 'unknown', message: 'it is not a voting member' }];
+    return answer.voters.includes(node) || answer.isNonVoter === true
+      ? []
+      : [{ kind: 'unknown', message: 'it is not a voting member' }];
   const { problems = [] } = answer;
   if (problems.length > 0)
     return problems.toSorted(

@@ -237,6 +237,8 @@ export interface MemberAnswer {
   readonly healthy: boolean;
   /** Why the member is not healthy. If the driver omits this, the cause is reported as unknown. */
   readonly problems?: readonly MemberProblem[];
+  /** Set if the member is configured to have no vote. It counts for no quorum, but that needs no repair. */
+  readonly isNonVoter?: true;
   readonly version: string;
   /** A service without a leader omits `term`, `leader`, `appliedIndex` and `digest`. Any other service must report `leader` and `appliedIndex`, and `digest` unless it is `unproved`. */
   readonly term?: number;

@@ -111,7 +111,9 @@ function nextRepair(
 ): NextRepair | null {
   const quorum = quorumOf(states.length);
   const lost = out.filter((state) => state.lost !== null || damaged.includes(state));
-  const replaceable = out.filter((state) => !lost.includes(state) && !troubled.includes(state));
+  const replaceable = out.filter(
+    (state) => !lost.includes(state) && !troubled.includes(state) && !isHealthyNonVoter(state, service),
+  );
   if (states.length - lost.length < quorum) return { kind: 'restore' };
   const unreachable = replaceable.filter((state) => state.isUnreachable);
   if (states.length - lost.length - unreachable.length < quorum) return leaveToPerson(unreachable);
@@ -125,6 +127,11 @@ function nextRepair(
   // A rebuild comes last, because some services accept a new member only while all others are healthy.
   const [first] = troubled.length > 0 ? replaceable : [...replaceable, ...lost];
   return first === undefined ? null : { kind: 'replace', nodes: [first.spec.name] };
+}
+
+function isHealthyNonVoter({ spec }: NodeState, { members }: Observation['service']): boolean {
+  const answer = byNode(members).get(spec.name)?.answer;
+  return answer?.kind === 'answered' && answer.healthy && answer.isNonVoter === true;
 }
 
 function leaveToPerson(states: readonly NodeState[]): NextRepair {

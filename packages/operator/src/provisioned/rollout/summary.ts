@@ -204,6 +204,7 @@ export function saySummary(
 }
 
 function describeRole(role: NodeLine['role'], problems: NodeLine['problems'], roles: RoleNames): string {
+  if (role === 'not a voter' && problems === undefined) return role;
   return `${role === 'leader' && problems !== undefined ? 'unhealthy ' : ''}${nameRole(role, roles)}`;
 }
 

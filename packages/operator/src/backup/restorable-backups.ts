@@ -113,7 +113,8 @@ async function tryToAssess(session: ClusterSession, planned?: PlannedTarget): Pr
   );
 }
 
-function sayUnchecked({ say }: ClusterSession, error: unknown): null {
+/** Warns that the backups could not be compared with the cluster. */
+export function sayUnchecked({ say }: ClusterSession, error: unknown): null {
   say(`warning: cannot check whether the backups can be restored: ${errorMessage(error)}`);
   return null;
 }
@@ -126,12 +127,11 @@ async function readTarget(session: ClusterSession, planned?: PlannedTarget): Pro
   return version === null ? null : { ...(await readRestoreTarget(session, stack, version)), ...planned };
 }
 
-async function readImageVersion(
-  session: ClusterSession,
-  { imageId }: ClusterDescription,
-): Promise<string | null> {
-  const { clients, release } = session;
-  const found = await findImage(clients.ec2Reads, release.image, imageId);
+async function readImageVersion(session: ClusterSession, stack: ClusterDescription): Promise<string | null> {
+  const { clients, recorded = [session.release] } = session;
+  // After an aborted upgrade, the stack has another release than the session.
+  const release = recorded.find(({ name }) => name === stack.release) ?? session.release;
+  const found = await findImage(clients.ec2Reads, release.image, stack.imageId);
   if (found.kind === 'none') return sayUnchecked(session, found.because);
   return found.versions[release.service.name] ?? null;
 }

@@ -1,10 +1,13 @@
 import type { ExitCode } from '@moult/service';
+import { sayUnchecked, warnOfUnrestorableBackup } from '../backup/restorable-backups.js';
 import { adoptedChange } from '../defined/adopted-change.js';
 import { applyChange, type Change, planChange } from '../defined/plan-and-apply.js';
 import { provisionedChange } from '../defined/provisioned-change.js';
 import { finalizeDefined, rollBackDefined } from '../defined/recover.js';
 import type { Interrupts } from '../program/interrupts.js';
 import { controlDefined } from '../defined/control.js';
+import { loadRecordedSession } from '../defined/sessions.js';
+import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { controlRun } from '../rollout/control-run.js';
 import { finalizeCluster } from '../rollout/finalize.js';
 import type { ManagedCluster } from '../rollout/managed-cluster.js';
@@ -45,9 +48,10 @@ function withChange(
 ): Promise<number> {
   const { cluster, writes } = command;
   if (cluster.adopted === null)
-    return withProvisioned(command, 'own', async (session) =>
-      work(await provisionedChange(cluster, session), session),
-    );
+    return withProvisioned(command, 'own', async (session) => {
+      const code = await work(await provisionedChange(cluster, session), session);
+      return command.name === 'apply' ? checkBackup(command, session, code) : code;
+    });
   const { image, service } = cluster.definition;
   return withAdopted(command, ({ account, cluster: record }) =>
     withManagedAdopted(
@@ -67,7 +71,7 @@ export function rollBack(command: Command): Promise<number> {
       cluster,
       session,
       createPrompt(command, session, cluster.hints.other('rollback', '--yes')),
-    ),
+    ).then((code) => checkBackup(command, session, code)),
   );
 }
 
@@ -93,7 +97,19 @@ export function control(
 ): Promise<number> {
   if (command.cluster.adopted !== null)
     return withManaged(command, (managed) => controlRun(managed, request));
-  return withProvisioned(command, 'recorded', (session) => controlDefined(session, request, format));
+  return withProvisioned(command, 'recorded', async (session) => {
+    const code = await controlDefined(session, request, format);
+    return request.kind === 'resume' ? checkBackup(command, session, code) : code;
+  });
+}
+
+/** After a successful change, warns if the cluster cannot load its newest backup. Returns the change's exit code. */
+async function checkBackup({ cluster }: Command, session: ClusterSession, code: ExitCode): Promise<ExitCode> {
+  if (code === 0)
+    await loadRecordedSession(cluster, session).then(warnOfUnrestorableBackup, (error: unknown) =>
+      sayUnchecked(session, error),
+    );
+  return code;
 }
 
 /** Runs `work` on an adopted cluster, without a new target image. */

@@ -2,7 +2,6 @@ import { clusterInstances, markFounding, tagKeys, tagOf, templateVersions } from
 import { type ClusterDescription, type ClusterSpec, planAddresses } from '@moult/cluster-stack';
 import type { Observation, Plan, StrategyName } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
-import { warnOfUnrestorableBackup } from '../../backup/restorable-backups.js';
 import { withAppliedChanges } from '../../report/applied-changes.js';
 import { runEnvironment } from '../../report/environment.js';
 import { rulesForRun } from '../../rollout/execute-run.js';
@@ -174,10 +173,7 @@ export function createStackDeployment(session: ClusterSession, stack: RunStack):
     finish: async ({ intent, restart, excused, moves }) => {
       // Grows file systems again after the run, because a volume that had no instance could not be grown before.
       await growFileSystems(session, description, { only: moves });
-      if (intent !== 'create' && intent !== 'heal') {
-        await warnOfUnrestorableBackup(session);
-        return finishUpgrade(session, description);
-      }
+      if (intent !== 'create' && intent !== 'heal') return finishUpgrade(session, description);
       const isPartial = restart === 'members' || excused !== undefined;
       const repaired = moves.map(({ node }) => node);
       const summary = await (isPartial

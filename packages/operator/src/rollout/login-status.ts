@@ -14,8 +14,10 @@ export interface RejectedLogin {
 /** The end of `status` during an unfinished run, which may need the login to resume. Otherwise the repair advice names the logins. Pure. */
 export function adviseLoginsDuringRun(
   situation: Situation,
+  printed: readonly Outcome[],
   rejected: readonly RejectedLogin[] = [],
 ): Outcome {
-  if (!isOngoing(situation)) return { lines: [] };
-  return { lines: rejected.map(({ message }) => message), next: rejected[0]?.next };
+  const next = rejected[0]?.next;
+  if (!isOngoing(situation) || printed.some((outcome) => outcome.next === next)) return { lines: [] };
+  return { lines: rejected.map(({ message }) => message), next };
 }

@@ -57,7 +57,7 @@ export async function clusterStatus<Details extends Described>(
   const listed = listUnfinished(unfinished, scope);
   report(adviseUnfinished(listed, isIdle));
   const finalization = await reportFinalization(cluster, repair);
-  report(adviseLoginsDuringRun(situation, details.rejectedLogins));
+  report(adviseLoginsDuringRun(situation, outcomes, details.rejectedLogins));
   answer({
     situation: situation.kind,
     run: pointer.record,

@@ -8,6 +8,7 @@ import {
   followAdvice,
   interruptions,
   readVersions,
+  runUntil,
   runUntilHalt,
 } from '../../testing/unfinished-operations.js';
 
@@ -90,6 +91,17 @@ test('a halted run resumes only after the reset, which status advises first', as
   expect(await operator.run('resume')).toMatchObject({ reasons: ['not-let-in'], next: reset });
   await followAdvice(operator, reset);
   expect(await readVersions(operator)).toEqual(['2', '2', '2']);
+});
+
+test('a halt names a login that was changed during the run', async () => {
+  const operator = new SimulatedOperator();
+  const halted = await runUntil(operator, 'replace kv-2 --rebuild', 'start-service', () => {
+    changeLogin(operator, 'membership');
+    const newest = operator.scenario.world.cloud.machines.get(listRunning(operator).at(-1) ?? '');
+    if (newest !== undefined) newest.lost = true;
+  });
+  expect(halted).toMatchObject({ exitCode: 3, next: reset });
+  expect(await operator.run('status')).toMatchObject({ next: reset });
 });
 
 test('a rejected login blocks no abort, no repair of a lost instance and no restore', async () => {

@@ -79,11 +79,26 @@ function mergeAdvice(
   repair: RepairAdvice = { out: [], problems: [] },
 ): RepairAdvice {
   const { out, problems } = repair;
-  if (rejected.some((login) => isNeeded(login, restartUses)))
-    return { out, problems: describeRejected(rejected), next, comesFirst: true };
+  if (rejected.some((login) => isNeeded(login, restartUses))) return adviseReset(rejected, next, repair);
   if (out.length === 0 && repair.next === undefined)
     return { ...repair, problems: [...problems, ...describeRejected(rejected)], next };
   return { ...repair, problems: [...rejected.map(describeLogin), `To reset it: ${next}`, ...problems] };
+}
+
+/** Replaces the advice of a halt if a login that the run needs was changed after it began. */
+export async function adviseHaltedLogins(
+  session: ClusterSession,
+  stack: ClusterDescription,
+  repair: RepairAdvice,
+): Promise<RepairAdvice> {
+  const { plan } = (await currentRun(recordsOf(session))).progress;
+  const uses = [...restartUses, ...(plan === null ? [] : listRunUses(plan))];
+  const rejected = await findRejectedLogins(session, stack, (login) => isNeeded(login, uses));
+  return rejected.length === 0 ? repair : adviseReset(rejected, formatReset(session), repair);
+}
+
+function adviseReset(rejected: readonly TestedLogin[], next: string, { out }: RepairAdvice): RepairAdvice {
+  return { out, problems: describeRejected(rejected), next, cure: 'in-place', comesFirst: true };
 }
 
 function isNeeded({ neededFor }: Pick<TestedLogin, 'neededFor'>, uses: readonly LoginUse[]): boolean {

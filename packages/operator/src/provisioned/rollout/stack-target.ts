@@ -39,7 +39,7 @@ import { refuseHiddenRoll } from './refuse-hidden-roll.js';
 import { refuseUnreachable } from './refuse-unreachable.js';
 import { repairAdvice } from './repair-advice.js';
 import { type RunOrigin, runOrigin } from './run-origin.js';
-import { requireLogins, requireRunLogins, restartUses } from './rejected-logins.js';
+import { adviseHaltedLogins, requireLogins, requireRunLogins, restartUses } from './rejected-logins.js';
 
 /** A stack that a run works on. */
 interface RunStack {
@@ -181,7 +181,8 @@ export function createStackDeployment(session: ClusterSession, stack: RunStack):
         : finishCreation(session, description));
       stack.onCreated?.(summary);
     },
-    adviseRepair: (seen) => adviseStackRepair(session, description, seen),
+    adviseRepair: async (seen) =>
+      adviseHaltedLogins(session, description, await adviseStackRepair(session, description, seen)),
     report: {
       folder,
       ec2: clients.ec2Reads,

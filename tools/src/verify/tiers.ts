@@ -87,6 +87,7 @@ export const soakParts: Parts = {
   vm: ['e2e/src/vm/'],
   recovery: [
     'e2e/src/own-cluster/data-from.',
+    'e2e/src/own-cluster/diagnosis.',
     'e2e/src/own-cluster/point-in-time.',
     'e2e/src/own-cluster/repair.',
     'e2e/src/own-cluster/restore.',

@@ -6,7 +6,7 @@ import { z } from 'zod';
 export interface UnitEvidence {
   /** `failing`: systemd keeps restarting the unit, or has given up. `changing`: it is starting or stopping. */
   readonly state: 'changing' | 'failing' | 'running' | 'stopped';
-  /** How the last failed attempt ended according to systemd, such as `oom-kill`. Empty if none has failed. */
+  /** The unit's result according to systemd, such as `oom-kill`. */
   readonly result: string;
   /** The relevant lines of one attempt: the last failed one if the unit is failing, and otherwise the latest. */
   readonly lines: readonly string[];
@@ -24,44 +24,47 @@ const schema: z.ZodType<UnitEvidence> = z.object({
   full: z.array(z.enum(['data', 'root'])),
 });
 
-/** The id of systemd's journal message that a unit has failed (SD_MESSAGE_UNIT_FAILURE_RESULT). */
-const unitFailed = 'd9b373ed55a64feb8242e02dbe79a49c';
-
 /** Prints a `UnitEvidence`. The arguments are the unit and a Perl expression for the relevant lines. It needs no free disk space. */
 const script = `set -u
 export LC_ALL=C
 unit=$1.service
-show() { systemctl show -p "$1" --value "$unit"; }
-field() { sed -n "s/^$1=//p" | head -n 1; }
-events() { journalctl -q -b -o export "UNIT=$unit" "$@"; }
-failure=$(events -n 1 MESSAGE_ID=${unitFailed})
-failed=$(printf '%s\\n' "$failure" | field INVOCATION_ID)
+properties=$(systemctl show -p ActiveState -p SubState -p NRestarts -p Result -p InvocationID "$unit")
+show() { printf '%s\\n' "$properties" | sed -n "s/^$1=//p"; }
 restarts=$(show NRestarts)
-# A unit in a restart loop spends most of its time starting. An attempt that has far outlived the last one has probably recovered.
-is_looping() {
-  [ "$restarts" -ge 2 ] && [ -n "$failed" ] || return 1
-  began=$(events "INVOCATION_ID=$failed" | field __REALTIME_TIMESTAMP)
-  ended=$(printf '%s\\n' "$failure" | field __REALTIME_TIMESTAMP)
-  lived=$(((ended - began) / 1000000))
-  [ $lived -le 900 ] && [ $(($(date +%s) - ended / 1000000)) -le $((2 * lived + 15)) ]
+attempt=$(show InvocationID)
+# Prints each attempt's id with the second of its first line. systemd's own messages are not used, because a container may lack them.
+list_attempts() {
+  journalctl -q -b -n "$1" -o export --output-fields=_SYSTEMD_INVOCATION_ID "_SYSTEMD_UNIT=$unit" |
+    awk -F = '$1 == "__REALTIME_TIMESTAMP" { at = substr($2, 1, 10) } $1 == "_SYSTEMD_INVOCATION_ID" && !seen[$2]++ { print $2, at }'
+}
+# A unit in a restart loop spends most of its time starting. Prints the previous attempt if it was short, and this one has not far outlived it.
+find_failed_attempt() {
+  [ "$restarts" -ge 2 ] || return 0
+  list_attempts 5000 | awk -v current="$attempt" -v now="$(date +%s)" '
+    BEGIN { ended = now }
+    $1 == current { ended = $2; exit }
+    { previous = $1; began = $2; count++ }
+    END { lived = ended - began; if (count >= 2 && lived <= 900 && now - ended <= 2 * lived + 10) print previous }'
 }
 case $(show ActiveState)/$(show SubState) in
   */auto-restart*) state=failing ;;
   # Some services exit with an error when they are asked to stop.
   failed/*) if [ "$restarts" -gt 0 ]; then state=failing; else state=stopped; fi ;;
-  inactive/*) state=stopped ;;
-  active/*) if is_looping; then state=failing; else state=running; fi ;;
-  *) if is_looping; then state=failing; else state=changing; fi ;;
+  inactive/*) state=stopped attempt=$(list_attempts 1 | cut -d ' ' -f 1) ;;
+  active/*) state=running ;;
+  *) state=changing ;;
 esac
-attempt=$failed
-[ $state = failing ] || attempt=$(events -n 5 -r | field INVOCATION_ID)
+if [ $state = running ] || [ $state = changing ]; then
+  failed=$(find_failed_attempt)
+  [ -z "$failed" ] || state=failing attempt=$failed
+fi
 log() { [ -z "$attempt" ] || journalctl -q -o cat -n "$1" "_SYSTEMD_INVOCATION_ID=$attempt"; }
 name_if_full() {
   mountpoint -q "$2" || return 0
   df --output=size,avail,itotal,iavail "$2" | awk -v name="$1" 'NR == 2 && ($2 < 0.02 * $1 || ($3 > 0 && $4 == 0)) { print name }'
 }
 log 5000 | cut -c 1-1000 | grep -aiP -e "$2" | tail -n 40 |
-  jq -Rnc --arg state $state --arg last "$(log 1 | cut -c 1-1000)" --arg result "$(printf '%s\\n' "$failure" | field UNIT_RESULT)" \\
+  jq -Rnc --arg state $state --arg last "$(log 1 | cut -c 1-1000)" --arg result "$(show Result)" \\
     '{ state: $state, result: $result, lines: [inputs], lastLine: $last, full: $ARGS.positional }' \\
     --args $(name_if_full data ${dataPath}) $(name_if_full root /)
 `;

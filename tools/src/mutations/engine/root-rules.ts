@@ -33,7 +33,7 @@ export const rootRules: readonly Mutation[] = [
   {
     rule: 'the same applies to an unreachable instance',
     file: steps,
-    find: 'inPlaceGates.map((gate) => gate(here)).find',
+    find: '[...inPlaceGates, safeToStop].map((gate) => gate(here)).find',
     put: '[].find',
     test: [tests, 'an unhealthy, unreachable node is skipped only if the cluster can spare it'],
   },

@@ -76,6 +76,21 @@ test('a backup that is ahead of the survivor is proposed instead', async () => {
   expect(positions(account)).toEqual([5, 5, 5]);
 });
 
+test('a majority that keeps failing is recovered only if its data is damaged', async () => {
+  const account = await createAccount(9, 9, 9);
+  const failWith = (error: string) => {
+    for (const node of ['consul-2', 'consul-3']) {
+      account.findMachine(node).isServing = false;
+      account.errors.set(node, error);
+    }
+  };
+  failWith('invalid config key x');
+  await expect(recover(account)).rejects.toMatchObject({ reasons: ['recovery-refused'] });
+  failWith('Failed to start Raft: invalid database');
+  expect(await readNext(account)).toBe('restore --from-survivor');
+  expect(await recover(account)).toBe(0);
+});
+
 test('a backup from before the last restore is not compared', async () => {
   const account = await createAccount(4, null, null);
   for (const stage of ['start', 'done']) await record(account, { stage, at: '2100-01-01T00:00:00Z' });

@@ -33,6 +33,8 @@ export class FailingAccount extends BackupAccount {
   readonly contents: Map<string, Content> = new Map();
   /** The nodes whose volume cannot be mounted. */
   readonly unreadable: Set<string> = new Set();
+  /** The last error of each member that keeps failing. */
+  readonly errors: Map<string, string> = new Map();
   /** Whether members of two histories have ever run at once. */
   hadTwoClusters = false;
   /** Whether queries of members time out, although their instances respond. */
@@ -154,6 +156,9 @@ export class FailingAccount extends BackupAccount {
   protected override runScript(instance: string, text: string, step: string | undefined): object {
     const machine = this.findMachine(instance);
     const { node } = machine;
+    const error = this.errors.get(node);
+    if (error !== undefined && text.includes('list_attempts'))
+      return { state: 'failing', result: 'exit-code', lines: [error], lastLine: error, full: [] };
     const verb = /(enable|disable) moult-await/.exec(text)?.[1];
     if (verb !== undefined) machine.startsAtBoot = verb === 'enable';
     if (step === 'stop' || step === 'start') this.#setServing(machine, step === 'start');

@@ -30,7 +30,13 @@ export const survivorInvariants: readonly DataInvariant[] = [
   {
     id: 'best-survivor',
     rules: [
-      mutate('timeouts prove no loss', recovery, ['!isLeaderless', 'false'], 'the members only time out'),
+      mutate(
+        'timeouts prove no loss',
+        recovery,
+        ['(isLeaderless ||', '(true ||'],
+        'the members only time out',
+      ),
+      mutate('a bad setting is no loss', recovery, ['!mayReturn &&', ''], 'a majority that keeps failing'),
       mutate(
         'a stale diagnosis is refused',
         recovery,

@@ -85,6 +85,8 @@ const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
     ...listSessionFields('keepsVolumes', 'onResized', 'renewal', 'resize'),
     // Programs of this commit supply a string, and those of eb48edb5 a function. Both work.
     'RecoveryContext.finishRollback: wider (release: string) => string',
+    // The mode is only an argument of `renewCertificates`, so no program receives the new one.
+    'RenewalMode: wider "reset-logins"',
   ],
 };
 

@@ -4,7 +4,6 @@ import type { Outcome } from './outcome.js';
 
 /** The error of the last unsuccessful call, which is shown if the run halts at that step. */
 export interface LastAnswer {
-  readonly subject: string;
   readonly step: string;
   readonly verdict: Verdict;
 }
@@ -19,17 +18,21 @@ export const tooOld: Verdict = notYet(
 export function repeatsRejectedAttach(
   call: Decision & { kind: 'act' },
   outcome: Outcome,
-  last: LastAnswer | null,
+  last: LastAnswer | undefined,
 ): boolean {
   if (call.step !== 'attach-volume' || outcome.kind !== 'again') return false;
-  return last?.subject === call.subject && last.step === call.step && last.verdict.says === outcome.because;
+  return last?.step === call.step && last.verdict.says === outcome.because;
 }
 
 /** Adds the last call's error to the evidence of a halt at the same step. */
-export function withAnswer<Kind extends Decision>(decision: Kind, last: LastAnswer | null): Kind {
-  if (decision.kind !== 'halt' || last === null) return decision;
+export function withAnswer<Kind extends Decision>(
+  decision: Kind,
+  bySubject: ReadonlyMap<string, LastAnswer>,
+): Kind {
+  if (decision.kind !== 'halt') return decision;
   const { halt } = decision;
-  if (halt.subject !== last.subject || halt.step !== last.step) return decision;
+  const last = bySubject.get(halt.subject);
+  if (last?.step !== halt.step) return decision;
   if (halt.evidence.includes(last.verdict)) return decision;
   return { ...decision, halt: { ...halt, evidence: [...halt.evidence, last.verdict] } };
 }

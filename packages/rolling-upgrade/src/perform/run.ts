@@ -65,7 +65,7 @@ class Run {
   #watch: Watch = {};
   /** The number of waits since the last journal entry, for the polling backoff. */
   #pauses = 0;
-  #lastAnswer: LastAnswer | null = null;
+  readonly #lastAnswers = new Map<string, LastAnswer>();
 
   constructor(ports: Ports, request: RunRequest, held: Held) {
     this.#ports = ports;
@@ -170,7 +170,7 @@ class Run {
     if (decision.kind === 'stop') return toRunEnd(decision, situation);
     if (decision.kind === 'wait') return yield* this.#wait(decision.waits, situation);
     if (decision.kind === 'act') return yield* this.#act(decision, situation);
-    return yield* this.#recordDecided(factOf(withAnswer(decision, this.#lastAnswer)));
+    return yield* this.#recordDecided(factOf(withAnswer(decision, this.#lastAnswers)));
   }
 
   async *#wait(waits: readonly Wait[], situation: Situation): AsyncGenerator<RunEvent, 'again'> {
@@ -217,7 +217,7 @@ class Run {
     if (acted.kind === 'stopped') return { kind: 'interrupted', at: 'now' };
     if (acted.kind === 'not-holder') return { kind: 'overtaken', by: acted.by };
     const { outcome } = acted;
-    if (!repeatsRejectedAttach(decision, outcome, this.#lastAnswer))
+    if (!repeatsRejectedAttach(decision, outcome, this.#lastAnswers.get(subject)))
       yield { kind: 'answered', at: this.#ports.clock.now(), subject, effect, outcome };
     if (outcome.kind === 'done') {
       called.add(keyOf(subject, step));
@@ -232,26 +232,26 @@ class Run {
     }
     if (outcome.kind === 'refused')
       return yield* this.#record(factOf(acted.refused(this.#recorder.progress, observation)));
-    this.#lastAnswer = { subject, step, verdict: notYet(effect.kind, outcome.because) };
-    return this.#beforeRepeating(subject, observation, outcome);
+    this.#lastAnswers.set(subject, { step, verdict: notYet(effect.kind, outcome.because) });
+    return this.#beforeRepeating(decision, observation, outcome);
   }
 
   /** Reports that observing is too slow for any call, unless the observation has only aged since it arrived. */
   *#sayStale({ subject, step }: Omit<Wait, 'for'>, allowedMs: number): Generator<RunEvent, 'again'> {
     if (this.#observingMs <= allowedMs) return 'again';
-    this.#lastAnswer = { subject, step, verdict: tooOld };
+    this.#lastAnswers.set(subject, { step, verdict: tooOld });
     yield { kind: 'waiting', at: this.#ports.clock.now(), waits: [{ subject, step, for: [tooOld] }] };
     return 'again';
   }
 
-  /** Before a call is retried, lets the other nodes of the wave proceed. Outside a wave, sleeps for one polling interval. */
+  /** Before a call is retried, lets other nodes proceed if they may. Otherwise sleeps for one polling interval. */
   async #beforeRepeating(
-    subject: string,
+    call: Omit<Wait, 'for'>,
     observation: Observation,
     last: Outcome,
   ): Promise<'again' | 'goes-on'> {
     if ('isDownloading' in last) this.#monitor.downloadedAt = this.#ports.clock.now();
-    if (this.#turns.giveWay(this.#plan(), subject)) return 'goes-on';
+    if (this.#turns.giveWay(this.#plan(), call)) return 'goes-on';
     await this.#pause({ plan: this.#plan(), progress: this.#recorder.progress, observation });
     return 'again';
   }
@@ -266,7 +266,8 @@ class Run {
     const recorded = await this.#recorder.record(fact);
     if (recorded.kind === 'overtaken') return { kind: 'overtaken', by: recorded.by };
     this.#pauses = 0;
-    if (this.#lastAnswer?.verdict === tooOld) this.#lastAnswer = null;
+    for (const [subject, { verdict }] of this.#lastAnswers)
+      if (verdict === tooOld) this.#lastAnswers.delete(subject);
     if (recorded.kind === 'recorded') yield { kind: 'recorded', entry: recorded.entry };
     return 'again';
   }

@@ -1,4 +1,5 @@
 import type { DecideInput } from '../decide/decide.js';
+import type { Wait } from '../decide/decision.js';
 import type { Halt } from '../journal/halt.js';
 import type { Subject } from '../model/step-name.js';
 import type { Plan } from '../plan/plan.js';
@@ -16,9 +17,11 @@ export class WaveTurns implements Pick<DecideInput, 'heldHalts' | 'yielded'> {
     return true;
   }
 
-  /** Lets the other nodes of the wave go first after a call that has to be repeated. False outside a wave. */
-  giveWay(plan: Plan, subject: Subject): boolean {
-    if (!isInWave(plan, subject)) return false;
+  /** Lets the other nodes of the wave go first after a call that has to be repeated. False if the run waits instead. */
+  giveWay(plan: Plan, { subject, step }: Omit<Wait, 'for'>): boolean {
+    // Each new node waits until a tag reaches its metadata. One after another, those waits would use up the other nodes' deadlines.
+    const isFirstMount = plan.intent === 'create' && step === 'mount-volume';
+    if (!isFirstMount && !isInWave(plan, subject)) return false;
     this.yielded.add(subject);
     return true;
   }

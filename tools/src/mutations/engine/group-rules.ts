@@ -145,7 +145,7 @@ export const groupRules: readonly Mutation[] = [
   {
     rule: 'the nodes of a wave take turns at calls',
     file: 'perform/run.ts',
-    find: 'if (this.#turns.giveWay(this.#plan(), subject))',
+    find: 'if (this.#turns.giveWay(this.#plan(), call))',
     put: 'if (false)',
     test: ['proof/waves.test.ts', 'drain in parallel'],
   },

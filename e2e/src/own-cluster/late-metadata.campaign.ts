@@ -17,7 +17,7 @@ beforeAll(async () => {
   team = await TeamFolder.withCheckout();
   lab = await Laboratory.open(etcdService, 3, [], { imageStore });
   await defineSmallCluster(team, lab, 'etcd');
-  lab.cloud.faults.add({ kind: 'metadata-lag', seconds: lagMs / 1000 });
+  lab.cloud.faults.add({ kind: 'tag-lag', in: 'metadata', seconds: lagMs / 1000 });
 });
 afterAll(async () => {
   await team[Symbol.asyncDispose]();

@@ -25,9 +25,9 @@ test.each([
   expect(tags()).toEqual({ is: 'new' });
 });
 
-test('under metadata-lag, each change of tags and addresses appears that much later, in order', async () => {
+test('with late metadata, each change of tags and addresses appears that much later, in order', async () => {
   const { call, clock, context } = await paperCloud();
-  context.faults.add({ kind: 'metadata-lag', seconds: 60 });
+  context.faults.add({ kind: 'tag-lag', in: 'metadata', seconds: 60 });
   await call('RunInstances', `ImageId=${baseImageId}&InstanceType=t3.small&MinCount=1&MaxCount=1`);
   await clock.advance(0);
   const [instance] = context.store.instances.all();

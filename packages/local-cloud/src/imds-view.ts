@@ -22,12 +22,12 @@ export function factsBySource(context: () => Context): FactsBySource {
   };
 }
 
-/** Keeps an instance's current tags and addresses in its metadata for as long as a `metadata-lag` fault says. Call it before changing them. */
+/** Keeps an instance's current tags and addresses in its metadata for as long as a `tag-lag` fault says. Call it before changing them. */
 export function holdMetadata(context: Context, resourceId: string): void {
   const { store, faults, clock } = context;
   const instance = store.instances.get(resourceId);
   if (instance === undefined) return;
-  const struck = faults.strikeAll('metadata-lag', () => true, `metadata of ${resourceId}`);
+  const struck = faults.strikeAll('tag-lag', (fault) => fault.in === 'metadata', `metadata of ${resourceId}`);
   if (struck.length === 0) return;
   const until = clock.now() + Math.max(...struck.map(({ fault }) => fault.seconds * 1000));
   const held = { until, tags: tagsFor(context, instance), privateIps: instance.network.delivered };

@@ -86,7 +86,6 @@ const actsOn: { readonly [K in FaultKind]: K extends OnCall['kind'] ? 'calls' : 
   'late-address': 'others',
   'short-credentials': 'others',
   'tag-lag': 'others',
-  'metadata-lag': 'others',
   'not-visible-yet': 'others',
 };
 

@@ -85,7 +85,7 @@ export function addressesLinger(faults: Faults, instanceId: string): Hold | unde
 
 /** Returns the visibility delay of newly written tags (ms): the longest of all `tag-lag` faults, or 0. */
 export function tagLagMs(faults: Faults, resourceId: string): number {
-  const struck = faults.strikeAll('tag-lag', () => true, `tags of ${resourceId}`);
+  const struck = faults.strikeAll('tag-lag', (fault) => fault.in === undefined, `tags of ${resourceId}`);
   return Math.max(0, ...struck.map(({ fault }) => fault.seconds * 1000));
 }
 

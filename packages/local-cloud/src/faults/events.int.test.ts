@@ -145,14 +145,6 @@ const scenarios: { readonly [K in FaultKind]: Scenario } = {
       return `credentials of brief for ${await faulty.launch({ IamInstanceProfile: { Name: 'brief' } })}`;
     },
   },
-  'metadata-lag': {
-    fault: { kind: 'metadata-lag', seconds: 1 },
-    meet: async () => {
-      const id = await faulty.launch();
-      await faulty.ec2.send(new CreateTagsCommand({ Resources: [id], Tags: [{ Key: 'a', Value: 'b' }] }));
-      return `metadata of ${id}`;
-    },
-  },
   'tag-lag': {
     fault: { kind: 'tag-lag', seconds: 1 },
     meet: async () => {

@@ -148,13 +148,8 @@ interface TagLag {
   readonly kind: 'tag-lag';
   readonly name?: string;
   readonly seconds: number;
-}
-
-/** The instance metadata shows a change of an instance's tags or addresses late. Packets already follow a moved address. */
-interface MetadataLag {
-  readonly kind: 'metadata-lag';
-  readonly name?: string;
-  readonly seconds: number;
+  /** Delays changes in the instance metadata instead, of both tags and addresses. Packets already follow a moved address. */
+  readonly in?: 'metadata';
 }
 
 /** An injectable fault of the cloud's API. */
@@ -173,8 +168,7 @@ export type Fault =
   | ExpiredCredentials
   | ShortCredentials
   | NotVisibleYet
-  | TagLag
-  | MetadataLag;
+  | TagLag;
 
 /** The kind of an API fault. */
 export type FaultKind = Fault['kind'];

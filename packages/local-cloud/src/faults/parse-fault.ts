@@ -118,11 +118,7 @@ const schema: z.ZodType<Fault> = z.discriminatedUnion('kind', [
     kind: z.literal('tag-lag'),
     name,
     seconds: z.number().gt(0, 'must be above 0').max(3600, 'must not be above an hour'),
-  }),
-  z.strictObject({
-    kind: z.literal('metadata-lag'),
-    name,
-    seconds: z.number().gt(0, 'must be above 0').max(3600, 'must not be above an hour'),
+    in: z.enum(['metadata'], 'must be metadata').exactOptional(),
   }),
 ]);
 

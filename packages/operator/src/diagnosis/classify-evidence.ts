@@ -10,7 +10,8 @@ const systemErrors: readonly LogSignature[] = [
     message: 'its disk returns errors',
   },
   {
-    pattern: /Permission denied|AccessDeniedException/i,
+    // Services deny their clients' requests with the same words, in lower case and without a path.
+    pattern: /Permission denied| \/\S+: permission denied|AccessDeniedException/,
     kind: 'blocked',
     message: 'it may not access one of its files',
     remedy: { instruction: "Give the file back to the service's user, and restart the service." },

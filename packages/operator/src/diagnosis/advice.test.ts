@@ -17,6 +17,7 @@ function createCluster() {
   const down: Record<string, MemberProblem[] | undefined> = {};
   const running: typeof down = {};
   const toAnswer = ({ node, answer }: MemberSeen) => {
+    if (down[node]?.length === 0) return { kind: 'silent', because: 'timeout' };
     if (down[node] !== undefined) return { kind: 'silent', because: 'refused', problems: down[node] };
     return running[node] === undefined ? answer : { ...answer, healthy: false, problems: running[node] };
   };
@@ -67,6 +68,15 @@ describe('status', () => {
     const { operator, running } = createCluster();
     running['kv-2'] = [];
     expect((await operator.run('status')).said).toMatch(/kv-2 is unhealthy: .*cause is unknown/);
+  });
+
+  test('advises apply if most disks are full, although the last member cannot answer without them', async () => {
+    const { operator, down } = createCluster();
+    down['kv-2'] = down['kv-3'] = [problem('disk-full')];
+    down['kv-1'] = [];
+    const { said, next } = await operator.run('status');
+    expect(next).toBe('apply');
+    expect(said).not.toContain('on this machine');
   });
 
   test('does not advise apply for a full disk while another node is unreachable', async () => {
@@ -141,6 +151,14 @@ describe('a halt', () => {
     expect(end.said).toMatch(new RegExp(`waits: .*kv-2: ${cause.message}`));
     expect(end.said).toContain(`seen: member-health: kv-2: ${cause.message}`);
     expect(await operator.run('status')).toMatchObject({ next });
+  });
+
+  test('of a repair that a new machine has not helped does not lead to another one', async () => {
+    const { operator, down } = createCluster();
+    down['kv-2'] = [problem('bad-setting')];
+    expect(await operator.run('replace kv-2')).toMatchObject({ exitCode: 3 });
+    expect(await operator.run('abort')).toMatchObject({ next: 'status' });
+    expect(await operator.run('status')).toMatchObject({ next: 'logs kv-2 --since 15m' });
   });
 
   test('for a full disk lets the volumes grow, and the run resume', async () => {

@@ -221,10 +221,10 @@ async function concludeAbort(
   if (others.length > 0) runner.say(`unhealthy or unreachable: ${others.join(', ')}`);
   for (const line of undoLines(progress.undos, 'The next upgrade or rollback undoes it')) runner.say(line);
   for (const line of describeCauses(after)) runner.say(line);
+  const hasOtherCure =
+    diagnosis.damaged !== undefined || (plan.intent === 'heal' && diagnosis.troubled !== undefined);
   const isClear =
-    others.length === 0 &&
-    diagnosis.damaged === undefined &&
-    findUndecidedNodes(progress, diagnosis).length === 0;
+    others.length === 0 && !hasOtherCure && findUndecidedNodes(progress, diagnosis).length === 0;
   const next =
     end.left.length === 0 ? await adviseAfterAbort(scope, record) : recoveryCommand(record, context);
   return { code: reportRunEnd(runner, end, isClear ? next : status), after };

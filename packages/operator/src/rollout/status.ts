@@ -114,13 +114,21 @@ export function adviseRepair(
 ): Outcome {
   if (isOngoing(situation)) return { lines: [] };
   const lines = repair?.problems ?? [];
-  if (situation.kind === 'aborted-incomplete' && repair?.comesFirst !== true) {
+  if (situation.kind === 'aborted-incomplete' && !precedesRecovery(situation.record, repair)) {
     const left = situation.left.filter((node) => repair?.out.includes(node) ?? true);
     const abort = adviseAfterAbort({ ...situation, left }, context, undecided);
     if (left.length > 0) return { ...abort, lines: [...lines, ...abort.lines] };
   }
   if (situation.kind === 'no-machines') return { lines, next: context.typed.by(context.release, 'create') };
   return { lines, next: repair?.next };
+}
+
+/** A rollback may cure a service that fails on a new image, but repeating a repair would only launch another machine. */
+function precedesRecovery(
+  { intent }: { readonly intent: string },
+  repair: RepairAdvice | undefined,
+): boolean {
+  return repair?.comesFirst === true || (intent === 'heal' && repair?.cure === 'inspect');
 }
 
 function adviseAfterAbort(

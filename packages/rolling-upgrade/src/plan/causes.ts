@@ -27,7 +27,12 @@ export function isDamaged(state: NodeState, states: readonly NodeState[], observ
   const kinds = listKinds(state, observation);
   if (!kinds.includes('damaged-data') && !kinds.includes('stale-data')) return false;
   if (kinds.some((kind) => resembleDamage.includes(kind))) return false;
-  const running = states.filter(({ version }) => version !== null);
+  // Without a quorum, a running member may be unable to answer.
+  const running = states.filter(
+    (one) =>
+      one.version !== null ||
+      (one.instance !== null && !one.isDown && listKinds(one, observation).length === 0),
+  );
   return running.length === 0 || running.some(({ instance }) => instance?.image === state.instance?.image);
 }
 

@@ -41,7 +41,9 @@ export function diagnose(release: Pick<Release, 'nodes' | 'settings'>, observati
   // An unfinished creation needs no repair: running `create` again completes it.
   const founding = isFounding(release.nodes, observation);
   const next = founding ? null : nextRepair(states, groups, observation);
-  const isCutOff = unknown.length > 0 && states.every(({ spec }) => isSilent(spec.name, observation));
+  const isExplained = damaged.length + troubled.length > 0;
+  const isCutOff =
+    unknown.length > 0 && !isExplained && states.every(({ spec }) => isSilent(spec.name, observation));
   const problems = [
     ...(isCutOff ? [cutOff] : []),
     ...unreadable.map(({ spec }) => `The data volume of ${spec.name} is unreadable. Its data may be intact.`),

@@ -42,7 +42,7 @@ export const diagnosisInvariants: readonly DataInvariant[] = [
       {
         rule: 'no apply is advised while a node is unreachable',
         file: 'packages/operator/src/provisioned/rollout/repair-advice.ts',
-        find: 'unreachable === undefined &&',
+        find: '!mayBeServing &&',
         put: '',
         test: [advice, 'does not advise apply for a full disk'],
       },

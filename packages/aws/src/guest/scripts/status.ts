@@ -54,8 +54,9 @@ case $service_sub in
   auto-restart*)
     # Units restart after 2 s, so five restarts take longer than a brief AWS outage.
     if [ "$restarts" -ge 5 ]; then kind=failed; else kind=restarting; fi
-    # Omit Java stack frames, which would push the error message out of the last lines.
-    log=$(journalctl -q -u "$service.service" -n 100 -o cat --no-pager 2>/dev/null | grep -v '^[[:space:]]at ' | tail -n 8 | tr '\\n' ' ' | tail -c 1000 | jq -Rs .)
+    # Omit the stack frames of Java and Go, and informational JSON lines, which would push the error message out of the last lines.
+    noise='^[[:space:]](at |[^ ]+[.]go:)|^(goroutine|created by) |^[a-z][^ ]*[(].*[)]$|"(s":"I|level":"info)"'
+    log=$(journalctl -q -u "$service.service" -n 300 -o cat --no-pager 2>/dev/null | grep -Ev "$noise" | tail -n 8 | tr '\\n' ' ' | tail -c 1000 | jq -Rs .)
     crash=$(printf ',"crash":{"kind":"%s","log":%s}' $kind "$log")
     ;;
 esac

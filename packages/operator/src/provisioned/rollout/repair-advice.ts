@@ -32,10 +32,11 @@ export function repairAdvice(advised: Advised, stack: Stack, seen: Observation):
   const growth = adviseGrowth(advised.typed, seen);
   const remedies = listRemedies(advised.typed, seen, diagnosis);
   const problems = [...[growth ?? [], remedies].flat().map(({ sentence }) => sentence), ...repair.problems];
+  const mayBeServing = unreachable !== undefined && countFailed(seen) < stack.nodes.length / 2;
   const [first] = [
     ...remedies.filter(({ cure }) => cure === 'in-place'),
     // Safety rule: `apply` also replaces unhealthy nodes, so it is not advised while an unreachable one may be serving.
-    ...(growth !== null && unreachable === undefined && mayGrowFirst(diagnosis) ? [growth] : []),
+    ...(growth !== null && !mayBeServing && mayGrowFirst(diagnosis) ? [growth] : []),
     ...(diagnosis.next === null ? [...remedies.filter(({ cure }) => cure === 'inspect'), ...remedies] : []),
   ];
   if (first === undefined) return { ...repair, problems };
@@ -48,6 +49,12 @@ export function repairAdvice(advised: Advised, stack: Stack, seen: Observation):
     ...(next !== undefined && { next }),
     comesFirst: comesFirst || cure === 'in-place',
   };
+}
+
+/** The number of members that are down for a known cause. If they are the majority, the others cannot be serving. */
+function countFailed({ service }: Observation): number {
+  return service.members.filter(({ answer }) => answer.kind === 'silent' && answer.problems !== undefined)
+    .length;
 }
 
 /** Nodes that are down get their instances first. A rebuild is refused while a volume is full. */

@@ -36,7 +36,15 @@ export class AdvisedCluster {
 
   /** Runs `moult` in a shell, as if the line were pasted, and expects the exit code. */
   async paste(line: string, expected = 0): Promise<string> {
-    const { code, said } = await this.team.run('sh', '-c', `"$0" "$1" ${line}`, process.execPath, builtMoult);
+    // The words are passed again, because they select the policy that the command is compared with.
+    const { code, said } = await this.team.run(
+      'sh',
+      '-c',
+      `"$0" "$1" ${line}`,
+      process.execPath,
+      builtMoult,
+      ...line.split(' '),
+    );
     process.stdout.write(`${new Date().toISOString()} moult ${line}\n${said}\n`);
     expect(code, said).toBe(expected);
     return said;

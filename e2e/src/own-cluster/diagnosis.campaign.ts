@@ -40,6 +40,7 @@ const haltedRuns: Record<string, (cluster: AdvisedCluster) => Promise<void>> = {
     const [, node = ''] = await cluster.listNodes();
     await restartWith(cluster, node, overwrite(troubles['etcd']?.damage.files ?? ''));
     const said = await cluster.paste(`replace dev ${node} --yes`, 3);
+    expect(said).toMatch(/^halted at .*panic: failed to open database/m);
     expect(said).toMatch(/data is damaged.*invalid database[^]*--rebuild/);
     expect((await cluster.readStatus()).next).toBe(findNext(said));
     await cluster.follow(findNext(said), 'abort', 3);

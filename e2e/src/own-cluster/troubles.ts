@@ -77,7 +77,7 @@ export const troubles: Readonly<Record<string, Troubles>> = {
     own: { kind: 'blocked', message: /fsyncLock/, command: 'connect', cause: lockPrimary },
   },
   postgres: {
-    damage: { files: 'postgres/17/pg_wal/????????????????????????', error: /valid checkpoint record/ },
+    damage: { files: 'postgres/17/global/pg_control', error: /CRC checksum does not match/ },
     setting: {
       file: '/run/postgres/patroni.json',
       filter: '.postgresql.parameters.shared_preload_libraries = "absent"',

@@ -33,3 +33,11 @@ export function memberOf(
   const addresses = connection.serviceAddresses;
   return cached(connection, `${user} ${node}`, () => new MongoMember({ node, addresses, route, login }));
 }
+
+/**
+ * The name of the environment variable for a connection string: `MONGODB_URI` for the primary, `MONGODB_URI_1` for the first node, and so
+ * on.
+ */
+export function uriVariable(position: number): string {
+  return position === 0 ? 'MONGODB_URI' : `MONGODB_URI_${String(position)}`;
+}

@@ -7,11 +7,11 @@ import {
   sentinelState,
 } from '@moult/member-probe';
 import type { MemberAnswer, MemberProblem, Remedy } from '@moult/rolling-upgrade';
+import { uriVariable } from '../client/connect.js';
 import { readSentinels, type Sentinel } from '../client/keys.js';
 import type { MongoMember } from '../client/member.js';
 import { readReplicaSet, type Timestamp, votersOf } from '../client/replica-set.js';
 import { readServer } from '../client/server.js';
-import { uriVariable } from '../service/client.js';
 import { clusterFindings, consensusOf, findDelayMs, type MemberFacts, problemsOf } from './health.js';
 
 /** Reads everything that the health check needs from one member. */

@@ -1,13 +1,12 @@
 import { reasonOf } from '@moult/member-probe';
 import type { AdoptionSupport } from '@moult/service';
 import { z } from 'zod';
-import { memberOf, port } from '../client/connect.js';
+import { memberOf, port, uriVariable } from '../client/connect.js';
 import { keyStore } from '../client/keys.js';
 import { acknowledged } from '../client/member.js';
 import { hello } from '../client/primary.js';
 import { codes, hasCode } from '../client/refusal.js';
 import { readReplicaSet } from '../client/replica-set.js';
-import { uriVariable } from './client.js';
 import { clusterFindings, consensusOf, problemsOf } from '../driver/health.js';
 import { readFacts } from '../driver/observer.js';
 

@@ -1,13 +1,5 @@
 import type { ClientSupport } from '@moult/service';
-import { port, secretNames } from '../client/connect.js';
-
-/**
- * The name of the environment variable for a connection string: `MONGODB_URI` for the primary, `MONGODB_URI_1` for the first node, and so
- * on.
- */
-export function uriVariable(position: number): string {
-  return position === 0 ? 'MONGODB_URI' : `MONGODB_URI_${String(position)}`;
-}
+import { port, secretNames, uriVariable } from '../client/connect.js';
 
 /** Gives the user one connection string per member, because a client cannot discover the other members through a tunnel. */
 export const client: ClientSupport = {

@@ -94,5 +94,9 @@ function isHealthy({ answer }: MemberSeen): boolean {
 function addProblems(member: MemberSeen, found: readonly MemberProblem[]): MemberSeen {
   if (found.length === 0) return member;
   const { answer } = member;
-  return { ...member, answer: { ...answer, problems: [...found, ...(answer.problems ?? [])] } };
+  // The log and the driver may report the same loss of data.
+  const others = (answer.problems ?? []).filter(
+    (one) => one.remedy !== undefined || !found.some(({ kind }) => kind === one.kind),
+  );
+  return { ...member, answer: { ...answer, problems: [...found, ...others] } };
 }

@@ -1,10 +1,10 @@
 import type { Plan, RunEnd } from '@moult/rolling-upgrade';
 import { describeCauses } from '../diagnosis/remedies.js';
-import { adviseStoppedRun } from '../diagnosis/stopped-run-advice.js';
 import { entriesOf } from '../operations/current-run.js';
 import { reportOutcome } from '../program/outcome.js';
 import { explainRunEnd } from '../render/describe-run-end.js';
 import type { Deployment, ManagedCluster, RepairAdvice } from './managed-cluster.js';
+import { adviseStoppedRun } from './stopped-run-advice.js';
 
 /** Prints a halt with the members' current problems, and the command that follows from them. Returns the exit code. */
 export async function reportHalt(

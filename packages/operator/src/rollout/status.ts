@@ -1,6 +1,5 @@
 import type { Progress } from '@moult/rolling-upgrade';
 import type { ExitCode } from '@moult/service';
-import { adviseStoppedRun } from '../diagnosis/stopped-run-advice.js';
 import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js';
 import { explainRunEnd } from '../render/describe-run-end.js';
 import type { RoleNames } from '../render/role-names.js';
@@ -18,6 +17,7 @@ import type { Described, ManagedCluster, RepairAdvice } from './managed-cluster.
 import type { CommandContext } from './next-action.js';
 import { findUndecidedNodes, recoveryCommand, omitRollback } from './recovery-command.js';
 import { isOngoing, type Situation } from './situation.js';
+import { adviseStoppedRun } from './stopped-run-advice.js';
 
 /** The fields of `status --json` that every kind of cluster has. */
 export interface RunStatus {

@@ -41,6 +41,11 @@ export const diagnostics: UnitDiagnostics = {
       message: 'its image lacks the version of its data',
     },
     {
+      pattern: /^(pg_controldata: )?warning: calculated CRC checksum does not match/i,
+      kind: 'damaged-data',
+      message: 'its control file is damaged',
+    },
+    {
       pattern: new RegExp(`${server}(FATAL|PANIC): +(${damage})`),
       alsoWhile: 'running',
       kind: 'damaged-data',
@@ -56,7 +61,7 @@ export const diagnostics: UnitDiagnostics = {
     },
     {
       pattern: new RegExp(
-        `${patroni}ERROR: postmaster is not running|${server}LOG: +aborting startup due to startup process failure`,
+        `${patroni}ERROR: postmaster is not running|${server}LOG: +(aborting startup|shutting down) due to startup process failure`,
       ),
       alsoWhile: 'running',
       kind: 'crashing',

@@ -1,3 +1,4 @@
+import { dropFrames } from '../../guest/scripts/preamble.js';
 import { savedFilesName } from './node-files.js';
 
 /**
@@ -74,9 +75,7 @@ find_log() {
     \\( -path "*/$unit*" \${owner:+-o -uid $owner} \\) -newermt "@$(($(date +%s) - \${uptime%.*} + \${started:-0} / 1000000 - 2))" \\
     -printf '%T@ %p\\n' 2>/dev/null | sort -n | tail -n 1 | cut -d ' ' -f 2-
 }
-# Java's stack frames would push the error message out of the last lines.
-drop_frames() { grep -av '^[[:space:]]at '; }
-read_journal() { journalctl -q -u "$unit.service" -n 100 -o cat --no-pager 2>/dev/null | drop_frames; }
+${dropFrames}read_journal() { journalctl -q -u "$unit.service" -n 100 -o cat --no-pager 2>/dev/null | drop_frames; }
 # Prints the unit's last log lines.
 last_words() {
   ! is_dead || echo "$unit.service is active, but its process has exited."

@@ -54,3 +54,9 @@ read_tag() {
   esac
 }
 `.trimStart();
+
+/** A shell function that drops the stack frames of Java and Go, and informational JSON lines, which would push an error out of a log's last lines. */
+export const dropFrames: string = `drop_frames() {
+  grep -aEv '^[[:space:]](at |[^ ]+[.]go:)|^(goroutine|created by) |^[a-z][^ ]*[(].*[)]$|"(s":"I|level":"info)"'
+}
+`.trimStart();

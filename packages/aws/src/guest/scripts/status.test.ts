@@ -51,7 +51,7 @@ function status(
 ): GuestStatus {
   const programs = {
     df: disks,
-    journalctl: String.raw`printf 'panic\n\tat Main.main(Main.java:1)\n'`,
+    journalctl: String.raw`printf 'panic\n\tat Main.main(Main.java:1)\ngoroutine 1 [running]:\nmain.run(0x1)\n\tmain/run.go:5\n'`,
     jq: `printf '"%s"' "$(cat)"`,
     curl: metadataService(),
     ip: `echo "eth0@if7         UP             ${onInterface}"`,
@@ -195,7 +195,7 @@ test.each([
   const units = well.replace('inactive', `activating\nSubState=auto-restart\nNRestarts=${String(restarts)}`);
   expect(status('10.0.1.5/24', undefined, units)).toMatchObject({
     service: 'running',
-    crash: { kind, log: 'panic ' },
+    crash: { kind, log: 'panic' },
   });
 });
 

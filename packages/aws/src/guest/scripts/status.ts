@@ -1,5 +1,5 @@
 import { dataPath } from '../protocol.js';
-import { metadata, readFails } from './preamble.js';
+import { dropFrames, metadata, readFails } from './preamble.js';
 
 /**
  * A script that prints a `GuestStatus`. The first query starts the image's self-test, which runs once per boot after the system is up; an
@@ -11,7 +11,7 @@ import { metadata, readFails } from './preamble.js';
 export const statusScript: string = `set -u
 service=$1
 data=${dataPath}
-${metadata}${readFails}
+${metadata}${readFails}${dropFrames}
 unit=moult-boot-test
 of=test load= active= sub= changed=0 service_active= service_sub= restarts=0 user= result=
 while IFS='=' read -r key value; do
@@ -54,9 +54,7 @@ case $service_sub in
   auto-restart*)
     # Units restart after 2 s, so five restarts take longer than a brief AWS outage.
     if [ "$restarts" -ge 5 ]; then kind=failed; else kind=restarting; fi
-    # Omit the stack frames of Java and Go, and informational JSON lines, which would push the error message out of the last lines.
-    noise='^[[:space:]](at |[^ ]+[.]go:)|^(goroutine|created by) |^[a-z][^ ]*[(].*[)]$|"(s":"I|level":"info)"'
-    log=$(journalctl -q -u "$service.service" -n 300 -o cat --no-pager 2>/dev/null | grep -Ev "$noise" | tail -n 8 | tr '\\n' ' ' | tail -c 1000 | jq -Rs .)
+    log=$(journalctl -q -u "$service.service" -n 300 -o cat --no-pager 2>/dev/null | drop_frames | tail -n 8 | tr '\\n' ' ' | tail -c 1000 | jq -Rs .)
     crash=$(printf ',"crash":{"kind":"%s","log":%s}' $kind "$log")
     ;;
 esac

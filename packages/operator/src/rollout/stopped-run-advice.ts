@@ -1,7 +1,7 @@
 import type { Halt, Plan, Progress } from '@moult/rolling-upgrade';
 import type { Outcome } from '../program/outcome.js';
 import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js';
-import type { RepairAdvice } from '../rollout/managed-cluster.js';
+import type { RepairAdvice } from './managed-cluster.js';
 
 /**
  * Corrects the commands of a halted or paused run for what is wrong with the members now. The result has only

@@ -65,7 +65,8 @@ async function adoptAddresses(
       .map(({ host }) => host)
       .sort()
       .join(',');
-  if (hosts(config.members) === hosts(members)) return;
+  const hasDelay = config.members.some(({ secondaryDelaySecs = 0 }) => secondaryDelaySecs > 0);
+  if (hosts(config.members) === hosts(members) && !hasDelay) return;
   const next = { ...config, version: config.version + 1, members };
   await member.run({ send: { replSetReconfig: next, force: true }, reply: acknowledged });
 }

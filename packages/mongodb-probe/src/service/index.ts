@@ -54,7 +54,7 @@ export const mongodb: ServiceDefinition = {
     rebuild:
       'A rebuilt member keeps hidden, priority and tags, but not votes: 0, secondaryDelaySecs, a resized oplog or values of setParameter.',
     restore:
-      "Members get the hidden, priority, tags, votes and secondaryDelaySecs that they have in the restored data. Later changes, a member's own oplog size and values of setParameter are not kept.",
+      "Members get the hidden, priority, tags and votes that they have in the restored data. Later changes, secondaryDelaySecs, a member's own oplog size and values of setParameter are not kept.",
   },
   rebuild,
   resize,

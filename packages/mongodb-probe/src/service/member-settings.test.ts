@@ -66,6 +66,11 @@ test.each([
   expect(moved[0]?.tags).toEqual({ moult_node: 'db-1' });
 });
 
+test('a restore removes a delay, which would keep the logins from that member', () => {
+  const delayed = [createMember(1), createMember(2, { priority: 0, secondaryDelaySecs: 3_600 })];
+  expect(moveMembers(delayed, [createNode(1), second])[1]).toEqual(createMember(2, { priority: 0 }));
+});
+
 test('a restore to fewer nodes leaves one electable', () => {
   expect(moveMembers(members, [third])).toMatchObject([{ priority: 1, hidden: false, tags: reporting.tags }]);
 });

@@ -10,6 +10,7 @@ export interface MemberSettings {
   readonly votes?: number | undefined;
   readonly priority?: number | undefined;
   readonly hidden?: boolean | undefined;
+  readonly secondaryDelaySecs?: number | undefined;
   readonly tags?: Readonly<Record<string, string>> | undefined;
 }
 
@@ -23,6 +24,7 @@ const settingsSchema = z.looseObject({
   votes: z.number().optional(),
   priority: z.number().optional(),
   hidden: z.boolean().optional(),
+  secondaryDelaySecs: z.number().optional(),
   tags: z.record(z.string(), z.string()).optional(),
 });
 
@@ -87,12 +89,16 @@ export function moveMembers(members: readonly Member[], nodes: readonly Node[]):
     const sameHost = members.find(({ host }) => host === formatHost(node));
     const old = sameHost ?? named.get(node.name) ?? findSaved(members, node);
     // Horizons name the addresses of the backup's cluster, and all members must have the same ones.
-    const settings = omitKeys(omitSavedTags(old), (key) => key === 'horizons');
+    // A delayed member would reject the restored logins until its delay has passed.
+    const settings = omitKeys(
+      omitSavedTags(old),
+      (key) => key === 'horizons' || key === 'secondaryDelaySecs',
+    );
     return placeMember(settings, node, sameHost?._id ?? findUnusedId(members) + at);
   });
   if (moved.some(({ priority = 1 }) => priority > 0)) return moved;
   // Only nodes that this cluster lacks were electable.
-  const electable = { priority: 1, votes: 1, hidden: false, secondaryDelaySecs: 0 };
+  const electable = { priority: 1, votes: 1, hidden: false };
   return moved.map((one, at) => (at === 0 ? { ...one, ...electable } : one));
 }
 

@@ -1,5 +1,6 @@
 import { dataPath, runAsRoot, volumeUseCommand } from '@moult/aws';
 import { type BackupSupport, requireCapability, type RestoreContext } from '@moult/service';
+import { describeCauses } from '../diagnosis/remedies.js';
 import { nodesOf } from '../provisioned/engine/release-of.js';
 import { secretsOf } from '../provisioned/session/cluster-session.js';
 import { accessContext } from '../provisioned/session/cluster-secrets.js';
@@ -93,7 +94,10 @@ export class RestoreStages {
           ),
       );
       if (unhealthy.length === 0) return service.cautions ?? [];
-      const causes = new Set(service.unsafe.map(({ because }) => because));
+      const causes = new Set([
+        ...service.unsafe.map(({ because }) => because),
+        ...describeCauses({ service }),
+      ]);
       throw new Error([`not healthy: ${unhealthy.join(', ')}`, ...causes].join('; '));
     });
   }

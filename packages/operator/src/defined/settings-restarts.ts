@@ -1,9 +1,12 @@
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { type ClusterSettingsSupport, CommandFailed, poll, type Reason } from '@moult/service';
-import { observeMembers, readRunningStack } from '../backup/cluster-state.js';
+import { readRunningStack } from '../backup/cluster-state.js';
 import { approvalName } from '../checks/approval.js';
 import type { Gate } from '../checks/gate.js';
+import { describeCauses } from '../diagnosis/remedies.js';
+import { nodesOf } from '../provisioned/engine/release-of.js';
+import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
 import { readSettingsChange, type SettingsChange } from '../operations/settings-record.js';
 import { openObservedCluster } from '../provisioned/rollout/open-run.js';
 import {
@@ -200,12 +203,15 @@ function waitForStep(
   const isFatal = (error: unknown): boolean => error instanceof CommandFailed;
   return poll<Step>(
     async () => {
-      const healthy = (await observeMembers(opened.eyes, stack)).filter((one) => one.healthy);
+      const seen = await observeUntilHealthy(opened.eyes, { cluster: stack.cluster, nodes: nodesOf(stack) });
+      const healthy = seen.service.members.filter(
+        ({ answer }) => answer.kind === 'answered' && answer.healthy,
+      );
       if (healthy.length === stack.nodes.length)
         return { kind: 'done', value: await support.findStep(opened.reach, wanted) };
       const { phase = 'running' } = (await readChange(leased)) ?? {};
       return phase === 'running'
-        ? { kind: 'not-yet', because: 'not all are healthy' }
+        ? { kind: 'not-yet', because: ['not all are healthy', ...describeCauses(seen)].join('; ') }
         : { kind: 'done', value: 'stopped' };
     },
     { what: 'the members', everyMs: 1_000, deadlineMs, signal: leased.signals.leave, isFatal },

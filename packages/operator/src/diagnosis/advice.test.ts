@@ -1,4 +1,4 @@
-import type { MemberProblem, MemberSeen, ProblemKind } from '@moult/rolling-upgrade';
+import type { MemberProblem, MemberSeen, ProblemKind, UnsafeSetting } from '@moult/rolling-upgrade';
 import { breakNode } from '@moult/rolling-upgrade/simulator';
 import { describe, expect, test, vi } from 'vitest';
 import { growFileSystems } from '../provisioned/rollout/grow-file-systems.js';
@@ -12,8 +12,8 @@ const lock: MemberProblem = {
 };
 
 /** A cluster whose members have the problems in `down` and `running`. Those in `down` do not answer. */
-function createCluster() {
-  const operator = new SimulatedOperator();
+function createCluster([nodes, mostNodes] = [3, 3], unsafe: readonly UnsafeSetting[] = []) {
+  const operator = new SimulatedOperator(nodes, mostNodes);
   const down: Record<string, MemberProblem[] | undefined> = {};
   const running: typeof down = {};
   const toAnswer = ({ node, answer }: MemberSeen) => {
@@ -25,9 +25,9 @@ function createCluster() {
   vi.spyOn(operator.scenario, 'hands').mockImplementation((faults) => {
     const hands = createHands(faults);
     const observe = hands.ports.driver.look.bind(hands.ports.driver);
-    const look = async (nodes: readonly string[]) => {
-      const seen = await observe(nodes);
-      return { ...seen, members: seen.members.map((one) => ({ ...one, answer: toAnswer(one) })) };
+    const look = async (names: readonly string[]) => {
+      const seen = await observe(names);
+      return { ...seen, unsafe, members: seen.members.map((one) => ({ ...one, answer: toAnswer(one) })) };
     };
     Object.assign(hands.ports.driver, { look });
     return hands;
@@ -79,6 +79,24 @@ describe('status', () => {
     expect(said).not.toContain('on this machine');
   });
 
+  test('advises growth before a replacement that a full disk would refuse', async () => {
+    const { operator, down } = createCluster([5, 5]);
+    down['kv-1'] = [problem('disk-full')];
+    down['kv-2'] = [problem('machine-fault')];
+    expect(await operator.run('status')).toMatchObject({ next: 'apply' });
+  });
+
+  test("is not advised again after a peer's setting has refused the rebuild", async () => {
+    const { operator, down } = createCluster(
+      [3, 3],
+      [{ node: 'kv-3', setting: 'delay', value: '1', because: 'it lags' }],
+    );
+    down['kv-2'] = [problem('damaged-data')];
+    const { said, next } = await operator.run('replace kv-2 --rebuild');
+    expect(said).toContain('stop the service on kv-2');
+    expect(next).toBeNull();
+  });
+
   test('does not advise apply for a full disk while another node is unreachable', async () => {
     const { operator, down } = createCluster();
     down['kv-2'] = [problem('disk-full')];
@@ -104,9 +122,9 @@ describe('no rebuild is advised', () => {
     await operator.run('abort');
     const { status } = await operator.run('status');
     down[status?.nodes.find(({ version }) => version === '2')?.node ?? ''] = [problem('damaged-data')];
-    const { said } = await operator.run('status');
-    expect(said).toContain('its data may be intact');
-    expect(said).not.toContain('--rebuild');
+    const { said, next } = await operator.run('status');
+    expect(said).toMatch(/its data may be intact. Only if it was healthy on this image before/);
+    expect(next).toMatch(/^logs /);
   });
 
   test('for a damaged majority, which needs a restore', async () => {
@@ -115,6 +133,14 @@ describe('no rebuild is advised', () => {
     const { said } = await operator.run('status');
     expect(said).toContain('moult restore');
     expect(said).not.toContain('--rebuild');
+  });
+
+  test('for a majority that still answers, and no restore either', async () => {
+    const { operator, running } = createCluster();
+    running['kv-2'] = running['kv-3'] = [problem('damaged-data')];
+    const { said, next } = await operator.run('status');
+    expect(next).toMatch(/^logs /);
+    expect(said).not.toMatch(/--rebuild|restore/);
   });
 
   test('while another member is unreachable, and no restore either', async () => {
@@ -159,6 +185,19 @@ describe('a halt', () => {
     expect(await operator.run('replace kv-2')).toMatchObject({ exitCode: 3 });
     expect(await operator.run('abort')).toMatchObject({ next: 'status' });
     expect(await operator.run('status')).toMatchObject({ next: 'logs kv-2 --since 15m' });
+  });
+
+  test('of a resize advises an abort if a staying member is damaged', async () => {
+    const { operator, down } = createCluster([3, 5]);
+    operator.edit({ nodes: 5 });
+    const end = await runUntil(
+      operator,
+      'apply',
+      'add-member',
+      () => void (down['kv-2'] = [problem('damaged-data')]),
+    );
+    expect(end).toMatchObject({ next: 'abort' });
+    expect(await operator.run('status')).toMatchObject({ next: 'abort' });
   });
 
   test('for a full disk lets the volumes grow, and the run resume', async () => {

@@ -7,7 +7,7 @@ const systemErrors: readonly LogSignature[] = [
   {
     pattern: /Input\/output error|Read-only file system/i,
     kind: 'machine-fault',
-    message: 'its disk returns errors',
+    message: "its disk returns errors (if they persist on a new machine, check the volume's status in EC2)",
   },
   {
     // Services deny their clients' requests with the same words, in lower case and without a path.

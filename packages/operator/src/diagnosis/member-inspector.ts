@@ -94,9 +94,7 @@ function isHealthy({ answer }: MemberSeen): boolean {
 function addProblems(member: MemberSeen, found: readonly MemberProblem[]): MemberSeen {
   if (found.length === 0) return member;
   const { answer } = member;
-  // The log and the driver may report the same loss of data.
-  const others = (answer.problems ?? []).filter(
-    (one) => one.remedy !== undefined || !found.some(({ kind }) => kind === one.kind),
-  );
-  return { ...member, answer: { ...answer, problems: [...found, ...others] } };
+  const { problems = [] } = answer;
+  const added = found.filter((one) => !problems.some(({ kind }) => kind === one.kind));
+  return { ...member, answer: { ...answer, problems: [...added, ...problems] } };
 }

@@ -17,7 +17,7 @@ export interface Advice {
 }
 
 /** A line for each member whose problems were reported. Pure. */
-export function describeCauses({ service }: Observation): readonly string[] {
+export function describeCauses({ service }: Pick<Observation, 'service'>): readonly string[] {
   return service.members
     .filter(({ answer }) => answer.problems !== undefined)
     .map((member) => `${member.node} is unhealthy: ${describeProblems(listProblems(member))}`);
@@ -78,7 +78,7 @@ function describeInspection(kind: MemberProblem['kind'], replace: string): strin
     return `Correct the setting, and restart the service. If the setting was changed by hand on the root disk, a new machine discards it: ${replace}`;
   if (kind === 'wrong-version') return 'Its image does not fit the data. Return to the image that wrote it.';
   if (kind === 'damaged-data' || kind === 'stale-data')
-    return "Its image differs from the running members', or it has another fault, so its data may be intact. Correct that first.";
+    return 'Its data may still be usable, so none is discarded on advice. Check its image and the other problems first.';
   if (kind === 'blocked') return 'Remove what blocks it. A new machine would not help.';
   return `The cause is unknown, so read its log. Only if that shows a fault of this machine, run: ${replace}`;
 }

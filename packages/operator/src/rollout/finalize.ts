@@ -1,5 +1,11 @@
 import { type FinalizationEntry, S3FinalizationJournal } from '@moult/aws';
-import { errorMessage, type Outcome, type ServiceSeen } from '@moult/rolling-upgrade';
+import {
+  describeProblems,
+  errorMessage,
+  listProblems,
+  type Outcome,
+  type ServiceSeen,
+} from '@moult/rolling-upgrade';
 import {
   CommandFailed,
   type ExitCode,
@@ -140,7 +146,8 @@ function memberBlockers(seen: ServiceSeen, nodes: readonly string[], version: st
     ];
     if (answer?.kind !== 'answered')
       return unhealthy(`does not answer: ${answer?.because ?? 'not observed'}`);
-    if (!answer.healthy) return unhealthy('is not healthy');
+    if (!answer.healthy)
+      return unhealthy(`is not healthy: ${describeProblems(listProblems({ node, answer }))}`);
     const unknown = answer.voters.filter((voter) => !nodes.includes(voter));
     if (unknown.length > 0) return unhealthy(`lists members that cannot be checked: ${unknown.join(', ')}`);
     if (answer.version === version) return [];

@@ -39,8 +39,9 @@ function chooseCommands(
 
 /** Safety rule: no abort is advised for members that are down or empty because the run has not finished with them. */
 function isRunsOwnWork(plan: Plan, halt: Halt | null, { cure, out }: RepairAdvice): boolean {
-  if (plan.intent === 'create' || plan.conversion !== undefined || plan.resize !== undefined) return true;
+  if (plan.intent === 'create' || plan.conversion !== undefined) return true;
   const moves = plan.moves.filter(({ node }) => out.includes(node));
+  if (plan.resize !== undefined) return moves.length > 0;
   if (cure === 'new-data') return moves.some(({ rebuild }) => rebuild === true);
   const isReplacing = ({ node, place }: Plan['moves'][number]): boolean =>
     node === halt?.subject || place === 'unhealthy' || place === 'absent';

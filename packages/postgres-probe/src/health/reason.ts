@@ -67,14 +67,25 @@ export function describeMemberReason(reason: MemberReason): string {
 /** Converts a member's reasons to the problems that the engine reports. */
 export function classifyReasons(reasons: readonly MemberReason[] = []): readonly MemberProblem[] {
   const isWalGone = reasons.some((one) => one.kind === 'not-streaming' && one.log === 'gone');
-  return toProblems(reasons, describeMemberReason, {
+  const problems = toProblems(reasons, describeMemberReason, {
     'not-streaming': isWalGone ? 'stale-data' : 'unknown',
     'sender-silent': 'no-quorum',
     'damaged-pages': 'damaged-data',
     'order-unread': 'catching-up',
     'wrong-order': 'wrong-version',
   });
+  return problems.map((one) => {
+    const instruction = remedies[one.kind];
+    return instruction === undefined ? one : { ...one, remedy: { instruction } };
+  });
 }
+
+/** The cures for members that cannot be rebuilt, because too few others are healthy. */
+const remedies: Partial<Record<MemberProblem['kind'], string>> = {
+  'damaged-data':
+    'Its log names the damaged relations. Once they are repaired or dropped, clear the count with pg_stat_reset() in their databases.',
+  'stale-data': 'Copy its data from the primary again with patronictl reinit.',
+};
 
 const ofCluster: Words<ClusterReason> = {
   ...clusterWords,

@@ -72,7 +72,10 @@ function groupByCause(states: readonly NodeState[], observation: Observation): G
   const out = states.filter(({ health }) => health !== 'healthy');
   const unreadable = out.filter((state) => isUnreadable(state, observation));
   const readable = out.filter((state) => state.lost === null && !unreadable.includes(state));
-  const damaged = readable.filter((state) => isDamaged(state, states, observation));
+  const suspects = readable.filter((state) => isDamaged(state, states, observation));
+  // Safety rule: a member that still answers may hold the newest writes, so it never counts towards a restore.
+  const isOnlyLoss = suspects.length === 1 && out.every(({ lost }) => lost === null);
+  const damaged = suspects.filter(({ version }) => version === null || isOnlyLoss);
   const intact = readable.filter((state) => !damaged.includes(state));
   const troubled = intact.filter((state) => outlastsInstance(state, observation));
   const unknown = intact.filter((state) => !troubled.includes(state) && mayBeServing(state, observation));

@@ -12,6 +12,13 @@ export const diagnosisInvariants: readonly DataInvariant[] = [
     id: 'advice-needs-evidence',
     rules: [
       {
+        rule: 'members that answer lead to no restore',
+        file: `${engine}/plan/diagnosis.ts`,
+        find: 'version === null || isOnlyLoss',
+        put: 'true',
+        test: [advice, 'for a majority that still answers'],
+      },
+      {
         rule: 'another cause rules out damage',
         file: `${engine}/plan/causes.ts`,
         find: 'resembleDamage.includes(kind)',

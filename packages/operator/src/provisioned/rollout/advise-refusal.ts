@@ -47,7 +47,10 @@ export function adviseRefusal(
   refused: Refused,
 ): Awaited<ReturnType<Target['advise']>> {
   const { refusals, repair } = refused;
-  const blocked = repair?.comesFirst === true ? null : adviseIfBlocked(request.last, refusals);
+  const blocked =
+    repair?.comesFirst === true
+      ? adviseIfRebuildBlocked(request, refusals)
+      : adviseIfBlocked(request.last, refusals);
   if (blocked !== null) return blocked;
   const isRepair = request.intent === 'create' || request.intent === 'heal';
   const needsRepair = refusals.some(
@@ -60,6 +63,16 @@ export function adviseRefusal(
     sentences: [...describeCauses(refused.seen), ...repair.problems.filter((one) => !said.includes(one))],
     next: repair.next,
   };
+}
+
+/** `status` would advise the same rebuild again, so the refusal says how to continue. */
+function adviseIfRebuildBlocked(
+  { only }: RolloutRequest,
+  refusals: readonly Refusal[],
+): ReturnType<typeof adviseIfBlocked> {
+  if (only?.rebuild !== true || !refusals.every(({ kind }) => kind === 'unsafe-setting')) return null;
+  const remedy = `This blocks only the rebuild of a running member. Fix it, or stop the service on ${only.nodes.join(', ')}, and then repeat this command.`;
+  return { sentences: [remedy], next: undefined };
 }
 
 function adviseOtherwise(

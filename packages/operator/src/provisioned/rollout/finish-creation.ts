@@ -11,6 +11,7 @@ import { type ClusterSession, clusterId, storesOf, secretsOf, runnerOf } from '.
 import { openObservedCluster } from './open-run.js';
 import type { ObservedCluster } from '../engine/open-cluster.js';
 import { accessContext, allowedOperatorSecrets } from '../session/cluster-secrets.js';
+import { omitNewNodes } from '../session/resize-state.js';
 import { nodesOf } from '../engine/release-of.js';
 import { adviseExpiry } from './expired-certificates.js';
 import { readImageCautions } from './image-cautions.js';
@@ -134,7 +135,7 @@ export async function describeCluster(
   const user = requireProvisioning(release).loginUser;
   const route = sshRoute({ ...config, cloud, user, auth: await session.login() });
   const summary = summarise(description, { seen, instances, cautions }, route, config);
-  const repair = repairAdvice(session, await addInitialSize(session, description), seen);
+  const repair = repairAdvice(session, await addInitialSize(session, omitNewNodes(description)), seen);
   const expired = await adviseExpiry(session);
   if (expired !== null) return { ...summary, repair: { out: repair.out, ...expired } };
   return repair.out.length === 0 && repair.cure === undefined ? summary : { ...summary, repair };

@@ -11,7 +11,7 @@ import type {
   Target,
 } from '../../rollout/managed-cluster.js';
 import { rollBackCluster } from '../../rollout/rollback.js';
-import { type Situation, situationOf } from '../../rollout/situation.js';
+import { isOngoing, type Situation, situationOf } from '../../rollout/situation.js';
 import { applyStack, applyStackWithSecrets } from './apply-stack.js';
 import { sayCredentialsEnd } from './credentials-end.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';
@@ -128,7 +128,7 @@ function buildCluster(
         ? undefined
         : async () => session.rollBack?.(session) ?? rollBackCluster(await readProvisioned(session)),
     resume: (record) => resume(session, { record, known }, options),
-    describe: async () => addRejectedLogins(session, stack, await describeCluster(session, stack)),
+    describe: async () => addRejectedLogins(session, stack, await describeCluster(session, stack, situation)),
     finalizer: () => Promise.resolve(stack === null ? null : stackFinalizer(session, stack)),
   };
   return cluster;
@@ -150,10 +150,13 @@ function assignRollout(
 async function describeCluster(
   session: ClusterSession,
   stack: ClusterDescription | null,
+  situation: Situation,
 ): ReturnType<ProvisionedCluster['describe']> {
   const summary = stack === null ? null : await sayCluster(session, stack);
   if (summary === null) await sayCredentialsEnd(session);
-  const blocked = await adviseWhileBlocked(session, summary?.repair?.out ?? []);
+  const { cure, out = [] } = summary?.repair ?? {};
+  // The advice of a stopped run needs the members' own, and puts an abort before it if necessary.
+  const blocked = isOngoing(situation) && cure !== undefined ? null : await adviseWhileBlocked(session, out);
   if (blocked !== null) return { cluster: summary && { ...summary, repair: blocked }, repair: blocked };
   return summary === null
     ? { cluster: null }

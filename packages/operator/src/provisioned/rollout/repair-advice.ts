@@ -36,7 +36,7 @@ export function repairAdvice(advised: Advised, stack: Stack, seen: Observation):
   const [first] = [
     ...remedies.filter(({ cure }) => cure === 'in-place'),
     // Safety rule: `apply` also replaces unhealthy nodes, so it is not advised while an unreachable one may be serving.
-    ...(growth !== null && !mayBeServing && mayGrowFirst(diagnosis) ? [growth] : []),
+    ...(growth !== null && !mayBeServing && mayGrowFirst(diagnosis, seen) ? [growth] : []),
     ...(diagnosis.next === null ? [...remedies.filter(({ cure }) => cure === 'inspect'), ...remedies] : []),
   ];
   if (first === undefined) return { ...repair, problems };
@@ -57,9 +57,14 @@ function countFailed({ service }: Observation): number {
     .length;
 }
 
-/** Nodes that are down get their instances first. A rebuild is refused while a volume is full. */
-function mayGrowFirst({ next, lost }: Diagnosis): boolean {
-  return next === null || (next.kind === 'replace' && next.nodes.every((node) => lost.includes(node)));
+/** Nodes without a running instance get one first. Any other replacement may be refused while a volume is full. */
+function mayGrowFirst({ next, lost }: Diagnosis, { cloud }: Observation): boolean {
+  const hasInstance = (name: string): boolean =>
+    cloud.instances.some(({ node, state }) => node === name && state === 'running');
+  return (
+    next === null ||
+    (next.kind === 'replace' && next.nodes.every((node) => lost.includes(node) || hasInstance(node)))
+  );
 }
 
 /** The advice for the members that a new instance would not cure. Without a quorum, the symptoms of running members need none. */
@@ -73,9 +78,21 @@ function listRemedies(
     const [problem] = troubled.includes(member.node) ? listProblems(member) : [];
     if (problem === undefined || ['disk-full', 'unreachable'].includes(problem.kind)) return [];
     const advice = adviseOnProblem(hints, member.node, problem);
-    const isSymptom = member.answer.kind === 'answered' && advice.cure !== 'in-place';
-    return isSymptom && !hasQuorum ? [] : advice;
+    const isSymptom =
+      member.answer.kind === 'answered' &&
+      (advice.cure === 'wait' || problem.kind === 'blocked') &&
+      problem.remedy === undefined;
+    if (isSymptom && !hasQuorum) return [];
+    // With no other problem in the cluster, only the member's image can have kept it from counting as damaged.
+    const isImageInDoubt =
+      out.length === 1 && listProblems(member).every(({ kind }) => kind === 'damaged-data');
+    return isImageInDoubt ? { ...advice, sentence: describeImageDoubt(hints, member.node) } : advice;
   });
+}
+
+function describeImageDoubt(hints: CommandHints, node: string): string {
+  const rebuild = hints.other('replace', `${node} --rebuild`);
+  return `No running member has the image of ${node}, so its data may be intact. Only if it was healthy on this image before, end any run, and then: ${rebuild}`;
 }
 
 function chooseRepair(advised: Advised, stack: Stack, seen: Observation, diagnosis: Diagnosis): RepairAdvice {

@@ -8,6 +8,7 @@ import { buildGoArchive } from '../test-support/go-archive.js';
 const [kept, lost] = [new Map([['moult/kept', 'a']]), new Map([['moult/lost', 'b']])];
 
 test.each([
+  ['cassandra', '4.1.10', '5.0.9'],
   ['consul', '1.8.7', '1.10.1'],
   ['etcd', '3.5.30', '3.6.17'],
   ['mongodb', '7.0.34', '8.0.23'],
@@ -29,7 +30,10 @@ test.each([
     }
     await team.moult('destroy dev --delete-data --yes');
 
-    const source = name === 'mongodb' ? '' : `,"source":${JSON.stringify(await buildGoArchive(name, after))}`;
+    const source =
+      name === 'cassandra' || name === 'mongodb'
+        ? ''
+        : `,"source":${JSON.stringify(await buildGoArchive(name, after))}`;
     await team.edit(`"${before}"`, `"${after}"${source}`);
     await team.moult(`build --subnet ${await bakerySubnet(lab.clients.ec2)}`);
     process.stdout.write(await team.moult('restore dev --yes'));

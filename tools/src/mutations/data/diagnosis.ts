@@ -67,7 +67,7 @@ export const diagnosisInvariants: readonly DataInvariant[] = [
         file: `${engine}/plan/diagnosis.ts`,
         find: 'state.lost !== null || damaged.includes(state)',
         put: 'state.lost !== null',
-        test: [advice, 'while another member is unreachable'],
+        test: [advice, 'for a damaged majority'],
       },
       {
         rule: 'errors of the system are looked for',

@@ -104,7 +104,7 @@ function noLeadership({ service }: Observation): string {
     ({ answer }) => answer.kind === 'silent' && answer.heard === 'no-rights',
   );
   return isShutOut
-    ? 'members answer, but refuse requests: a token or a login is missing'
+    ? 'members answer, but refuse requests: a token or a login is missing or wrong'
     : 'no member answers';
 }
 

@@ -118,6 +118,8 @@ async function createClient(path: string, credentials: Login | undefined): Promi
       retry: new retry.FallthroughRetryPolicy(),
     },
     isMetadataSyncEnabled: false,
+    // After a failed connection, the library's heartbeat would keep the process alive for a minute. Idle sessions are closed anyway.
+    pooling: { heartBeatInterval: 0 },
     protocolOptions: { port: path as unknown as number, maxVersion: 4, maxSchemaAgreementWaitSeconds: 5 },
     socketOptions: { connectTimeout: defaultDeadlineMs, readTimeout: defaultDeadlineMs },
   });

@@ -43,6 +43,7 @@ test.each<[string, Partial<UnitEvidence> | Error, string | undefined]>([
   ['an I/O error', { lines: ['read raft.db: input/output error', damage] }, 'machine-fault'],
   ['a file of another user', { lines: ['open /raft.db: permission denied', damage] }, 'blocked'],
   ['a denied request', { lines: ['auth: permission denied', damage] }, 'damaged-data'],
+  ['a JVM option', { lines: ['-XX:+ExitOnOutOfMemoryError', damage] }, 'damaged-data'],
   ['a later start', { lines: [damage, '==> Consul agent running!'] }, 'crashing'],
   ['a timeout', new Error('timeout'), undefined],
 ])('a report of damage with %s', async (_, evidence, kind) => {

@@ -34,6 +34,18 @@ async function raiseSize({ team }: AdvisedCluster, said: string) {
   await team.run('sed', '-Ei', `s/"sizeGiB":[0-9]+/"sizeGiB":${sizeGiB ?? ''}/`, 'moult.config.ts');
 }
 
+async function outgrowFullDisk(cluster: AdvisedCluster, leavesDamage = false) {
+  const [, node = ''] = await cluster.listNodes();
+  await restartWith(cluster, node, fill);
+  if (leavesDamage) await cluster.awaitCause([node], 'disk-full', /is full: "/);
+  // A member that has preallocated its files may still be healthy.
+  const { said, next } = await cluster.readStatus();
+  expect(said).toContain(`The data volume of ${node} is full`);
+  await raiseSize(cluster, said);
+  const applied = await cluster.follow(next, 'apply', leavesDamage ? 4 : 0);
+  if (leavesDamage) await cluster.follow(findNext(applied), 'replace');
+}
+
 /** The faults that halt a run. The flow is the same for every service, so each runs on one. */
 const haltedRuns: Record<string, (cluster: AdvisedCluster) => Promise<void>> = {
   etcd: async (cluster) => {
@@ -61,7 +73,8 @@ const haltedRuns: Record<string, (cluster: AdvisedCluster) => Promise<void>> = {
   },
 };
 
-describe.each(Object.entries(troubles))('%s', { timeout }, (name, { damage, setting, own }) => {
+describe.each(Object.entries(troubles))('%s', { timeout }, (name, trouble) => {
+  const { damage, setting, own } = trouble;
   let cluster: AdvisedCluster;
   const cleanUp: AsyncDisposable[] = [];
 
@@ -115,15 +128,7 @@ systemctl daemon-reload`;
     }));
 
   test('a full disk leads to a larger volume', () =>
-    cluster.writeDuring(async () => {
-      const [, node = ''] = await cluster.listNodes();
-      await restartWith(cluster, node, fill);
-      // A member that has preallocated its files may still be healthy.
-      const { said, next } = await cluster.readStatus();
-      expect(said).toContain(`The data volume of ${node} is full`);
-      await raiseSize(cluster, said);
-      await cluster.follow(next, 'apply');
-    }));
+    cluster.writeDuring(() => outgrowFullDisk(cluster, trouble.isDamagedByFullDisk)));
 
   const haltRun = haltedRuns[name];
   if (haltRun !== undefined)

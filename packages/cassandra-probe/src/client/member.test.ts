@@ -10,7 +10,8 @@ test('a refused connection starts no timer that outlasts its deadline', async ()
   const member = new CqlMember({
     node: 'db-1',
     login: () => Promise.resolve(undefined),
-    route: () => Promise.resolve({ dial, address: { scheme: 'http', host: '127.0.0.1', port: 9042 } }),
+    route: () =>
+      Promise.resolve({ dial, tls: {}, address: { scheme: 'http', host: '127.0.0.1', port: 9042 } }),
   });
   await expect(member.run({ name: 'a query', cql: '', row: anyRow })).rejects.toThrow('refused');
   expect(Math.max(...timers.mock.calls.map(([, ms = 0]) => ms))).toBe(15_000);

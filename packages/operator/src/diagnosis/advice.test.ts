@@ -105,6 +105,13 @@ describe('status', () => {
   });
 });
 
+test.each(['apply', 'repair'])('%s gives a damaged member no new machine, but replace does', async (line) => {
+  const { operator, down } = createCluster();
+  down['kv-2'] = [problem('damaged-data')];
+  expect(await operator.run(line)).toMatchObject({ exitCode: 4, next: 'replace kv-2 --rebuild' });
+  expect(await operator.run('replace kv-2')).toMatchObject({ exitCode: 3, next: 'abort' });
+});
+
 describe('no rebuild is advised', () => {
   test.each<ProblemKind>(['disk-full', 'bad-setting', 'wrong-version', 'machine-fault'])(
     'if %s can explain the damage',

@@ -35,6 +35,7 @@ import { observeCluster } from './observe-cluster.js';
 import { openObservedCluster, openRun } from './open-run.js';
 import { pickTemplate } from './pick-template.js';
 import { publishMembers, publishStoppedResize } from './publish-resize.js';
+import { refuseDamaged } from './refuse-damaged.js';
 import { refuseHiddenRoll } from './refuse-hidden-roll.js';
 import { refuseUnreachable } from './refuse-unreachable.js';
 import { repairAdvice } from './repair-advice.js';
@@ -75,7 +76,8 @@ export function stackTarget(session: ClusterSession, stack: TargetStack): Target
   const instances = (): ReturnType<typeof clusterInstances> =>
     clusterInstances(clients.ec2Reads, clusterId(session));
   return {
-    observe: async ({ intent, maxObservations }) => {
+    observe: async (request) => {
+      const { intent, maxObservations } = request;
       const [versions, running] = await Promise.all([
         templateVersions(clients.ec2Reads, description.launchTemplate.id),
         instances(),
@@ -91,6 +93,7 @@ export function stackTarget(session: ClusterSession, stack: TargetStack): Target
       );
       const seen =
         stack.observed ?? (await observeStack(session, omitNewNodes(description), maxObservations));
+      refuseDamaged(session, omitNewNodes(description), request, seen);
       const service = { ...seen.service, cautions: [...(seen.service.cautions ?? []), ...cautions] };
       const observation = { ...seen, service };
       session.onSeen?.({ kind: 'nodes', seen: observation });

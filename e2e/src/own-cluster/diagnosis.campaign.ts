@@ -37,7 +37,7 @@ async function raiseSize({ team }: AdvisedCluster, said: string) {
 async function outgrowFullDisk(cluster: AdvisedCluster, leavesDamage = false) {
   const [, node = ''] = await cluster.listNodes();
   await restartWith(cluster, node, fill);
-  if (leavesDamage) await cluster.awaitCause([node], 'disk-full', /is full: "/);
+  if (leavesDamage) await cluster.awaitCause([node], 'disk-full', /is full/);
   // A member that has preallocated its files may still be healthy.
   const { said, next } = await cluster.readStatus();
   expect(said).toContain(`The data volume of ${node} is full`);

@@ -26,6 +26,7 @@ const Tags = [
 
 test("an operator's calls are judged by the tags before each call, and the test's own are ignored", async () => {
   await using cloud = await LocalCloud.start({
+    seed: 1,
     strict: true,
     host: () => Promise.resolve(createMemoryHost()),
   });

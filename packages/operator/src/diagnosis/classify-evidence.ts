@@ -17,7 +17,8 @@ const systemErrors: readonly LogSignature[] = [
     remedy: { instruction: "Give the file back to the service's user, and restart the service." },
   },
   {
-    pattern: /No space left on device|Too many open files|Cannot allocate memory|java\.lang\.OutOfMemoryError/i,
+    pattern:
+      /No space left on device|Too many open files|Cannot allocate memory|java\.lang\.OutOfMemoryError/i,
     kind: 'crashing',
     message: 'it has run out of a resource',
   },

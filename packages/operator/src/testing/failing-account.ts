@@ -156,9 +156,7 @@ export class FailingAccount extends BackupAccount {
   protected override runScript(instance: string, text: string, step: string | undefined): object {
     const machine = this.findMachine(instance);
     const { node } = machine;
-    const error = this.errors.get(node);
-    if (error !== undefined && text.includes('list_attempts'))
-      return { state: 'failing', result: 'exit-code', lines: [error], lastLine: error, full: [] };
+    if (text.includes('list_attempts')) return this.#describeUnit(node);
     const verb = /(enable|disable) moult-await/.exec(text)?.[1];
     if (verb !== undefined) machine.startsAtBoot = verb === 'enable';
     if (step === 'stop' || step === 'start') this.#setServing(machine, step === 'start');
@@ -167,6 +165,12 @@ export class FailingAccount extends BackupAccount {
       return { kind: 'refused', because: 'Input/output error' };
     if (step === 'stop' || text.includes('refuse_if_failed')) machine.isMounted = step !== 'stop';
     return text.includes('imageTest') ? this.#describeGuest(machine) : { kind: 'done' };
+  }
+
+  #describeUnit(node: string): object {
+    const error = this.errors.get(node);
+    const state = error === undefined ? 'changing' : 'failing';
+    return { state, result: 'exit-code', lines: [error ?? ''], lastLine: '', full: [] };
   }
 
   #describeGuest(machine: Machine): object {

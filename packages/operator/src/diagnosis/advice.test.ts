@@ -2,6 +2,7 @@ import type { MemberProblem, MemberSeen, ProblemKind, UnsafeSetting } from '@mou
 import { breakNode } from '@moult/rolling-upgrade/simulator';
 import { describe, expect, test, vi } from 'vitest';
 import { growFileSystems } from '../provisioned/rollout/grow-file-systems.js';
+import { writeReport } from '../report/write-report.js';
 import { SimulatedOperator } from '../testing/simulated-operator.js';
 import { runUntil } from '../testing/unfinished-operations.js';
 
@@ -205,6 +206,13 @@ describe('a halt', () => {
     );
     expect(end).toMatchObject({ next: 'abort' });
     expect(await operator.run('status')).toMatchObject({ next: 'abort' });
+  });
+
+  test('of a repair offers no rollback in its report, which would undo the last upgrade', async () => {
+    await haltWith(problem('crashing'));
+    const entries = (await vi.mocked(writeReport).mock.lastCall?.[1].journal.read(0)) ?? [];
+    const next = entries.flatMap(({ fact }) => (fact.kind === 'halted' ? fact.halt.next : []));
+    expect(next.map(({ command }) => command)).toEqual(['resume', 'abort']);
   });
 
   test('for a full disk lets the volumes grow, and the run resume', async () => {

@@ -3,6 +3,7 @@ import { describeIntent, type TestWrites } from '@moult/report';
 import {
   countNodesAfter,
   diagnose,
+  type Entry,
   errorMessage,
   type Observation,
   type RunEnd,
@@ -127,7 +128,9 @@ async function runToEnd(
   };
   const report = async (ended: CommandEnd, after: Observation | null = null): Promise<void> => {
     if (runner.report === 'off' || !progress.isMade) return;
-    const journal = { read: async (from: number) => (await entriesOf(records, run)).slice(from) };
+    const journal = {
+      read: async (from: number) => omitRollbacks(await entriesOf(records, run), rollout).slice(from),
+    };
     const reported = { ...rollout, journal, after, ended, testWrites };
     runner.say(await writeReport(deployment.report, reported, onResult));
   };
@@ -154,6 +157,13 @@ async function runToEnd(
     await report({ kind: 'failed', says: errorMessage(error) });
     throw error;
   }
+}
+
+/** A report must not offer a rollback that the command withholds. */
+function omitRollbacks(entries: readonly Entry[], { record }: CurrentRollout): readonly Entry[] {
+  return entries.map((entry) =>
+    entry.fact.kind === 'halted' ? { ...entry, fact: omitRollback(entry.fact, record) } : entry,
+  );
 }
 
 /** Lets a run begin or continue only if its command is still admitted under the engine's lease. */

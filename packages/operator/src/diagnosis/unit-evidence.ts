@@ -2,7 +2,7 @@ import { dataPath } from '@moult/aws';
 import type { ClusterConnection, UnitDiagnostics } from '@moult/service';
 import { z } from 'zod';
 
-/** What a node shows about one unit of its member. */
+/** The state and log of one unit of a member, and the full disks of its node. */
 export interface UnitEvidence {
   /** `failing`: systemd keeps restarting the unit, or has given up. `changing`: it is starting or stopping. */
   readonly state: 'changing' | 'failing' | 'running' | 'stopped';

@@ -81,7 +81,7 @@ export interface RepairAdvice {
   readonly problems: readonly string[];
   /** The command for the next repair. Absent if the operator must wait or decide. */
   readonly next?: string;
-  /** What the next repair needs. `new-data` is a rebuild or a restore, and `in-place` changes no instance. Absent if that is undecided. */
+  /** The kind of the next repair. `new-data` is a rebuild or a restore, and `in-place` changes no instance. Absent if that is undecided. */
   readonly cure?: 'in-place' | 'inspect' | 'new-data' | 'new-instance' | 'wait';
   /** Whether data or the quorum is lost, so that no upgrade or rollback can begin before the repair. Absent if nothing is to repair. */
   readonly comesFirst?: boolean;

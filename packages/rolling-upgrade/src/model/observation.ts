@@ -286,4 +286,6 @@ export interface UnsafeSetting {
   readonly because: string;
   /** Present if the setting comes from the node's image. It then does not block a rollback, which removes it. */
   readonly by?: 'image';
+  /** If present, the setting blocks a repair (intent `heal`) only if that replaces one of these nodes. An empty list blocks no repair. */
+  readonly blocksRepairOf?: readonly string[];
 }

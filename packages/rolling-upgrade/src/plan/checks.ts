@@ -163,8 +163,10 @@ function zoneLost({ states, only, observation, rules }: Request): readonly Refus
     .map(([zone, sick]) => ({ kind: 'zone-lost', zone, unhealthy: sick.map((state) => state.spec.name) }));
 }
 
-function unsafeSettings({ intent, observation }: Request): readonly Refusal[] {
-  return unsafeFor(intent, observation).map((setting) => ({ kind: 'unsafe-setting', setting }));
+function unsafeSettings({ intent, observation, states, only }: Request): readonly Refusal[] {
+  const unhealthy = states.filter(({ health }) => health !== 'healthy').map(({ spec }) => spec.name);
+  const moves = (only?.nodes ?? unhealthy).map((node) => ({ node }));
+  return unsafeFor({ intent, moves }, observation).map((setting) => ({ kind: 'unsafe-setting', setting }));
 }
 
 function versionPath(request: Request): readonly Refusal[] {

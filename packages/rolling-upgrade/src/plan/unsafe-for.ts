@@ -1,7 +1,20 @@
 import type { Observation, UnsafeSetting } from '../model/observation.js';
 import type { Intent } from './plan.js';
 
-/** The unsafe settings that block a plan with this intent. Those that come from the image do not block a rollback, which removes them. Pure. */
-export function unsafeFor(intent: Intent, { service }: Observation): readonly UnsafeSetting[] {
-  return service.unsafe.filter(({ by }) => intent !== 'rollback' || by !== 'image');
+/** The part of a plan that decides which unsafe settings block it. */
+interface Change {
+  readonly intent: Intent;
+  readonly moves: readonly { readonly node: string }[];
+}
+
+/**
+ * The unsafe settings that block a plan. Those that come from the image do not block a rollback, which removes them, and some block only
+ * the repair of certain nodes. Pure.
+ */
+export function unsafeFor({ intent, moves }: Change, { service }: Observation): readonly UnsafeSetting[] {
+  return service.unsafe.filter(({ by, blocksRepairOf }) => {
+    if (intent === 'rollback') return by !== 'image';
+    if (intent !== 'heal' || blocksRepairOf === undefined) return true;
+    return moves.some(({ node }) => blocksRepairOf.includes(node));
+  });
 }

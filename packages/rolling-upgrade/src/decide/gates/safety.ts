@@ -9,7 +9,7 @@ import { hasNoSentinel } from './replicas.js';
 
 /** Gate: no setting of the service makes a rolling upgrade unsafe. */
 export function settingsSafe({ observation, plan }: Situation): Verdict {
-  const [worst] = unsafeFor(plan.intent, observation);
+  const [worst] = unsafeFor(plan, observation);
   if (worst === undefined)
     return holds(
       'settings-safe',

@@ -45,9 +45,7 @@ export function toleranceRestored(here: NodeSite): Verdict {
   const crashed = serviceCrash(here);
   if (crashed !== null) return crashed;
   // A member that is misconfigured by its image will not recover, so halt without waiting.
-  const unfit = unsafeFor(plan.intent, observation).find(
-    (one) => one.by === 'image' && away.includes(one.node),
-  );
+  const unfit = unsafeFor(plan, observation).find((one) => one.by === 'image' && away.includes(one.node));
   if (unfit !== undefined) return no(on, `${unfit.node}: ${unfit.because}`, { ...unfit });
   const alarmed = haltOnAlarm(on, here);
   if (alarmed !== null) return alarmed;

@@ -41,6 +41,8 @@ export interface AccessIssued {
   readonly files: Readonly<Record<string, string>>;
   /** The endpoints for the application. */
   readonly addresses: readonly string[];
+  /** Warnings about further access that the credentials give, one sentence each. */
+  readonly cautions?: readonly string[];
 }
 
 /** A remaining manual step, and the command for it. */

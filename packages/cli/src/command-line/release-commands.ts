@@ -96,7 +96,10 @@ const access: ReleaseCommand = {
   says: 'manage application credentials (issue NAME, list, end NAME), or enable authentication (enable)',
   operands: { are: '<what...>', says: 'issue NAME, list, end NAME or enable' },
   options: [
-    new Option('--prefix <prefix>', 'key prefix that the application may use; default: NAME/'),
+    new Option(
+      '--prefix <prefix>',
+      'key prefix or database that the application may use; default: NAME/ or NAME',
+    ),
     new Option('--days <number>', 'days until the credentials expire, at most 365; default: 90'),
     new Option('--out <folder>', 'folder to create for the credentials; default: ENVIRONMENT-SERVICE-NAME'),
     new Option('--yes', 'do not ask for confirmation'),

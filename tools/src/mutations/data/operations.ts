@@ -5,6 +5,8 @@ const admission = `${operator}/cluster/admission.test.ts`;
 const collisions = `${operator}/cluster/collisions.test.ts`;
 const settings = `${operator}/defined/settings-change.test.ts`;
 const published = `${operator}/provisioned/rollout/publish-resize.test.ts`;
+const postgres = 'packages/postgres-probe/src/service';
+const accessTests = `${postgres}/access.test.ts`;
 
 /** Invariants of operations that meet on one cluster. The cells of the admission table are covered by the simulated operator. */
 export const operationInvariants: readonly DataInvariant[] = [
@@ -208,6 +210,69 @@ export const operationInvariants: readonly DataInvariant[] = [
         find: 'await publishStoppedResize(session, description);',
         put: ';',
         test: [published, 'pauses half-way'],
+      },
+    ],
+  },
+  {
+    id: 'application-roles',
+    rules: [
+      {
+        rule: "an operator's role is not taken over",
+        file: `${postgres}/access-rules.ts`,
+        find: "if (role === 'other')",
+        put: 'if (false)',
+        test: [accessTests, 'what Moult did not create'],
+      },
+      {
+        rule: "an operator's database is not taken over",
+        file: `${postgres}/access-rules.ts`,
+        find: "owner === null || (owner === database && role === 'moult')",
+        put: 'true',
+        test: [accessTests, 'what Moult did not create'],
+      },
+      {
+        rule: 'a reserved name is no database of an application',
+        file: `${postgres}/access-rules.ts`,
+        find: 'reservedName.test(database)',
+        put: 'false',
+        test: [accessTests, 'a reserved or malformed name'],
+      },
+      {
+        rule: 'only a verifier reaches PostgreSQL',
+        file: `${postgres}/application-roles.ts`,
+        find: 'escapeLiteral(verifier)',
+        put: 'escapeLiteral(password)',
+        test: [accessTests, 'in no statement or secret'],
+      },
+      {
+        rule: "an application's database is closed to others",
+        file: `${postgres}/application-roles.ts`,
+        find: 'open.length > 0',
+        put: 'false',
+        test: [accessTests, 'closed to other roles'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'issuing checks the name',
+        file: `${postgres}/access.ts`,
+        find: 'problem !== null',
+        put: 'false',
+        test: [accessTests, 'a reserved or malformed name'],
+      },
+      {
+        rule: 'issuing checks for a conflict',
+        file: `${postgres}/access.ts`,
+        find: 'conflict !== null',
+        put: 'false',
+        test: [accessTests, 'what Moult did not create'],
+      },
+      {
+        rule: 'revoking ends the open sessions',
+        file: `${postgres}/access.ts`,
+        find: 'await terminateEverywhere(reach, roles)',
+        put: '[]',
+        test: [accessTests, 'ends its sessions'],
       },
     ],
   },

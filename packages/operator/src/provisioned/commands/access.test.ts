@@ -33,6 +33,7 @@ function given(isAsked: boolean): { readonly access: ApplicationAccess; readonly
           grant: grant(name),
           files,
           addresses: ['https://10.7.0.16:2379'],
+          cautions: ['It can also read archive/.'],
         });
       },
       list: () => Promise.resolve(names.map(grant)),
@@ -65,6 +66,7 @@ test('issued credentials are written to a new folder that only its owner can ope
   expect((await stat(join(folder, 'key.pem'))).mode & 0o777).toBe(0o600);
   expect(await readFile(join(folder, 'key.pem'), 'utf8')).toBe('key');
   expect(said.join('\n')).toContain('billing may use billing/');
+  expect(said.join('\n')).toContain('It can also read archive/.');
 });
 
 test('an existing folder is refused, and a refused request leaves no folder', async () => {

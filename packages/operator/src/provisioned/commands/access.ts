@@ -14,6 +14,7 @@ import { errorMessage } from '@moult/rolling-upgrade';
 import { reportDeclined } from '../../program/outcome.js';
 import { type ClusterSession, clusterId, secretsOf } from '../session/cluster-session.js';
 import { columnLines } from '../../render/column-lines.js';
+import { cautionLine } from '../../render/plan-lines.js';
 import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import { openObservedCluster } from '../rollout/open-run.js';
 import { accessContext } from '../session/cluster-secrets.js';
@@ -85,6 +86,7 @@ async function issue(
     if (issued.kind === 'refused') throw accessFailure(session, issued);
     const { name, may, ends } = issued.grant;
     session.say(isAsked ? `${name} may ${may}` : open);
+    for (const caution of issued.cautions ?? []) session.say(cautionLine(caution));
     const anew = session.typed.other('access', `issue ${name}`);
     if (ends !== null)
       session.say(`the credentials expire on ${ends.slice(0, 10)}; reissue them before then: ${anew}`);

@@ -1,0 +1,166 @@
+import { etcdSecretNames } from '@moult/etcd-probe';
+import { secretOf } from '@moult/member-probe';
+import { errorMessage } from '@moult/rolling-upgrade';
+import type {
+  AccessContext,
+  AccessEnded,
+  AccessGrant,
+  AccessIssued,
+  AccessRefused,
+  AccessWanted,
+  ApplicationAccess,
+  ClusterConnection,
+  SecretStore,
+} from '@moult/service';
+import { databasePort } from '../client/member.js';
+import { findConflict, findNameProblem } from './access-rules.js';
+import {
+  createLogin,
+  disableLogins,
+  dropLogin,
+  ensureDatabase,
+  findPrimary,
+  listLogins,
+  listOtherDatabases,
+  readExistingNames,
+  terminateSessions,
+} from './application-roles.js';
+
+/** An operator-only secret `database-NAME` holds the name of that application's database. */
+const grantPrefix = 'database-';
+
+/**
+ * Gives each application its own database. `--prefix` names it; the default is the application's name. `connectionOptions` is the query of
+ * the issued connection strings.
+ */
+export function createAccess(connectionOptions: string): ApplicationAccess {
+  return {
+    isAsked: () => Promise.resolve(true),
+    enable: () => Promise.resolve({ kind: 'unchanged' }),
+    list: async (operators) => [...(await readGrants(operators))].map(([name, one]) => toGrant(name, one)),
+    issue: (context, wanted) => issue(context, wanted, connectionOptions),
+    end: revoke,
+  };
+}
+
+/** Records the applications that restored data has logins for. It reads the data, because a point in time has no saved secrets. */
+export async function restoreGrants({
+  reach,
+  operators,
+}: Pick<AccessContext, 'operators' | 'reach'>): Promise<void> {
+  for (const { application, canLogIn, database } of await listLogins(await findPrimary(reach)))
+    if (canLogIn && database !== null) await operators.ensure(grantPrefix + application, () => database);
+}
+
+async function issue(
+  { reach, operators, description }: AccessContext,
+  { name, prefix, daysSaid }: AccessWanted,
+  connectionOptions: string,
+): Promise<AccessIssued | AccessRefused> {
+  const granted = (await readGrants(operators)).get(name);
+  const database = prefix ?? granted ?? name;
+  if (daysSaid === true) return refuse('--days: a PostgreSQL password does not expire.');
+  const problem = findNameProblem(database);
+  if (problem !== null)
+    return refuse(
+      `An application cannot use the database "${database}": ${problem}. Name another one with --prefix.`,
+    );
+  if (granted !== undefined && granted !== database)
+    return refuse(`${name} uses the database ${granted}: revoke that access first.`, `end ${name}`);
+  const ca = await secretOf(reach, etcdSecretNames.clientAuthority);
+  const primary = await findPrimary(reach);
+  const existing = await readExistingNames(primary, database);
+  const conflict = findConflict(database, existing);
+  if (conflict !== null) return refuse(`${conflict}. Name another database with --prefix.`);
+  // Record the grant before creating a role, so that an interruption cannot leave one that `access list` does not show.
+  await operators.replace(grantPrefix + name, database);
+  await ensureDatabase(primary, database, existing);
+  const others = await listOtherDatabases(primary, database, database);
+  const { user, password } = await createLogin(primary, { application: name, database });
+  const addresses = description.nodes.map(
+    ({ serviceAddress }) => `${serviceAddress}:${String(databasePort)}`,
+  );
+  const uri = `postgresql://${user}:${password}@${addresses.join(',')}/${database}?${connectionOptions}`;
+  const cautions = others.map(
+    (other) =>
+      `${name} can also connect to the database ${other}. To prevent that, grant CONNECT on it to its own users, and revoke it from PUBLIC.`,
+  );
+  return {
+    kind: 'issued',
+    grant: toGrant(name, database),
+    files: { 'ca.pem': ca, uri },
+    addresses,
+    cautions,
+  };
+}
+
+/** Revokes every login of an application, and keeps its database and the owner. The grant is deleted last, so that it can be repeated. */
+async function revoke(
+  { reach, operators }: AccessContext,
+  name: string,
+): Promise<AccessEnded | AccessRefused> {
+  const primary = await findPrimary(reach);
+  const logins = (await listLogins(primary)).filter(({ application }) => application === name);
+  const isRecorded = (await readGrants(operators)).has(name);
+  if (logins.length === 0 && !isRecorded) return refuse('No application has access under this name.', 'list');
+  const roles = logins.map(({ role }) => role);
+  if (roles.length > 0) {
+    await disableLogins(primary, roles);
+    const failures = await terminateEverywhere(reach, roles);
+    // The roles stay, because a session cannot be found by its user once that is dropped.
+    if (failures.length > 0) return describeOpenSessions(name, failures);
+  }
+  const kept: string[] = [];
+  for (const login of logins) if (!(await dropLogin(primary, login))) kept.push(login.role);
+  if (isRecorded) await operators.delete([grantPrefix + name]);
+  if (kept.length === 0) return { kind: 'ended' };
+  return {
+    kind: 'ended',
+    but: `These roles cannot log in, and are kept because they have objects or privileges: ${kept.join(', ')}`,
+  };
+}
+
+/** Returns a sentence for each member on which sessions may remain. */
+async function terminateEverywhere(
+  reach: ClusterConnection,
+  roles: readonly string[],
+): Promise<readonly string[]> {
+  const results = reach.nodes.map((node) =>
+    terminateSessions({ reach, node }, roles).then(
+      () => [],
+      (error: unknown) => [`Its sessions on ${node} may still be open: ${errorMessage(error)}`],
+    ),
+  );
+  return (await Promise.all(results)).flat();
+}
+
+function describeOpenSessions(name: string, failures: readonly string[]): AccessEnded {
+  return {
+    kind: 'ended',
+    says: `${name} can no longer log in to the primary`,
+    but: failures.join('\n'),
+    steps: [
+      {
+        says: 'finish the revocation when every member responds',
+        next: { command: 'access', args: `end ${name}` },
+      },
+    ],
+  };
+}
+
+/** Reads the names of the databases by application. */
+async function readGrants(operators: SecretStore): Promise<ReadonlyMap<string, string>> {
+  const names = (await operators.list()).filter((name) => name.startsWith(grantPrefix));
+  return new Map(
+    [...(await operators.read(names))].map(([name, one]) => [name.slice(grantPrefix.length), one]),
+  );
+}
+
+function toGrant(name: string, database: string): AccessGrant {
+  return { name, may: `create, read and write tables in the database ${database}, as its owner`, ends: null };
+}
+
+/** `args` are those of the `access` command that helps. */
+function refuse(because: string, args?: string): AccessRefused {
+  return { kind: 'refused', because, ...(args === undefined ? {} : { next: { command: 'access', args } }) };
+}

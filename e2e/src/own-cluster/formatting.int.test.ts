@@ -109,6 +109,37 @@ test(
   stepMs,
 );
 
+async function readLeaders(): Promise<readonly (string | null | undefined)[]> {
+  await using opened = await lab.openForObservation();
+  const { members } = await opened.eyes.driver.look(opened.reach.nodes);
+  return members.map(({ answer }) => (answer.kind === 'answered' ? answer.leader : null));
+}
+
+test(
+  'switchover moves the leader to a member that it selects, and back to a named one',
+  async () => {
+    const before = await readLeaders();
+    const first = before[0] ?? '';
+    expectReason({ said: await team.moult('switchover dev', 1) }, 'confirmation-required');
+    expectReason({ said: await team.moult('switchover dev etcd-9 --yes', 1) }, 'invalid-input');
+    expect(await team.moult(`switchover dev ${first}`)).toContain('already leads');
+    expect(await readLeaders()).toEqual([first, first, first]);
+
+    const said = await team.moult('switchover dev --yes --json');
+    const [leader] = await readLeaders();
+    expect(leader).not.toBe(first);
+    expect(JSON.parse(/^\{[^]*\}$/m.exec(said)?.[0] ?? '')).toMatchObject({
+      exitCode: 0,
+      data: { previousLeader: first, leader },
+    });
+
+    await team.moult(`switchover dev ${first} --yes`);
+    expect(await readLeaders()).toEqual(before);
+    await team.moult('plan dev');
+  },
+  stepMs,
+);
+
 const damaged = 'etcd-3';
 let damagedChecksum: string;
 

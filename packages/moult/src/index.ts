@@ -41,6 +41,7 @@ export {
   type RenewalMode,
   type RolloutOptions,
   type SshOptions,
+  type SwitchoverResult,
 } from '@moult/operator/api';
 export { Cluster } from './cluster.js';
 export { type Program, programs } from './programs.js';

@@ -43,6 +43,7 @@ export const programs: readonly Program[] = [
   cliProgram('finalize', 'finalize an upgrade; rollback is then impossible'),
   cliProgram('repair', 'replace failed nodes'),
   cliProgram('replace', 'replace the instances of named nodes, and rebuild lost data'),
+  cliProgram('switchover', 'move the leader to another node'),
   cliProgram('pause', 'pause the run at its next safe point'),
   cliProgram('resume', 'resume a paused or halted run'),
   cliProgram('abort', 'abort the run without rolling back'),

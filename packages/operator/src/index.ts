@@ -104,6 +104,7 @@ export { machineDescription } from './report/environment.js';
 export { controlRun } from './rollout/control-run.js';
 export { rulesForRun } from './rollout/execute-run.js';
 export { finalizeCluster } from './rollout/finalize.js';
+export { switchOverAdopted } from './switchover/switchover-commands.js';
 export { journal, type JournalOptions } from './rollout/journal.js';
 export type { ManagedCluster } from './rollout/managed-cluster.js';
 export { clusterValues, noMembersSeen, observerOf } from './rollout/members.js';

@@ -24,6 +24,7 @@ export type ClusterCommandName =
   | 'rollback'
   | 'ssh'
   | 'status'
+  | 'switchover'
   | 'upgrade';
 
 /**
@@ -53,6 +54,14 @@ const version = new Option(
 export const finalizeCommand: NamedCommand<'finalize'> = {
   name: 'finalize',
   says: 'finalize an upgrade if the service requires it; rollback is then impossible',
+  options: [new Option('--yes', 'do not ask for confirmation'), ...resultAndEvents],
+};
+
+/** The definition of the `switchover` command, shared by adopted and defined clusters. */
+export const switchoverCommand: NamedCommand<'switchover'> = {
+  name: 'switchover',
+  says: 'move the leader to another node; writes pause meanwhile',
+  operands: { are: '[node]', says: 'default: the most advanced member that can lead' },
   options: [new Option('--yes', 'do not ask for confirmation'), ...resultAndEvents],
 };
 
@@ -103,6 +112,7 @@ const commands: readonly NamedCommand<ClusterCommandName>[] = [
     options: [unusedYesOption, noWrites, ...resultAndEvents],
   },
   finalizeCommand,
+  switchoverCommand,
   ...pickCommands(['status', 'connect']),
   ...nodeCommands,
   ...pickCommands(['pause']),

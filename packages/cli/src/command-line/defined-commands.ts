@@ -1,6 +1,11 @@
 import { type Command, Option } from 'commander';
 import { accessKeys, withConfigFlags } from '@moult/operator/flags';
-import { finalizeCommand, type MoultInvocation, nodeCommands } from './cluster-commands.js';
+import {
+  finalizeCommand,
+  type MoultInvocation,
+  nodeCommands,
+  switchoverCommand,
+} from './cluster-commands.js';
 import { exampleText } from './examples.js';
 import { type NamedCommand, noWrites, pickCommands } from './release-commands.js';
 import { resultAndEvents, verboseOption } from './output-options.js';
@@ -32,6 +37,7 @@ export type DefinedCommandName =
   | 'rollback'
   | 'finalize'
   | 'repair'
+  | 'switchover'
   | 'logs'
   | 'ssh'
   | 'policy'
@@ -80,6 +86,7 @@ const commands: readonly NamedCommand<DefinedCommandName>[] = [
     says: 'replace failed nodes, using the last applied definition',
     options: [unusedYesOption, noWrites, ...resultAndEvents],
   },
+  switchoverCommand,
   ...nodeCommands,
   ...pickCommands(shared),
   ...pickCommands(['policy']).map((command) => ({

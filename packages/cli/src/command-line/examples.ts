@@ -3,6 +3,7 @@ const typicalArguments: Readonly<Record<string, string>> = {
   connect: '-- bash',
   access: 'issue orders-api',
   replace: 'NODE',
+  switchover: 'NODE',
   pause: '--because "an alarm is firing"',
   resume: '--because "the alarm was unrelated"',
   abort: '--because "the new version is too slow"',

@@ -15,6 +15,7 @@ import {
   refuseUnrehearsedUpgrade,
   releaseAdopted,
   rollBackCluster,
+  switchOverAdopted,
   upgradeCluster,
   controlRun,
   clusterStatus,
@@ -33,6 +34,7 @@ import {
   withManagedAdopted,
   findStartTraits,
 } from '@moult/operator/cluster';
+import { recordResult } from '@moult/operator/errors';
 import { findProjectFolder } from '@moult/operator/flags';
 import type { ClusterCommandName, MoultInvocation } from './cluster-commands.js';
 import { printLogLine, withProcessStreams } from './node-streams.js';
@@ -89,6 +91,9 @@ const control = (kind: 'abort' | 'pause' | 'resume'): Does =>
 const createResultPrinter = ({ json }: Options): ((data: unknown) => void) =>
   json === true ? printJson : () => undefined;
 
+const createPrompt = ({ typed, interrupts }: Account, { yes }: Options): ReturnType<typeof confirmer> =>
+  confirmer({ yes: yes === true, next: `${typed.again} --yes` }, terminalOf(interrupts.first));
+
 /** The implementation of each command. */
 const adoptedWorks: Readonly<Record<ClusterCommandName, Does>> = {
   'check-image': async (account, cluster, { image, snapshot }) => {
@@ -106,11 +111,15 @@ const adoptedWorks: Readonly<Record<ClusterCommandName, Does>> = {
       return upgradeCluster(one);
     }),
   rollback: managed((cluster) => rollBackCluster(cluster)),
-  finalize: managed((cluster, { yes }) => {
-    const { hints, interrupts } = cluster.runner;
-    const next = `${hints.again} --yes`;
-    return finalizeCluster(cluster, confirmer({ yes: yes === true, next }, terminalOf(interrupts.first)));
-  }),
+  finalize: (account, cluster, options) =>
+    withManagedAdopted({ account, cluster }, options, (one) =>
+      finalizeCluster(one, createPrompt(account, options)),
+    ),
+  switchover: (account, cluster, options, [node]) =>
+    switchOverAdopted(
+      { account, cluster },
+      { node, confirm: createPrompt(account, options), answer: recordResult },
+    ),
   connect: (account, cluster, { ui }, command) =>
     connectAdopted(account, cluster, {
       command,

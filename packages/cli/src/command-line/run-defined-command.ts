@@ -122,6 +122,7 @@ const commands: Readonly<Record<DefinedCommandName, Run>> = {
   finalize: (cluster) => cluster.finalize(),
   repair: (cluster, options) => cluster.repair(options),
   replace: (cluster, options, nodes) => cluster.replace(nodes, options),
+  switchover: async (cluster, _, [node]) => recordResult(await cluster.switchover(node)),
   pause: (cluster, { because = '' }) => cluster.pause(because),
   resume: (cluster, { because = '', deadline, ...options }) =>
     cluster.resume(because, { ...options, deadlinesMs: deadline }),

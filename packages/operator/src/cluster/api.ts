@@ -139,6 +139,12 @@ export interface SshOptions extends CommandOptions {
   };
 }
 
+/** The result of `switchover`. The two nodes are the same if the named one was the leader already. */
+export interface SwitchoverResult {
+  readonly previousLeader: string;
+  readonly leader: string;
+}
+
 /** The mode of `renewCertificates`. All except `renew` are the flags of `renew-certificates`. */
 export type RenewalMode =
   | 'renew'
@@ -170,6 +176,8 @@ export interface Cluster extends AsyncDisposable {
     nodes: readonly string[],
     options?: RolloutOptions & { readonly rebuild?: boolean | undefined },
   ): Promise<ChangeResult>;
+  /** Moves the leader to `node`, by default the most advanced member that can lead, and waits until the cluster is healthy. */
+  switchover(node?: string, options?: CommandOptions): Promise<SwitchoverResult>;
   pause(because: string, options?: CommandOptions): Promise<void>;
   /**
    * `format` confirms that these volumes never held data. `deadlinesMs` raises deadlines by step, such as `{ prove: 3_600_000 }`; its key

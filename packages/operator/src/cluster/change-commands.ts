@@ -12,7 +12,8 @@ import { controlRun } from '../rollout/control-run.js';
 import { finalizeCluster } from '../rollout/finalize.js';
 import type { ManagedCluster } from '../rollout/managed-cluster.js';
 import { rollBackCluster } from '../rollout/rollback.js';
-import type { ApplyOptions, ClusterPlan, PlanOptions } from './api.js';
+import { switchOverAdopted, switchOverProvisioned } from '../switchover/switchover-commands.js';
+import type { ApplyOptions, ClusterPlan, PlanOptions, SwitchoverResult } from './api.js';
 import type { Command } from './command.js';
 import { createPrompt, withAdopted, withManagedAdopted, withProvisioned } from './open-command.js';
 
@@ -86,6 +87,21 @@ export function finalize(command: Command): Promise<number> {
       session,
       createPrompt(command, session, cluster.hints.other('finalize', '--yes')),
     ),
+  );
+}
+
+/** Moves the leader to `node`, or to a member that it selects. */
+export function switchover(
+  command: Command,
+  node: string | undefined,
+  answer: (result: SwitchoverResult) => void,
+): Promise<number> {
+  if (command.cluster.adopted !== null)
+    return withAdopted(command, (adopted) =>
+      switchOverAdopted(adopted, { node, answer, confirm: createPrompt(command, adopted.account) }),
+    );
+  return withProvisioned(command, 'recorded', (session) =>
+    switchOverProvisioned(session, { node, answer, confirm: createPrompt(command, session) }),
   );
 }
 

@@ -30,6 +30,7 @@ const traits: Readonly<Record<string, CommandTraits>> = {
   resume: long,
   rollback: long,
   ssh: interactive,
+  switchover: long,
   'test-create': long,
   'test-upgrade': long,
   upgrade: long,

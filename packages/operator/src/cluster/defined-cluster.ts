@@ -16,7 +16,7 @@ import { sweepAll } from '../provisioned/commands/sweep.js';
 import { type JournalOptions, journal, readRunJournal } from '../rollout/journal.js';
 import type { BuiltImage, Cluster, CommandOptions } from './api.js';
 import { build } from './build-command.js';
-import { apply, control, finalize, plan, rollBack } from './change-commands.js';
+import { apply, control, finalize, plan, rollBack, switchover } from './change-commands.js';
 import type { ClusterCaller, Command } from './command.js';
 import { CommandRunner } from './command-runner.js';
 import { createNodeCommands } from './node-commands.js';
@@ -41,6 +41,8 @@ export function createClusterCommands(caller: ClusterCaller): ClusterCommands {
     name: caller.name,
     environment: caller.environment,
     ...createRolloutCommands(runner),
+    switchover: (node, options) =>
+      runner.ask(['switchover', node], options, (command, answer) => switchover(command, node, answer)),
     ...createReadCommands(runner),
     ...createNodeCommands(runner),
     ...createAccessCommands(runner),

@@ -1,0 +1,81 @@
+import { CommandFailed, type ExitCode } from '@moult/service';
+import { type AdoptedSession, observeAdopted } from '../adopted/adopted-target.js';
+import { recordedService } from '../adopted/cluster/services.js';
+import { readManagedAdopted } from '../adopted/managed-adopted.js';
+import { openAdopted } from '../adopted/open-adopted.js';
+import type { OperationCommand } from '../operations/operation.js';
+import { admitCommand } from '../operations/with-operation.js';
+import { nodesOf } from '../provisioned/engine/release-of.js';
+import { openObservedCluster } from '../provisioned/rollout/open-run.js';
+import { openSsh } from '../provisioned/rollout/open-ssh.js';
+import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
+import { requireLogins, restartUses } from '../provisioned/rollout/rejected-logins.js';
+import { admitSession } from '../provisioned/session/admit-session.js';
+import type { ClusterSession } from '../provisioned/session/cluster-session.js';
+import { assignCluster } from '../rollout/admit-action.js';
+import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
+import { switchOver, type SwitchoverRequest, validateSwitchover } from './switch-over.js';
+
+/** The row of the admission table that refuses every unfinished operation. */
+const command: OperationCommand = 'move-data';
+
+/** Moves the leader of a cluster that Moult created. */
+export async function switchOverProvisioned(
+  given: ClusterSession,
+  request: SwitchoverRequest,
+): Promise<ExitCode> {
+  const session = await admitSession(given, command);
+  const { service } = session.release;
+  const { stack, situation, runner } = await readProvisioned(session);
+  if (stack === null || situation.kind === 'no-machines') {
+    const because = `No cluster runs in ${session.config.environment}.`;
+    throw CommandFailed.of('no-cluster', 4, because, session.typed.other('status'));
+  }
+  const nodes = nodesOf(stack);
+  const names = nodes.map(({ name }) => name);
+  validateSwitchover(service, names, request.node);
+  await openSsh(session);
+  // The former leader may restart, and must then log in to the new one.
+  await requireLogins(session, stack, restartUses);
+  await using opened = await openObservedCluster(session, stack);
+  return await switchOver(
+    {
+      service,
+      runner,
+      scope: session.operations,
+      connection: opened.reach,
+      clock: opened.eyes.clock,
+      observe: async () =>
+        (await observeUntilHealthy(opened.eyes, { cluster: stack.cluster, nodes })).service,
+    },
+    request,
+  );
+}
+
+/** Moves the leader of an adopted cluster. */
+export async function switchOverAdopted(
+  { account, cluster }: Omit<AdoptedSession, 'opened'>,
+  request: SwitchoverRequest,
+): Promise<ExitCode> {
+  const connect = (): ReturnType<typeof openAdopted> => openAdopted(account, cluster);
+  const { scope, runner, last } = assignCluster(
+    await readManagedAdopted({ account, cluster }, connect),
+    command,
+  );
+  await admitCommand(scope, { last });
+  const service = await recordedService(account.services, cluster);
+  const names = cluster.nodes.map(({ name }) => name);
+  validateSwitchover(service, names, request.node);
+  await using opened = await connect();
+  return await switchOver(
+    {
+      service,
+      runner,
+      scope,
+      connection: opened.connection,
+      clock: opened.look.clock,
+      observe: async () => (await observeAdopted({ account, cluster, opened })).service,
+    },
+    request,
+  );
+}

@@ -8,7 +8,6 @@ import {
 } from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode, type ServiceDefinition } from '@moult/service';
 import type { HeldLease } from '../account/held-lease.js';
-import type { SwitchoverResult } from '../cluster/api.js';
 import { type OperationScope, withOperation } from '../operations/with-operation.js';
 import { reportDeclined } from '../program/outcome.js';
 import { cautionLine } from '../render/plan-lines.js';
@@ -38,7 +37,7 @@ export interface SwitchoverRequest {
   /** The node that is to lead. Undefined selects one. */
   readonly node: string | undefined;
   readonly confirm: Confirm;
-  readonly answer: (result: SwitchoverResult) => void;
+  readonly answer: (result: { readonly previousLeader: string; readonly leader: string }) => void;
 }
 
 /** A cluster that has admitted the command, with open connections to its members. */

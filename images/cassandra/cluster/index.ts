@@ -14,6 +14,7 @@ import {
   guestMasked,
   guestPackages,
   guestUnits,
+  runAsProgram,
 } from '@moult/guest-files/edition-1';
 import {
   type ImageDefinitionInput,
@@ -108,6 +109,7 @@ function recipeOf(request: ServiceImageRequest): ImageDefinitionInput {
     folders: { ...guestFolders, service: folder },
     files: [
       ...guestFiles({ base }),
+      runAsProgram,
       ...programs.map((name) => ({
         from: `service/files/${name}`,
         to: `/usr/lib/moult/${name}`,

@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { RootFolder, runAsText } from '@moult/guest-files/root-folder';
 import { shellViolations } from '@moult/guest-files/shell-rules';
 import { expect, onTestFinished, test } from 'vitest';
 
@@ -120,4 +121,16 @@ const scripts = readdirSync(recipe, { recursive: true, encoding: 'utf8' }).filte
 
 test.each(scripts)('%s follows the rules for shell scripts', (name) => {
   expect(shellViolations(join(recipe, name))).toEqual([]);
+});
+
+test('root runs nodetool as cassandra, with its history outside the data directory', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'cassandra-node-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const root = new RootFolder(folder);
+  writeFileSync(join(folder, 'run-as'), runAsText, { mode: 0o755 });
+  writeFileSync(join(folder, 'bin/java'), '#!/bin/sh\necho "$RUNS_AS $*"\n', { mode: 0o755 });
+  const script = readFileSync(join(recipe, 'files/nodetool'), 'utf8').replaceAll('/usr/lib/moult', folder);
+  expect(root.run('sh', ['-c', script, 'nodetool', 'status']).stdout).toMatch(
+    /^cassandra -Duser.home=\/var\/cache\/cassandra .*NodeTool status\n$/,
+  );
 });

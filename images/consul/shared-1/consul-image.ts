@@ -4,6 +4,7 @@ import {
   guestMasked,
   guestPackages,
   guestUnits,
+  runAsProgram,
 } from '@moult/guest-files/edition-1';
 import {
   defineImage,
@@ -63,6 +64,7 @@ export function consulImage({ version, base, consul }: ConsulImageOptions): Imag
     folders: { ...guestFolders, '../shared-1': recipeFolder(import.meta.dirname) },
     files: [
       ...guestFiles({ base }),
+      runAsProgram,
       ...library.map((name) => ({
         from: from(`files/lib/${name}`),
         to: `/usr/lib/moult/${name}`,

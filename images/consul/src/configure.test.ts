@@ -1,12 +1,21 @@
 // @module-tag programs
-import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { RootFolder, runAsText } from '@moult/guest-files/root-folder';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 
 const script = join(import.meta.dirname, '../shared-1/files/lib/consul-configure');
 let folder: string;
+let root: RootFolder;
 
 /** Stubs for the shell functions that give consul-configure a server's settings and secrets. */
 const told = `say() { echo "$*" >&2; }
@@ -22,6 +31,8 @@ take_secrets() { cp -r "$(dirname "$1")/../ssm" "$1"; }
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'configure-'));
   for (const name of ['bin', 'data/consul', 'run', 'ssm']) mkdirSync(join(folder, name), { recursive: true });
+  root = new RootFolder(folder);
+  writeFileSync(join(folder, 'run-as'), runAsText, { mode: 0o755 });
   writeFileSync(join(folder, 'service-address'), '10.0.1.16\n');
   writeFileSync(join(folder, 'data/bootstrapped'), '');
   for (const name of ['metadata.sh', 'service.sh', 'ahead.sh']) writeFileSync(join(folder, name), '');
@@ -40,8 +51,7 @@ function configured(version = '1.8.7'): Record<string, unknown> {
     .replaceAll('/run/moult', folder)
     .replaceAll('/run/consul', join(folder, 'run'))
     .replaceAll('/var/lib/moult/data', join(folder, 'data'));
-  const env = { PATH: `${join(folder, 'bin')}:${process.env['PATH'] ?? ''}` };
-  const { status, stderr } = spawnSync('sh', ['-c', text, 'consul-configure'], { encoding: 'utf8', env });
+  const { status, stderr } = root.run('sh', ['-c', text, 'consul-configure']);
   expect({ status, stderr: status === 0 ? '' : stderr }).toEqual({ status: 0, stderr: '' });
   return JSON.parse(readFileSync(join(folder, 'run/config/consul.json'), 'utf8')) as Record<string, unknown>;
 }
@@ -68,6 +78,15 @@ test('an empty server_metadata.json, as a crash leaves it, is removed, and no ot
   writeFileSync(join(folder, 'data/consul/node-id'), 'x');
   configured();
   expect([existsSync(note), existsSync(join(folder, 'data/consul/node-id'))]).toEqual([false, true]);
+});
+
+test('root does not read a file through a link in place of server_metadata.json', () => {
+  const note = join(folder, 'data/consul/server_metadata.json');
+  root.write('recent', JSON.stringify({ last_seen_unix: Math.floor(Date.now() / 1000) }));
+  root.plantLink(note, 'recent');
+  const before = root.read();
+  configured();
+  expect([readdirSync(join(folder, 'data/consul')), root.read()]).toEqual([[], before]);
 });
 
 test('the configuration uses the option names of the Consul version', () => {

@@ -41,6 +41,12 @@ export function guestFiles({ base }: { readonly base: string }): Files {
   ];
 }
 
+/**
+ * The program `/usr/lib/moult/run-as USER COMMAND...`. An image adds it if its scripts use files or programs that the service's user
+ * controls. `status` looks for it on the nodes, to find images from before that rule.
+ */
+export const runAsProgram: Files[number] = program('run-as');
+
 /** The systemd units that every image enables. The service itself is not among them. */
 export const guestUnits: readonly string[] = [
   'chrony.service',

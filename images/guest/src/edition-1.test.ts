@@ -2,12 +2,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { guestFiles } from '../edition-1/index.js';
+import { guestFiles, runAsProgram } from '../edition-1/index.js';
 import { shellViolations } from './testing/shell-rules.js';
 
 /** The folder of an image definition, against which relative paths are resolved. */
 const definition = join(import.meta.dirname, '../../etcd/v1');
-const files = guestFiles({ base: 'debian-11-amd64-*' }).map(({ from, to, mode }) => ({
+const files = [...guestFiles({ base: 'debian-11-amd64-*' }), runAsProgram].map(({ from, to, mode }) => ({
   path: join(definition, from),
   to,
   mode,

@@ -1,4 +1,3 @@
-import { debianEtcd } from '@moult/etcd-images/shared-1';
 import type { ArchivePackage, ServiceImageRequest, Source, SourceVariant } from '@moult/image-builder';
 import { debianPostgres, type PostgresSources } from '../shared-1/index.js';
 import {
@@ -60,15 +59,13 @@ export function publishedPackage(
 /** Chooses the downloads of a valid request. */
 export function chooseSources(request: ServiceImageRequest): PostgresSources {
   const { version, source, extensions, upgradeFrom, debian } = request;
-  // Definitions that older versions of Moult accepted keep their software, including the 15.20 beside 17.12.
+  // Definitions from before `upgradeFrom` keep their PostgreSQL. A plain 17.12 includes 15.20, because they rely on it to upgrade from 15.
   const original = Object.entries(debianPostgres).find(([one]) => one === version)?.[1];
   if (original && [source, extensions, upgradeFrom, debian].every((key) => key === undefined))
     return original;
 
   const { usual } = releases[chooseDebian(request)];
   const before = upgradeFrom === undefined ? [] : [String(upgradeFrom)];
-  // Only the patch version may differ between images: members with a newer minor version of etcd would refuse a rolled-back one.
-  const etcd = debianEtcd['3.5.30'];
   return {
     packages: [...usual.packages, 'libnuma1', 'liburing2'],
     olderPackages: [version, ...before].map(majorOf).includes('15') ? usual.olderPackages : [],
@@ -77,9 +74,7 @@ export function chooseSources(request: ServiceImageRequest): PostgresSources {
       ...before.flatMap((major) => serverSources(request, major, '-before')),
       ...extensionSources(request, majorOf(version), ''),
       ...before.flatMap((major) => extensionSources(request, major, '-before')),
-      ...usual.sources.filter(({ name }) => name === 'patroni' || name === 'ydiff'),
-      { name: 'etcd', variants: [etcd.server] },
-      { name: 'etcdctl', variants: [etcd.client] },
+      ...usual.sources.filter(({ name }) => ['patroni', 'ydiff', 'etcd', 'etcdctl'].includes(name)),
     ],
   };
 }

@@ -5,6 +5,7 @@ import {
   guestMasked,
   guestPackages,
   guestUnits,
+  runAsProgram,
 } from '@moult/guest-files/edition-1';
 import { defineImage, type ImageDefinitionInput, recipeFolder } from '@moult/image-builder';
 import type { PostgresSources } from './postgres-sources.js';
@@ -47,6 +48,7 @@ export function postgresImage({ version, base, sources }: PostgresImageOptions):
     },
     files: [
       ...guestFiles({ base }),
+      runAsProgram,
       { from: from('files/lib/service.sh'), to: '/usr/lib/moult/service.sh' },
       { from: from('files/lib/postgres-data.sh'), to: '/usr/lib/moult/postgres-data.sh' },
       ...['check-data.sh', 'sort-order.sh', 'go-back.sh'].map((name) => ({

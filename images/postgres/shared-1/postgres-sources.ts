@@ -37,8 +37,11 @@ export function debian([suite, name, packageVersion, sha256]: Pin): SourceVarian
   };
 }
 
-/** All images use the same etcd version. Once every member runs a newer etcd, an older one cannot join, which would prevent a rollback. */
-const { server, client } = debianEtcd['3.5.16'];
+/**
+ * Safety rule: only etcd's patch version may differ between images, because members with a newer minor version would refuse a rolled-back
+ * one. Releases before 3.5.23 can corrupt their data.
+ */
+const { server, client } = debianEtcd['3.5.30'];
 
 function sourcesOf(pins: Readonly<Record<string, Pin>>): readonly Source[] {
   return [

@@ -3,10 +3,10 @@ import { expect, test } from 'vitest';
 import { Member } from './testing/member.js';
 
 /** A primary with or without checksums, which records the options of initdb and pg_upgrade in the data folder. */
-const primary = (checksums: string): string => `case $* in
+const primary = (checksums: string): string => `case "$0 $*" in
 *pg_is_in_recovery*) echo f ;;
 *data_checksums*) echo ${checksums} ;;
-*/initdb* | */pg_upgrade*) echo "$*" >>"$(dirname "$0")/../data/postgres/calls" ;;
+*/initdb* | */pg_upgrade*) echo "$0 $*" >>"$data/calls" ;;
 esac`;
 
 test.each([
@@ -31,6 +31,25 @@ test('a conversion is refused in failsafe mode', () => {
   member.installVersions('17', '18');
   const { status, said } = member.run('convert-data', 'check', '18');
   expect([status, said]).toEqual([1, expect.stringContaining('failsafe_mode')]);
+});
+
+test.each([
+  { feed: { type: 'logical', database: 'shop', plugin: 'pgoutput' } },
+  { feed: { database: 'shop', plugin: 'pgoutput' }, copy: null },
+])('a conversion is refused while Patroni declares the logical slot of %j', (slots) => {
+  const etcd = { '/service/orders-17/config': JSON.stringify({ slots }) };
+  using member = new Member({ major: '17' }, etcd, primary('on'));
+  member.installVersions('17', '18');
+  const { status, said } = member.run('convert-data', 'check', '18');
+  expect([status, said]).toEqual([1, expect.stringMatching(/slots feed would .* logicalSlots .* drop them/)]);
+});
+
+test('declared physical slots do not prevent a conversion', () => {
+  const slots = { copy: { type: 'physical' }, other: null };
+  const etcd = { '/service/orders-17/config': JSON.stringify({ slots }) };
+  using member = new Member({ major: '17' }, etcd, primary('on'));
+  member.installVersions('17', '18');
+  expect(member.run('convert-data', 'check', '18')).toEqual({ status: 0, said: '' });
 });
 
 test('a second major upgrade removes what the first has left, and keeps the data in use', () => {

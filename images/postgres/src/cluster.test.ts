@@ -69,13 +69,13 @@ test.each([
   });
 });
 
-// Safety rule: members with a newer minor version of etcd refuse an older one, so a rollback would never finish.
-test.each(['15.18', '16.4', '17.12', images.defaultVersion])(
-  '%s is accepted, and has etcd 3.5',
+// Safety rule: a newer minor version of etcd would prevent a rollback, and releases before 3.5.23 can corrupt their data.
+test.each(['15.18', '15.20', '16.4', '17.12', images.defaultVersion])(
+  '%s is accepted, and has etcd 3.5.30',
   (version) => {
     expect(images.problems(request({ version }))).toEqual([]);
     const etcd = images.image(request({ version })).sources?.find(({ name }) => name === 'etcd');
-    expect(etcd?.variants.map((one) => one.version)).toEqual([expect.stringMatching(/^3\.5\./)]);
+    expect(etcd?.variants.map((one) => one.version)).toEqual(['3.5.30']);
   },
 );
 

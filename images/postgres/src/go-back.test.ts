@@ -210,7 +210,7 @@ test.each([
   ],
   ['succeeds', ':', ''],
 ])('an extension update that %s after a conversion is reported correctly', (_, statement, said) => {
-  const postgres = `case "$*" in *pg_is_in_recovery*) echo f ;; *) cat >/dev/null; ${statement} ;; esac`;
+  const postgres = `case "$*" in *pg_is_in_recovery*) echo f ;; *) ${statement} ;; esac`;
   const file = 'upgrade/update_extensions.sql';
   using member = new Member({ major: '17', [file]: 'alter extension feed update;' }, {}, postgres);
   const ran = member.run('convert-data', 'convert', '17');

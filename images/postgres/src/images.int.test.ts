@@ -10,9 +10,9 @@ beforeAll(async () => {
 afterAll(() => testbed[Symbol.asyncDispose]());
 
 test.each([
-  ['v1', { postgres: '15.18', psql: '15.18', patroni: '4.0.7', etcd: '3.5.16' }],
-  ['v2', { postgres: '15.20', psql: '15.20', patroni: '4.0.7', etcd: '3.5.16' }],
-  ['v3', { postgres: '17.12', 'postgres-before': '15.20', patroni: '4.0.7', etcd: '3.5.16' }],
+  ['v1', { postgres: '15.18', psql: '15.18', patroni: '4.0.7', etcd: '3.5.30' }],
+  ['v2', { postgres: '15.20', psql: '15.20', patroni: '4.0.7', etcd: '3.5.30' }],
+  ['v3', { postgres: '17.12', 'postgres-before': '15.20', patroni: '4.0.7', etcd: '3.5.30' }],
 ])('image %s is built, passes its tests and reports its sources', async (version, expected) => {
   const baked = await bake(testbed, await loadDefinition(join(import.meta.dirname, '..', version)));
   expect(baked).toMatchObject({ status: 'tested', version });

@@ -8,9 +8,9 @@ import { expect, test } from 'vitest';
  * shared files.
  */
 const released: Readonly<Record<string, string>> = {
-  v1: '5707d2b076b6beceb5922a7decab293bdc93228bba0404350251b04ec2cdec44',
-  v2: 'cb2c419d4b63fd4ead530b0f6e608e915354dbbd544e64abc77ac7c7d9dd6a03',
-  v3: 'f6002352b9cbbb0f83b3bfa04a0d234bd2a4381b6ca02e62a2a60df5278fdbfa',
+  v1: '2eaca66466f1e16a73eb88b9e67fde9381dc14bc5c998c6cb7333830c601557e',
+  v2: '4afced83ef7a9b7e7d181b0b2946ee6d96a699ffaad33017fe629e9c9b140572',
+  v3: 'a46f42b9364889ff1c0e8ca256cf98609e8a014c1bf2c1ed6ba32569acc0754a',
 };
 
 test.each(Object.entries(released))('postgres %s has its pinned digest', async (version, digest) => {

@@ -2,24 +2,21 @@
 set -eu
 old=/usr/lib/postgresql/${MOULT_SOURCE_POSTGRES_BEFORE_VERSION%%.*}/bin
 new=/usr/lib/postgresql/${MOULT_SOURCE_POSTGRES_VERSION%%.*}/bin
-work=$(mktemp -d -p /var/tmp)
-cd "$work"
-: >log
-chown postgres . log
-as_postgres() { runuser -u postgres -- env LC_ALL=C.UTF-8 "$@" >>"$work/log" 2>&1; }
+work=$(/usr/lib/moult/run-as postgres mktemp -d -p /var/tmp)
+log=$(mktemp)
+as_postgres() { /usr/lib/moult/run-as postgres env -C "$work" "$@" >>"$log" 2>&1; }
 end() {
   code=$?
-  [ "$code" = 0 ] || tail -n 20 "$work/log"
+  [ "$code" = 0 ] || tail -n 20 "$log"
   for side in old new; do
     [ ! -e "$work/$side/postmaster.pid" ] || as_postgres "$new/pg_ctl" -D "$work/$side" -m immediate stop || :
   done
-  cd /
-  rm -rf "$work"
+  rm -rf "$work" "$log"
   exit "$code"
 }
 trap end EXIT
-start() { as_postgres "$1/pg_ctl" -w -D "$2" -l "$work/log" -o "-k $work -c listen_addresses=" start; }
-ask() { runuser -u postgres -- /usr/bin/psql -X -q -At -v ON_ERROR_STOP=1 -h "$work" -d postgres -c "$1"; }
+start() { as_postgres "$1/pg_ctl" -w -D "$2" -o "-k $work -c listen_addresses=" start; }
+ask() { /usr/lib/moult/run-as postgres /usr/bin/psql -X -q -At -v ON_ERROR_STOP=1 -h "$work" -d postgres -c "$1"; }
 for side in old new; do
   [ "$side" = old ] && programs=$old || programs=$new
   as_postgres "$programs/initdb" -D "$side" -U postgres -E UTF8 --locale en_US.UTF-8 --data-checksums

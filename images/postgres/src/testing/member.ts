@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import {
   existsSync,
   mkdirSync,
@@ -10,6 +9,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { RootFolder, runAsText } from '@moult/guest-files/root-folder';
 
 const scripts = join(import.meta.dirname, '../../shared-1/files/lib');
 
@@ -66,33 +66,40 @@ esac
 /** One member's files in a temporary folder, with fake programs that record their arguments. */
 export class Member {
   readonly #folder = mkdtempSync(join(tmpdir(), 'postgres-member-'));
+  readonly #program: string;
+  readonly root = new RootFolder(this.#folder);
 
   /**
-   * `data` has the text of each file by its path below PostgreSQL's data folder. `postgres` is shell code that replaces every command run
-   * as the postgres user.
+   * `data` has the text of each file by its path below PostgreSQL's data folder. `postgres` is shell code that replaces PostgreSQL's
+   * programs, in which `$data` is that folder.
    */
   constructor(
     data: Readonly<Record<string, string>>,
     etcd: Readonly<Record<string, string>> = {},
     postgres = 'exit 1',
   ) {
+    const recordUser = `#!/bin/sh\necho "\${0##*/} \${RUNS_AS:-root}" >>${this.#folder}/users\n`;
+    this.#program = `${recordUser}data=${this.path('')}\n${postgres}\n`;
     const programs = {
       etcdctl: etcdctl.replace('FOLDER', this.#folder),
-      setpriv: `#!/bin/sh\n${postgres}\n`,
+      psql: this.#program,
       install: '#!/bin/sh\nfor last; do :; done\nmkdir -p "$last"\n',
-      patronictl: `#!/bin/sh\necho "$*" >>${this.#folder}/asked\n`,
+      patronictl: `${recordUser}echo "$*" >>${this.#folder}/asked\n`,
       systemctl: `#!/bin/sh\necho "$*" >>${this.#folder}/asked\n`,
       ...Object.fromEntries(
         ['chown', 'chgrp', 'sync', 'sleep', 'journalctl', 'systemd-run'].map((name) => [name, '#!/bin/sh\n']),
       ),
     };
     for (const [name, text] of Object.entries(programs)) this.#write(`bin/${name}`, text, 0o755);
-    const controldata = '#!/bin/sh\nsed "s/^/Database cluster state: /" "$1/global/pg_control"\n';
+    const controldata = `${recordUser}sed "s/^/Database cluster state: /" "$1/global/pg_control"\n`;
     for (const major of ['15', '17']) {
       this.#write(`postgresql/${major}/bin/pg_controldata`, controldata, 0o755);
-      this.#write(`postgresql/${major}/bin/postgres`, '', 0o755);
+      this.#write(`postgresql/${major}/bin/postgres`, this.#program, 0o755);
     }
     for (const name of readdirSync(scripts)) this.#write(`lib/${name}`, this.#here(name), 0o755);
+    this.#write('lib/apply-settings', this.#here('../../../cluster/apply-settings'), 0o755);
+    this.#write('lib/run-as', runAsText, 0o755);
+    this.#write('lib/settings.json', '{"work_mem":"8MB"}');
     this.#write('lib/metadata.sh', metadata);
     this.#write('lib/service-address', '10.0.1.16\n');
     for (const name of ['superuser', 'replication', 'api']) this.#write(`secrets/${name}-password`, 'secret');
@@ -104,7 +111,25 @@ export class Member {
 
   /** Makes these major versions available for a conversion. */
   installVersions(...majors: readonly string[]): void {
-    for (const major of majors) this.#write(`postgresql/${major}/bin/pg_upgrade`, '', 0o755);
+    for (const major of majors)
+      for (const name of ['initdb', 'pg_ctl', 'pg_upgrade', 'postgres'])
+        this.#write(`postgresql/${major}/bin/${name}`, this.#program, 0o755);
+  }
+
+  /** The absolute path of a file in PostgreSQL's data folder. */
+  path(name: string): string {
+    return join(this.#folder, 'data/postgres', name);
+  }
+
+  /** Replaces a file, named relative to the data folder, by a link to a file of root. */
+  plantLink(name: string, target: string): void {
+    rmSync(this.path(name), { recursive: true, force: true });
+    this.root.plantLink(this.path(name), target);
+  }
+
+  /** The programs of PostgreSQL and Patroni that have run, each with its user. */
+  get users(): readonly string[] {
+    return [...new Set(this.read('../../users')?.split('\n'))].sort();
   }
 
   /** Replaces a program on the member's PATH with these shell commands. */
@@ -117,14 +142,13 @@ export class Member {
     script: string,
     ...words: readonly string[]
   ): { readonly status: number | null; readonly said: string } {
-    const env = { PATH: `${this.#folder}/bin:${process.env['PATH'] ?? ''}` };
-    const ran = spawnSync(join(this.#folder, 'lib', script), words, { encoding: 'utf8', env });
+    const ran = this.root.run(join(this.#folder, 'lib', script), words);
     return { status: ran.status, said: ran.stderr };
   }
 
   /** The content of a file in PostgreSQL's data folder, or null if it does not exist. */
   read(path: string): string | null {
-    const whole = join(this.#folder, 'data/postgres', path);
+    const whole = this.path(path);
     return existsSync(whole) ? readFileSync(whole, 'utf8').trim() : null;
   }
 

@@ -1,54 +1,51 @@
-# Sourced by convert-data: whether the data of this member can be converted. Nothing is stopped for that.
+# Sourced by convert-data: checks whether this member's data can be converted, without stopping anything.
 
 upgrade_by() { # options of pg_upgrade...
   # This option exists since PostgreSQL 17.
   [ "$new" -lt 17 ] || set -- --sync-method=syncfs "$@"
-  install -d -m 700 -o postgres -g postgres "$data/upgrade"
-  (
-    cd "$data/upgrade"
-    as_postgres "$(programs_of "$new")/pg_upgrade" -b "$(programs_of "$old")" -B "$(programs_of "$new")" \
-      -d "$data/$old" -D "$data/$new" -U postgres "$@"
-  ) >"$run/upgrade.log" 2>&1 || {
-    # Its own words are before the line that only says that it failed.
-    grep -v '^$\|^Failure, exiting\|^Performing\|^Checking .* ok$\|^---' "$run/upgrade.log" | tail -n 12 >&2
+  as_postgres install -d -m 700 "$data/upgrade"
+  output=$(as_postgres env -C "$data/upgrade" "$(programs_of "$new")/pg_upgrade" -b "$(programs_of "$old")" -B "$(programs_of "$new")" \
+    -d "$data/$old" -D "$data/$new" -U postgres "$@" 2>&1) || {
+    # The cause precedes the last line, which only reports the failure.
+    printf '%s\n' "$output" | grep -v '^$\|^Failure, exiting\|^Performing\|^Checking .* ok$\|^---' | tail -n 12 >&2
     return 1
   }
 }
 
-# Whether the new version would start with the settings of the cluster: it reads them, loads the libraries that they name, and ends. Patroni leaves
-# out settings that a version does not have. https://www.postgresql.org/docs/17/runtime-config-preset.html
+# Checks that the new version starts with the cluster's settings: it reads them, loads their libraries, and exits. Patroni omits the settings
+# that a version lacks. https://www.postgresql.org/docs/17/runtime-config-preset.html
 try_settings() {
   programs=$(programs_of "$new")
-  as_postgres "$programs/postgres" --describe-config | cut -f 1 >"$run/known-settings"
+  as_postgres "$programs/postgres" --describe-config | cut -f 1 | write_file "$run/known-settings"
   query "select name || ' = ' || chr(39) || replace(replace(setting, chr(92), repeat(chr(92), 2)), chr(39), repeat(chr(39), 2)) || chr(39)
     from pg_file_settings order by seqno" |
-    awk 'NR == FNR { known[tolower($1)]; next } tolower($1) in known || $1 ~ /[.]/' "$run/known-settings" - >"$run/settings.conf"
-  chgrp postgres "$run/settings.conf"
-  as_postgres "$programs/postgres" -D "$data/$new" -c config_file="$run/settings.conf" -C shared_memory_size >"$run/settings.log" 2>&1 ||
-    die "PostgreSQL $new does not start with the settings of this cluster: $(failure_in <"$run/settings.log")"
+    as_postgres awk 'NR == FNR { known[tolower($1)]; next } tolower($1) in known || $1 ~ /[.]/' "$run/known-settings" - |
+    write_file "$run/settings.conf"
+  output=$(as_postgres "$programs/postgres" -D "$data/$new" -c config_file="$run/settings.conf" -C shared_memory_size 2>&1) ||
+    die "PostgreSQL $new does not start with the settings of this cluster: $(printf '%s\n' "$output" | failure_in)"
 }
 
-# Why PostgreSQL has ended, without what its log has before it.
+# Prints the last fatal error of the log on standard input.
 failure_in() { sed -n 's/^.*\(FATAL\|PANIC\): *//p' | tail -n 1; }
 
-# An empty cluster of the new version, beside the data in use.
+# Creates an empty cluster of the new version beside the data in use.
 prepare() {
-  rm -rf "${data:?}/$new" "$data/upgrade"
+  as_postgres rm -rf "${data:?}/$new" "$data/upgrade"
   # Both clusters must agree on checksums, which initdb enables by default since PostgreSQL 18.
   checksums=
   [ "$new" -lt 18 ] || checksums=--no-data-checksums
   [ "$(query 'show data_checksums')" = off ] || checksums=--data-checksums
   segment=$(query "select setting::bigint / 1048576 from pg_settings where name = 'wal_segment_size'")
   # shellcheck disable=SC2086 # an option or nothing
-  as_postgres "$(programs_of "$new")/initdb" -D "$data/$new" -U postgres -E UTF8 --locale en_US.UTF-8 --wal-segsize="$segment" $checksums >"$run/initdb.log" 2>&1 || {
-    cat "$run/initdb.log" >&2
+  output=$(as_postgres "$(programs_of "$new")/initdb" -D "$data/$new" -U postgres -E UTF8 --locale en_US.UTF-8 --wal-segsize="$segment" $checksums 2>&1) || {
+    printf '%s\n' "$output" >&2
     return 1
   }
   try_settings
   upgrade_by --check
 }
 
-# What would be lost without a word, or would end the conversion half-way.
+# Refuses anything that the conversion would silently lose, or that would make it fail half-way.
 refuse_obstacles() {
   # Safety rule: go-back.sh relies on a primary stopping when its leader lock expires. In failsafe mode it would go on.
   settings=$(settings_of "$(scope_of "$old")")
@@ -57,8 +54,12 @@ refuse_obstacles() {
   esac
   found=$(query "select string_agg(spcname, ', ') from pg_tablespace where spcname not in ('pg_default', 'pg_global')")
   [ -z "$found" ] || die "the tablespaces $found cannot be converted: move what is in them to pg_default, and drop them"
+  # Safety rule: Patroni would create a declared slot again at the current position, and its consumer would silently miss changes.
+  found=$(printf '%s' "$settings" | jq -r '.slots // {} | with_entries(select(.value | objects | .type == "logical" or (.database and .plugin))) | keys | join(", ")')
+  [ -z "$found" ] || die "the logical replication slots $found would lose their position: remove them from logicalSlots in the definition" \
+    "(or from slots, with patronictl edit-config), drop them, and declare them again after the upgrade"
   found=$(query "select string_agg(slot_name, ', ') from pg_replication_slots where slot_type = 'logical'")
-  [ -z "$found" ] || die "the logical replication slots $found would be lost: drop them, permanent ones by patronictl edit-config, and create them again afterwards"
+  [ -z "$found" ] || die "the logical replication slots $found would be lost: drop them, and create them again afterwards"
   # https://www.postgresql.org/docs/17/logical-replication-upgrade.html
   found=$(query "select string_agg(subname, ', ') from pg_subscription")
   [ -z "$found" ] || die "the logical subscriptions $found would stop, and lose their position: drop them, and create them again afterwards"
@@ -80,7 +81,9 @@ check_data() {
     [ -z "$sorted" ] || tell "ICU sorts $sorted MB of indexes. They are checked during the conversion, and nobody can write meanwhile"
     return
   fi
-  needed=$(du -sm "$data/$old" | cut -f 1)
+  # Safety rule: only digits reach the arithmetic below.
+  needed=$(as_postgres du -sm "$data/$old" | sed -n '1s/^\([0-9][0-9]*\).*/\1/p')
+  [ -n "$needed" ] || die "the size of $data/$old cannot be measured"
   free=$(df -P --block-size=1M "$data" | awk 'NR == 2 { print $4 }')
   [ "$free" -gt $((needed + needed / 10 + 64)) ] ||
     die "the data volume of $node has $free MB left, and needs $needed MB more for the copy of the converted data: enlarge it"

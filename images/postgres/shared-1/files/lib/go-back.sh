@@ -1,6 +1,6 @@
-# Sourced by convert-data: how a member leaves the data of one version for that of another, and who may decide that. Two versions never take writes
-# at a time: Patroni ends wherever the data is of another system than etcd names, so nobody leads with data that was given up, whenever it comes
-# back. https://github.com/patroni/patroni/blob/v4.0.7/patroni/ha.py
+# Sourced by convert-data: how and when a member abandons the data of one major version for that of another.
+# Safety rule: two versions never accept writes at the same time. Patroni exits if its data has another system identifier than etcd records,
+# so abandoned data never leads again. https://github.com/patroni/patroni/blob/v4.0.7/patroni/ha.py
 given_up=0000000000
 
 # Before a version leads for the first time Patroni notes its system there.
@@ -9,59 +9,63 @@ system_of() { in_etcd get --print-value-only "/service/$(scope_of "$1")/initiali
 # The control file of the converted data as the conversion has left it. PostgreSQL changes it when it starts, and again before it takes writes.
 converted=$data/converted
 
-never_started() { cmp -s "$converted" "$data/$1/global/pg_control"; } # major
+never_started() { as_postgres cmp -s "$converted" "$data/$1/global/pg_control"; } # major
 
 may_have_written() { # major
   ! never_started "$1" || return 1
   # Patroni starts a member that has led as a standby first. Before it led, PostgreSQL wrote the history of its timelines.
   case $(control_of "$1" 'Database cluster state') in
-  'in archive recovery' | 'shut down in recovery') [ -n "$(find "$data/$1/pg_wal" -name '*.history' 2>/dev/null)" ] ;;
+  'in archive recovery' | 'shut down in recovery') [ -n "$(as_postgres find "$data/$1/pg_wal" -name '*.history' 2>/dev/null)" ] ;;
   esac
 }
 
-# Data that PostgreSQL has changed through links is of no use any more: this member copies another one's.
+remove_other_versions() {
+  for one in "$data"/[0-9]*; do
+    [ "${one##*/}" = "$old" ] || as_postgres rm -rf "$one"
+  done
+}
+
+# Discards data that PostgreSQL has changed through hard links, so that this member copies another member's.
 copy_anew() { # major
-  rm -rf "${data:?}/$1"
+  as_postgres rm -rf "${data:?}/$1"
   note copying "$1"
 }
 
-# Before PostgreSQL starts: back from a conversion that was cut off. pg_upgrade has only renamed a file of the old data.
+# Undoes an interrupted conversion before PostgreSQL starts. pg_upgrade has only renamed one file of the old data.
 undo() {
   if [ -e "$data/converting" ]; then
     say "the conversion was not finished: PostgreSQL $old goes on as before"
     control=$data/$old/global/pg_control
     if [ -e "$control.old" ]; then
-      mv "$control.old" "$control"
+      as_postgres mv "$control.old" "$control"
     elif [ ! -e "$control" ]; then
       others=$(others_with "$old") || die "PostgreSQL $old runs on no other member, which this one could copy"
       say "this node copies the data of ${others##*/}"
       copy_anew "$old"
     fi
-    for one in "$data"/[0-9]*; do
-      [ "${one##*/}" = "$old" ] || rm -rf "$one"
-    done
+    remove_other_versions
   fi
   set_patroni "$(scope_of "$old")" pause=null
-  rm -f "$data/converting" "$converted"
+  as_postgres rm -f "$data/converting" "$converted"
 }
 
-# This member goes on with the data of another version, and gives up its own.
+# Switches this member to the data of another version, and abandons the data in use.
 take_up() { # major
   if [ -e "$data/$1/global/pg_control.old" ] && never_started "$old"; then
     # `undo-cut-off` does the rest, before PostgreSQL starts.
     note converting "$1"
   else
-    rm -rf "${data:?}/$old" "$converted" "$data/copying"
+    as_postgres rm -rf "${data:?}/$old" "$converted" "$data/copying"
     [ -e "$data/$1/global/pg_control" ] || copy_anew "$1"
   fi
   note_major "$1"
 }
 
-# Before PostgreSQL starts: whether the others have gone on without the version of this data while this member was away.
+# Before PostgreSQL starts, follows the other members if they abandoned this version while this member was away.
 settle() {
-  [ -s "$data/before" ] || return 0
-  other=$(cat "$data/before")
-  # Without etcd Patroni waits, and looks itself.
+  other=$(read_major before)
+  [ -n "$other" ] || return 0
+  # If etcd is unreachable, Patroni waits for it and then checks the system identifier itself.
   noted=$(system_of "$old") || return 0
   if [ "$other" = "$old" ] || [ "$noted" != "$given_up" ]; then return 0; fi
   say "the others have gone on with PostgreSQL $other: the data of PostgreSQL $old is given up"
@@ -81,15 +85,17 @@ nobody_runs() { # major
   ! printf '%s\n' "$members_of" | grep -qv "^$\|/$node$"
 }
 
-# From then on nobody takes writes with this version. Who runs it ends at the next look, and its name is gone from etcd after 20 s.
+# Abandons a version. A Patroni that runs it exits in its next loop, and its key in etcd then expires.
 give_up() { # major
-  wait_for 30 "no member leads with PostgreSQL $1" note_given_up "$1" || die "a member leads with PostgreSQL $1"
-  wait_for 60 "no member runs PostgreSQL $1" nobody_runs "$1" || die "PostgreSQL $1 still runs on another member: type the same again"
+  failover=$(read_failover_seconds "$1")
+  wait_for "$failover" "no member leads with PostgreSQL $1" note_given_up "$1" || die "a member leads with PostgreSQL $1"
+  wait_for $((2 * failover)) "no member runs PostgreSQL $1" nobody_runs "$1" || die "PostgreSQL $1 still runs on another member: type the same again"
 }
 
-# From the new version, which takes no writes, to the one before. Every standby has all that was written to that.
+# Returns from a new version that accepts no writes to the previous one, of which every standby has all commits.
 go_back_from() { # major
-  before=$(cat "$data/before")
+  before=$(read_major before)
+  [ -n "$before" ] || die "$data/before does not name the previous version"
   never_started "$1" || others_with "$before" >/dev/null || die "no other member runs PostgreSQL $before any more"
   systemctl stop postgres.service
   give_up "$1"
@@ -131,13 +137,17 @@ end_orders() {
   done
 }
 
-is_converting() { [ "$(cat "$data/converting" 2>/dev/null)" = "$old" ]; }
+is_converting() {
+  converting=$(read_major converting) || exit 1
+  [ "$converting" = "$old" ]
+}
 
-# Whether this member is on its way from another version, to which it could go back. `copy` takes its note away when it is through; that of
-# `copy_anew` stays until the next start, also when the copy has long been whole.
+# Whether this member is switching from another version, to which it could return. `copy` removes the file `copying` when it is done, but
+# after `copy_anew` the file stays until the next start.
 is_changing_over() {
-  [ "$(cat "$data/copying" 2>/dev/null)" = "$old" ] && [ -s "$data/before" ] || return 1
-  before=$(cat "$data/before")
+  copying=$(read_major copying) || exit 1
+  before=$(read_major before) || exit 1
+  [ "$copying" = "$old" ] && [ -n "$before" ] || return 1
   [ "$before" != "$old" ] && ! streams || return 1
   # In a rollback, only until the data of the newer version is forgotten.
   [ "$before" -lt "$old" ] || { ! is_whole "$old" && [ -e "$data/$before/global/pg_control" ]; }

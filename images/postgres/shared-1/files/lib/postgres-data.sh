@@ -1,16 +1,36 @@
-# Sourced after metadata.sh: whose data this member has, where an image may have two major versions.
+# Sourced after metadata.sh, by root or by postgres: access to this member's data, of which an image may have two major versions.
+#
+# Safety rule: postgres owns this folder and /run/postgres. Root only tests whether their files exist, and uses as_postgres for all else.
 data=/var/lib/moult/data/postgres
 
-# The major version whose data is in use: the one that was noted, else that of the only data there is, else the newest one, for a new cluster.
-major_here() {
-  if [ -s "$data/major" ]; then
-    cat "$data/major"
-    return
+as_postgres() { /usr/lib/moult/run-as postgres "$@"; }
+
+# Replaces a file atomically by standard input.
+write_file() { # path
+  as_postgres sh -euc 'new=$(mktemp "$1.XXXXXX"); cat >"$new"; chmod 640 "$new"; sync "$new"; mv -T "$new" "$1"' sh "$1"
+}
+
+is_major() { case $1 in [1-9][0-9]) ;; *) return 1 ;; esac }
+
+# Prints the major version in a file of the data folder, or nothing if the file is absent or empty.
+# Safety rule: the result becomes part of paths, so any other content is an error. Callers assign it first, so that the error ends them.
+read_major() { # name
+  [ -e "$data/$1" ] || [ -L "$data/$1" ] || return 0
+  if [ -f "$data/$1" ] && [ ! -L "$data/$1" ]; then
+    content=$(as_postgres head -c 16 "$data/$1") || return 1
+    if [ -z "$content" ] || is_major "$content"; then
+      printf '%s' "$content"
+      return
+    fi
   fi
-  for version in "$data"/[0-9]*/PG_VERSION; do
-    [ -s "$version" ] || continue
-    cat "$version"
-    return
+  die "$data/$1 must be a regular file that contains only a major version of PostgreSQL"
+}
+
+# Prints the major version in use: the recorded one, else that of the only data directory, else the image's newest, for a new cluster.
+major_here() {
+  for name in "$data/major" "$data"/[1-9][0-9]/PG_VERSION; do
+    version=$(read_major "${name#"$data"/}") || return 1
+    [ -z "$version" ] || { printf '%s\n' "$version"; return; }
   done
   for programs in /usr/lib/postgresql/*/bin; do
     programs=${programs%/bin}
@@ -18,19 +38,15 @@ major_here() {
   done | sort -n | tail -n 1
 }
 
-# What must be known after a power failure, too.
-note() { # name, text
-  install -d -m 750 -o postgres -g postgres "$data"
-  printf '%s\n' "$2" >"$data/$1.new"
-  chown postgres:postgres "$data/$1.new"
-  sync "$data/$1.new"
-  mv "$data/$1.new" "$data/$1"
-  sync -f "$data/$1"
+# Records a major version in the data folder, so that it survives a power failure.
+note() { # name, major
+  printf '%s\n' "$2" | write_file "$data/$1"
+  sync -f "$data"
 }
 
 note_major() { note major "$1"; } # major
 
-# Under which name Patroni keeps the cluster in etcd. Data of another major version is another cluster to it.
+# The cluster's name in etcd. To Patroni, the data of another major version is another cluster.
 scope_of() { # major
   case $1 in
   15) printf '%s' "$cluster" ;;
@@ -38,8 +54,8 @@ scope_of() { # major
   esac
 }
 
-# Whether a copy of another member's data has all of it, also after a power failure. pg_basebackup names the list of its files last, when all of them
-# are on the disk. pg_rewind removes that list, but only PostgreSQL leaves its options there, and it starts on nothing less.
+# Whether a copy of another member's data is complete and durable. pg_basebackup writes its manifest last, after syncing all files. pg_rewind
+# removes the manifest, but postmaster.opts shows that PostgreSQL has run on the data.
 is_whole() { # major
   [ -e "$data/$1/global/pg_control" ] && { [ -e "$data/$1/backup_manifest" ] || [ -e "$data/$1/postmaster.opts" ]; }
 }

@@ -19,14 +19,15 @@ megabytes_sorted_by_icu() {
   printf '%s' "$sizes" | awk '{ sum += $1 } END { if (NR > 0) print int(sum / 1048576) + 1 }'
 }
 
-# pg_upgrade makes PostgreSQL's own ICU collations anew, as if all indexes were sorted by the ICU of the new version. What they were sorted by is
-# noted there, so that they are rebuilt. https://www.postgresql.org/docs/current/sql-altercollation.html
+# pg_upgrade creates the built-in ICU collations again, as if the new ICU had sorted all indexes. Restoring their old versions afterwards makes
+# rebuild-indexes rebuild them. https://www.postgresql.org/docs/current/sql-altercollation.html
 keep_collation_versions() {
-  in_each_database "select format('\connect %I', current_database())
+  statements=$(in_each_database "select format('\connect %I', current_database())
     union all select 'begin;'
     union all select format('update pg_collation set collversion = %1\$L where collname = %2\$L and collprovider = %3\$L and collversion <> %1\$L;',
       collversion, collname, collprovider) from pg_collation where collprovider = 'i' and collnamespace = 'pg_catalog'::regnamespace
-    union all select 'commit;'" >"$data/upgrade/collations.sql"
+    union all select 'commit;'")
+  printf '%s\n' "$statements" | write_file "$data/upgrade/collations.sql"
 }
 
 # Only what is out of order is built anew: to read an index takes less time than to sort it. Other indexes than btrees tell nothing of their order.
@@ -49,18 +50,18 @@ declare one record; amcheck name; begin
   end loop;
 end \$\$"
 
-# An index in another order misses rows, and a unique one lets duplicates in. So it is mended before anybody else can write. The new PostgreSQL runs
-# for that, and changes files that the old data has too: from here on, the way back is a copy of another member's.
+# Safety rule: an index in another order misses rows, and a unique one accepts duplicates, so it is rebuilt before clients can write. That
+# starts the new PostgreSQL, which changes files that the old data shares. From here on, a rollback must copy another member's data.
 mend_order_of() { # major, the one before
-  rm -f "$data/$2/global/pg_control.old"
+  as_postgres rm -f "$data/$2/global/pg_control.old"
   sync -f "$data"
   as_postgres "$(programs_of "$1")/pg_ctl" -D "$data/$1" -w -t 300 -l "$run/order.log" \
     -o "-c listen_addresses= -c unix_socket_directories=$run -c maintenance_work_mem=256MB" start >/dev/null ||
-    die "PostgreSQL $1 does not start: $(failure_in <"$run/order.log")"
+    die "PostgreSQL $1 does not start: $(as_postgres cat "$run/order.log" | failure_in)"
   mended=no
-  if in_each_database "$mend_order" 2>"$run/mended"; then mended=yes; fi
+  if output=$(in_each_database "$mend_order" 2>&1); then mended=yes; fi
   as_postgres "$(programs_of "$1")/pg_ctl" -D "$data/$1" -m fast -w -t 300 stop >/dev/null
-  [ "$mended" = yes ] || die "indexes that ICU sorts cannot be checked: $(sed -n 's/^ERROR: *//p' "$run/mended" | head -n 1)"
-  rebuilt=$(sed -n 's/^NOTICE: *rebuilt //p' "$run/mended" | paste -s -d , -)
+  [ "$mended" = yes ] || die "indexes that ICU sorts cannot be checked: $(printf '%s\n' "$output" | sed -n 's/^ERROR: *//p' | head -n 1)"
+  rebuilt=$(printf '%s\n' "$output" | sed -n 's/^NOTICE: *rebuilt //p' | paste -s -d , -)
   [ -z "$rebuilt" ] || tell "the ICU of PostgreSQL $1 sorts text in another order, so these indexes were rebuilt: $rebuilt"
 }

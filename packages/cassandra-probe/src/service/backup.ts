@@ -1,7 +1,7 @@
 import { runOnNode } from '@moult/member-probe';
 import type { BackupSupport, ClusterConnection, LoadInput } from '@moult/service';
 import { grantPrefix } from './access.js';
-import { buildTaskScript, dropIns, volumePath } from './node-scripts.js';
+import { asCassandra, buildTaskScript, dropIns, volumePath } from './node-scripts.js';
 import { rebuildDropIn, streamDirectory } from './rebuild.js';
 import { adminPassword, passwordHistory, resetPasswords } from './rotation.js';
 import { listNeighbours, listReplicaSets } from './ring-place.js';
@@ -28,12 +28,14 @@ function buildLoadScript(input: LoadInput): string {
   const marker: Marker = needsOnlySchema(input) ? 'empty' : 'unrepaired';
   return `cd ${input.volume}
 rm -rf ${streamDirectory} ${rebuildDropIn} version log-of-5.0
-rm -rf cassandra.restored/system/local-* cassandra.restored/system/peer* cassandra.restored/system/repairs-*
+[ ! -L cassandra.restored ] || { echo 'the data directory in the snapshot is a link' >&2; exit 1; }
+chown -R cassandra: cassandra.restored
+${asCassandra} sh -euc 'rm -rf "$1"/local-* "$1"/peer* "$1"/repairs-*' sh "$PWD/cassandra.restored/system"
 mkdir -p cassandra/data
 : >cassandra/${marker}
 mv -T cassandra.restored cassandra/data${marker === 'empty' ? '/system_schema' : ''}
-mkdir -p cassandra/data/system
-chown -R cassandra: cassandra`;
+chown -R cassandra: cassandra
+${asCassandra} mkdir -p "$PWD/cassandra/data/system"`;
 }
 
 /**
@@ -132,7 +134,8 @@ export const backup: BackupSupport = {
     await runOnNode(connection, node, 'nodetool flush', flushMs);
   },
   verify: (source) =>
-    `ls ${source}/cassandra/data/system_schema/tables-*/*-Data.db >/dev/null || { echo 'the snapshot has no schema' >&2; exit 1; }`,
+    `[ ! -L ${source}/cassandra/data ] || { echo 'the data directory in the snapshot is a link' >&2; exit 1; }
+ls ${source}/cassandra/data/system_schema/tables-*/*-Data.db >/dev/null || { echo 'the snapshot has no schema' >&2; exit 1; }`,
   requiresLogin: () => Promise.resolve(true),
   secrets: async ({ operators, secrets }) => {
     const names = (await operators.list()).filter(

@@ -1,6 +1,7 @@
 import { quoteForShell, runOnNode, secretOf } from '@moult/member-probe';
 import type { ClusterConnection } from '@moult/service';
 import { secretNames } from '../client/connect.js';
+import { asCassandra } from './node-scripts.js';
 
 /** A program that writes the row of `admin` into an SSTable. An SSTable does not name its table, so any with these columns will do. */
 const writerSource = `import org.apache.cassandra.io.sstable.CQLSSTableWriter;
@@ -22,17 +23,18 @@ public class WriteAdmin {
   }
 }`;
 
-/** Debian's Java runtime has the compiler module, so it can run a source file. */
-const script = `work=$(mktemp -d /var/cache/cassandra/admin.XXXXXX)
+/** Runs as `cassandra`, with the password on standard input. Debian's Java runtime has the compiler module, so it can run a source file. */
+const script = `password=$(cat)
+export password
+work=$(mktemp -d /var/cache/cassandra/admin.XXXXXX)
 trap 'rm -rf "$work"' EXIT
 cd "$work"
 mkdir -p system_auth/roles
 cat >WriteAdmin.java <<'SOURCE'
 ${writerSource}
 SOURCE
-chown -R cassandra: .
 opens=$(printf ' --add-opens=java.base/%s=ALL-UNNAMED' java.io java.lang java.nio jdk.internal.misc jdk.internal.ref sun.nio.ch)
-runuser -u cassandra -- java $opens -Xmx256m -XX:TieredStopAtLevel=1 -Djava.io.tmpdir="$work" -Djna.tmpdir="$work" \\
+java $opens -Xmx256m -XX:TieredStopAtLevel=1 -Djava.io.tmpdir="$work" -Djna.tmpdir="$work" \\
   -Dlogback.configurationFile=/etc/cassandra/logback.xml -Dmoult.log.level=ERROR \\
   -cp '/opt/cassandra/lib/*' WriteAdmin.java "$work/system_auth/roles"
 nodetool import --copy-data --no-tokens system_auth roles "$work/system_auth/roles"`;
@@ -41,10 +43,11 @@ nodetool import --copy-data --no-tokens system_auth roles "$work/system_auth/rol
 const scriptMs = 180_000;
 
 /**
- * Gives `admin` its stored password without any login. Cassandra has no local superuser, so root on each node imports a newer row into
+ * Gives `admin` its stored password without any login. Cassandra has no local superuser, so each node imports a newer row into
  * `system_auth.roles`. A node that is no replica of the row never reads it. Authentication stays on, and no member restarts.
  */
 export async function importAdmin(reach: ClusterConnection, nodes: readonly string[]): Promise<void> {
   const password = quoteForShell(await secretOf(reach, secretNames.password('admin')));
-  for (const node of nodes) await runOnNode(reach, node, `export password=${password}\n${script}`, scriptMs);
+  const command = `printf %s ${password} | ${asCassandra} sh -euc ${quoteForShell(script)}`;
+  for (const node of nodes) await runOnNode(reach, node, command, scriptMs);
 }

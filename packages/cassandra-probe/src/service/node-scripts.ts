@@ -4,6 +4,13 @@ export const volumePath = '/var/lib/moult/data';
 /** The folder of the unit's drop-ins. They outlast a reboot, but not the instance. */
 export const dropIns = '/etc/systemd/system/cassandra.service.d';
 
+/**
+ * The prefix of a command that a script runs as `cassandra`, with a clean environment. Safety rule: root opens nothing in that user's
+ * folders, where any file can be a link. Older images lack `/usr/lib/moult/run-as`, which does the same.
+ */
+export const asCassandra =
+  'setsid -w setpriv --reuid=cassandra --regid=cassandra --init-groups --no-new-privs env -i -C / PATH="$PATH"';
+
 /** A script that starts a command unless it is running, and fails. The command is a unit, which outlives the SSH session. */
 export function buildTaskScript(task: string, command: string): string {
   return `unit=moult-${task}.service

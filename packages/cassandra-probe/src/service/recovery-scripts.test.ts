@@ -73,6 +73,7 @@ test('a node whose repair fails stays out, with an empty data directory', () => 
 test('a restored node keeps neither the identity nor the peers of its source', () => {
   for (const table of ['local-1', 'peers-1', 'peers_v2-1', 'batches-1'])
     put(`cassandra.restored/system/${table}/rows`, '');
+  put('setpriv', 'shift 4; exec "$@"');
   run(backup.loader.kind === 'offline' ? backup.loader.script({ volume: folder } as never) : '');
   expect(readdirSync(join(folder, 'cassandra/data/system'))).toEqual(['batches-1']);
 });

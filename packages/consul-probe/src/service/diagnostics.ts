@@ -23,7 +23,7 @@ export const diagnostics: UnitDiagnostics = {
           'The file is needed only to recover a lost quorum. Unless you are doing that, move it aside and restart Consul.',
         command: {
           via: 'ssh',
-          words: [`sudo mv ${peersFile} ${peersFile}.invalid && sudo systemctl restart consul`],
+          words: [`sudo -u consul mv ${peersFile} ${peersFile}.invalid && sudo systemctl restart consul`],
         },
       },
     },

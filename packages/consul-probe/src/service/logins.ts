@@ -12,6 +12,7 @@ import { agentRules, moultRules, operatorRules, policyNames } from '../access/po
 import { operatorSecretNames, serverSecretNames } from '../access/secrets.js';
 import type { ConsulAcl } from '../client/acl.js';
 import { consulClient } from '../client/client.js';
+import { asConsul } from './as-consul.js';
 import { placeOf } from './consul-access.js';
 
 /** One of Moult's tokens. Its user is the name of its policy. */
@@ -70,14 +71,14 @@ async function createTokens(acl: ConsulAcl, tokens: readonly Token[]): Promise<v
  * Prints a new management token. Consul refuses a second bootstrap with an index, and allows one if the leader's data directory has that
  * index in a file. The file exists only for the duration of one local request, because any client could use it.
  */
-const bootstrapScript = `file=/var/lib/moult/data/consul/acl-bootstrap-reset
+export const bootstrapScript: string = `file=/var/lib/moult/data/consul/acl-bootstrap-reset
 bootstrap() { curl -sS -m 15 -X PUT http://127.0.0.1:${String(apiPort)}/v1/acl/bootstrap; }
-trap 'rm -f $file' EXIT
+trap '${asConsul} rm -f $file' EXIT
 trap 'exit 1' HUP INT PIPE TERM
 answer=$(bootstrap)
 index=$(echo "$answer" | sed -n 's/.*reset index: \\([0-9]*\\).*/\\1/p')
 if [ -n "$index" ]; then
-  (umask 022 && echo "$index" >$file)
+  echo "$index" | ${asConsul} tee $file >/dev/null
   answer=$(bootstrap)
 fi
 case $answer in

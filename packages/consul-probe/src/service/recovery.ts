@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { LoadInput, LogPosition, PositionContext, VolumeSource } from '@moult/service';
 import { z } from 'zod';
+import { asConsul } from './as-consul.js';
 
 /** Prints the agent's Raft statistics. Without a leader, the agent accepts only its own recovery token. */
 const statisticsScript = `{ [ ! -s /run/consul/recovery-token ] || printf 'header = "X-Consul-Token: %s"\\n' "$(cat /run/consul/recovery-token)"; } |
@@ -29,9 +30,17 @@ export async function readPosition({ run }: PositionContext): Promise<LogPositio
  */
 export const fromVolume: VolumeSource = {
   verify: (source) =>
-    `[ -s ${source}/consul/raft/raft.db ] || [ -d ${source}/consul/raft/wal ] || { echo 'the snapshot has no Raft log' >&2; exit 1; }`,
+    `${refuseLinks(source)}
+[ -s ${source}/consul/raft/raft.db ] || [ -d ${source}/consul/raft/wal ] || { echo 'the snapshot has no Raft log' >&2; exit 1; }`,
   loader: { kind: 'offline', directory: 'consul', script: buildLoadScript },
 };
+
+/** Safety rule: root copies these folders of the read-only snapshot, so they must not lead elsewhere. */
+function refuseLinks(source: string): string {
+  return `for name in raft serf; do
+  [ ! -L ${source}/consul/$name ] || { echo "consul/$name in the snapshot is a link" >&2; exit 1; }
+done`;
+}
 
 /**
  * The servers get new node IDs, so that a former server has no vote. Without the file `bootstrapped`, they join each other's gossip pool at
@@ -47,13 +56,14 @@ function buildLoadScript({ cluster, node, restore, source, volume }: LoadInput):
     id: deriveId(name),
     address: `${serviceAddress}:8300`,
   }));
-  return `copy=${volume}/consul.restored
+  return `${refuseLinks(source)}
+copy=${volume}/consul.restored
 rm -rf $copy ${volume}/bootstrapped
 mkdir -p $copy/serf
 cp -a ${source}/consul/raft $copy/raft
 for keyring in ${source}/consul/serf/*.keyring; do [ ! -e "$keyring" ] || cp -a "$keyring" $copy/serf; done
 printf %s ${deriveId(node)} >$copy/node-id
-echo '${JSON.stringify(peers)}' >$copy/raft/peers.json
 chown -R consul: $copy
+echo '${JSON.stringify(peers)}' | ${asConsul} tee $copy/raft/peers.json >/dev/null
 mv -T $copy ${volume}/consul`;
 }

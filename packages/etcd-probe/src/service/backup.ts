@@ -54,7 +54,8 @@ export const etcdBackup: BackupSupport = {
   // A member's database file is a snapshot without a checksum: https://etcd.io/docs/v3.5/op-guide/recovery/
   fromVolume: {
     verify: (source) =>
-      `[ -s ${source}/${databaseFile} ] || { echo 'the snapshot has no database of etcd' >&2; exit 1; }`,
+      `${refuseLink(`${source}/${databaseFile}`)}
+[ -s ${source}/${databaseFile} ] || { echo 'the snapshot has no database of etcd' >&2; exit 1; }`,
     loader: {
       kind: 'offline',
       directory: 'etcd',
@@ -68,6 +69,11 @@ export const etcdBackup: BackupSupport = {
   },
 };
 
+/** Safety rule: root reads this file, so no link that the user `etcd` has left in a volume's snapshot may lead elsewhere. */
+function refuseLink(path: string): string {
+  return `[ "$(realpath -m ${path})" = "$(realpath -ms ${path})" ] || { echo 'a link leads to the database of etcd in the snapshot' >&2; exit 1; }`;
+}
+
 /**
  * A script that restores a member from a snapshot. The new cluster token shuts out old members. etcd 3.4 has neither etcdutl nor
  * `--bump-revision`.
@@ -78,7 +84,8 @@ export function etcdLoadScript(
 ): string {
   const peers = new Map(nodes.map(({ name, serviceAddress }) => [name, `https://${serviceAddress}:2380`]));
   const least = String(Math.ceil(Math.max(ageMs, 1_000)) * revisionsPerMs);
-  return `tool=/usr/local/bin/etcdutl
+  return `${refuseLink(source)}
+tool=/usr/local/bin/etcdutl
 [ -x "$tool" ] || tool=/usr/local/bin/etcdctl
 bump=
 if "$tool" snapshot restore --help 2>&1 | grep -q -e --bump-revision; then

@@ -42,6 +42,15 @@ export const diagnostics: UnitDiagnostics = {
       message: 'its image lacks the version of its data',
     },
     {
+      pattern: /must be a regular file that contains only a major version of PostgreSQL/,
+      kind: 'blocked',
+      message: 'a file that records the version of its data is invalid',
+      remedy: {
+        instruction:
+          'Moult never writes such a file, so find out who did. Then give it the content that it has on the other nodes, as the user postgres.',
+      },
+    },
+    {
       pattern: /^(pg_controldata: )?warning: calculated CRC checksum does not match/i,
       kind: 'damaged-data',
       message: 'its control file is damaged',

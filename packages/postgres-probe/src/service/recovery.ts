@@ -1,12 +1,14 @@
+import { quoteForShell } from '@moult/member-probe';
 import type { LogPosition, PositionContext } from '@moult/service';
+import { asPostgres } from './node-files.js';
 
 /**
  * Prints the timeline and the location of the last WAL record. It reads the files, because Patroni does not start PostgreSQL without a
  * quorum of etcd. A standby's control file names a new timeline only after the next restartpoint, so later history files are followed too.
  */
-const positionScript = `export LC_ALL=C
-cd /var/lib/moult/data/postgres
+const positionScript = `cd /var/lib/moult/data/postgres
 major=$(cat major 2>/dev/null || cat [0-9]*/PG_VERSION)
+case $major in [1-9][0-9]) ;; *) echo "$PWD/major must contain only a major version of PostgreSQL" >&2; exit 1 ;; esac
 cd "$major"
 PATH=/usr/lib/postgresql/$major/bin:$PATH
 control=$(pg_controldata .)
@@ -21,8 +23,8 @@ done`;
 
 /** Reads a member's timeline and WAL location. */
 export async function readPosition({ run }: PositionContext): Promise<LogPosition> {
-  const [, timeline, high = '', low = ''] =
-    /(\d+) ([\dA-F]+)\/([\dA-F]+)\s*$/.exec(await run(positionScript)) ?? [];
+  const output = await run(`${asPostgres} sh -euc ${quoteForShell(positionScript)}`);
+  const [, timeline, high = '', low = ''] = /(\d+) ([\dA-F]+)\/([\dA-F]+)\s*$/.exec(output) ?? [];
   if (timeline === undefined) throw new Error('the WAL has no readable record since the last checkpoint');
   return [Number(timeline), Number.parseInt(high, 16), Number.parseInt(low, 16)];
 }

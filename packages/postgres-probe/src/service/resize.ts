@@ -1,6 +1,7 @@
 import { etcdRebuild, etcdResize } from '@moult/etcd-probe';
 import { runOnNode } from '@moult/member-probe';
 import type { Rebuild, Resize } from '@moult/service';
+import { editConfigFunction } from './node-files.js';
 
 /**
  * Empties a member's data, so that Patroni clones it from the primary. The file `major` records which of the image's PostgreSQL versions the
@@ -23,9 +24,8 @@ export const resize: Resize = {
   // Patroni discovers etcd's members, but the index rebuilder reads them from this file, and would wait for a removed one forever.
   finish: async (connection, { nodes }) => {
     const hosts = JSON.stringify(nodes.map(({ serviceAddress }) => `${serviceAddress}:2379`));
-    const script = `file=/run/postgres/patroni.json
-config=$(jq '.etcd3.hosts = ${hosts}' $file)
-printf '%s\\n' "$config" >$file
+    const script = `${editConfigFunction}
+echo '${hosts}' | edit_config '.etcd3.hosts = $given'
 ! systemctl is-active -q postgres-indexes.service || systemctl restart --no-block postgres-indexes.service`;
     await Promise.all(nodes.map(({ name }) => runOnNode(connection, name, script, 10_000)));
   },

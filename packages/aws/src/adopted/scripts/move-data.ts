@@ -1,4 +1,5 @@
 import { preamble } from './preamble.js';
+import { resolvePath } from './resolve-path.js';
 
 /** The transient systemd unit that copies the data, so that the copy survives a lost SSH connection. */
 const job = 'moult-move-data';
@@ -26,14 +27,20 @@ case $(property ActiveState ${job}.service) in
     ;;
 esac
 refuse_leave
+${resolvePath}
+for path in "$data" "$data.before-move"; do
+  [ -e "$path" ] || [ -L "$path" ] || continue
+  words=$(enter_directory "$path" 2>&1) || answer refused "its data cannot be moved: $words"
+done
 device=$link$(printf '%s' "$volume" | tr -d -)
 [ -b "$device" ] || answer again "$volume has not appeared on the machine yet"
 cat >/run/${job} <<'JOB'
 set -eu
+${resolvePath}
 unit=$1 data=$2 device=$3
 copy=/run/${job}-copy
 root=/run/${job}-root
-trap 'umount "$copy" "$root" 2>/dev/null || :; systemctl start "$unit.service"' EXIT
+trap 'cd /; umount "$copy" "$root" 2>/dev/null || :; systemctl start "$unit.service"' EXIT
 systemctl stop "$unit.service"
 # An init script may return while its server still writes. Wait for 90 s, as systemd does for a server that it supervises.
 waited=0
@@ -52,9 +59,11 @@ fi
 mkdir -p "$copy" "$root"
 mount "$device" "$copy"
 find "$copy" -mindepth 1 -maxdepth 1 ! -name lost+found -exec rm -rf {} +
-cp -a "$data/." "$copy/"
-chown --reference="$data" "$copy"
-chmod --reference="$data" "$copy"
+enter_directory "$data"
+cp -a . "$copy/"
+chown --reference=. "$copy"
+chmod --reference=. "$copy"
+cd /
 umount "$copy"
 e2label "$device" moult-data
 uuid=$(blkid -p -s UUID -o value "$device")
@@ -67,7 +76,9 @@ systemctl daemon-reload
 mount "$device" "$data"
 mount --bind / "$root"
 mkdir -p "$root$data.before-move"
-find "$root$data" -mindepth 1 -maxdepth 1 -exec mv -t "$root$data.before-move" {} +
+enter_directory "$root$data.before-move"
+find "$root$data" -mindepth 1 -maxdepth 1 -exec mv -t . {} +
+cd /
 mkdir -p "$(dirname ${fstabNote})"
 cksum </etc/fstab >${fstabNote}
 touch -d "$owner_changed" ${fstabNote}

@@ -1,3 +1,5 @@
+import { resolvePath } from './resolve-path.js';
+
 /**
  * The name of the archive, at the top of the data volume, that takes a node's own files to its next root volume. It exists from the stop of
  * the member until the files are restored.
@@ -19,7 +21,7 @@ const marker = '/var/lib/moult/has-node-files';
  * `pack_files` prints one line per file, link, directory or parent directory: `TYPE:USER:GROUP:MODE:BASE64:PATH`. `tar` is avoided because
  * minimal images lack it, and it would restore a file of an unknown user by numeric id, which may be another user's.
  */
-export const readNodeFiles: string = `is_program() { # or a unit
+export const readNodeFiles: string = `${resolvePath}is_program() { # or a unit
   case $1 in
     */systemd/system/* | */systemd/user/* | */init.d/* | */bin/* | */sbin/* | *.service | *.socket | *.timer | *.mount | *.jar) return 0 ;;
   esac
@@ -60,14 +62,25 @@ files_fit() {
   list_files | sed -n 's/^f //p' | head -n ${String(carryLimits.files + 1)} | tr '\\n' '\\0' | xargs -0r stat -L -c %s |
     awk '{ bytes += $1 } END { exit NR > ${String(carryLimits.files)} || bytes > ${String(carryLimits.mebibytes)} * 1048576 }'
 }
+check_links() {
+  list_files | while IFS= read -r entry; do
+    case $entry in l*) continue ;; esac
+    enter_parent "\${entry#* }" && require_owner "./$leaf" || exit 1
+  done
+}
+# Reads the file on descriptor 3, so that its owner and its content belong together.
+read_opened() {
+  [ "$(readlink /proc/self/fd/3)" = "\${PWD%/}/$leaf" ] || { echo "$path was replaced by a link" >&2; return 1; }
+  require_owner /proc/self/fd/3 && owner=$(stat -L -c %U:%G:%a /proc/self/fd/3) && content=$(base64 -w 0 <&3)
+}
 pack_files() {
   list_files | while IFS= read -r entry; do
-    type=\${entry%% *} path=\${entry#* } content= follow=-L
+    type=\${entry%% *} path=\${entry#* } content=
     case $type in
-      f) content=$(base64 -w 0 "$path") || exit 1 ;;
-      l) content=$(readlink -n "$path" | base64 -w 0) follow= ;;
-    esac
-    owner=$(stat $follow -c %U:%G:%a "$path") || exit 1
+      f) enter_parent "$path" && read_opened 3<"./$leaf" ;;
+      l) content=$(readlink -n "$path" | base64 -w 0) && owner=$(stat -c %U:%G:%a "$path") ;;
+      *) enter_directory "$path" && owner=$(stat -c %U:%G:%a .) ;;
+    esac || exit 1
     printf '%s:%s:%s:%s\\n' "$type" "$owner" "$content" "$path" || exit 1
   done
 }
@@ -80,19 +93,24 @@ pack_files() {
 export const nodeFiles: string =
   `${readNodeFiles}unpack_files() ( # from standard input; a subshell, for the umask
   umask 077
+  drafts=$(mktemp -d) || exit 1
+  trap 'rm -rf "$drafts"' EXIT
   while IFS=: read -r type user group mode content path; do
     # Fall back to root for an unknown user or group: its old numeric id may belong to another account here.
     id -u "$user" >/dev/null 2>&1 || user=0
     getent group "$group" >/dev/null || group=0
-    case $type in
-      p) [ ! -e "$path" ] || continue; mkdir "$path" ;;
-      d) mkdir -p "$path" ;;
-      f) rm -f "$path" && printf '%s' "$content" | base64 -d >"$path" ;;
-      l) ln -sfT -- "$(printf '%s' "$content" | base64 -d)" "$path" && chown -h "$user:$group" "$path" && continue ;;
-      *) continue ;;
-    esac && chown "$user:$group" "$path" && chmod "$mode" "$path" || exit 1
+    case $type in p) [ ! -e "$path" ] || continue ;; d | f | l) ;; *) continue ;; esac
+    name=\${path##*/}
+    enter_directory "\${path%/*}/" && case $type in
+      p | d) { [ -d "./$name" ] || mkdir "./$name"; } && enter_directory "$path" && set_owner . ;;
+      f) printf '%s' "$content" | base64 -d >"$drafts/$name" && set_owner "$drafts/$name" && place_file "$drafts/$name" "./$name" ;;
+      l) ln -sfT -- "$(printf '%s' "$content" | base64 -d)" "./$name" && chown -h "$user:$group" "./$name" ;;
+    esac || exit 1
   done
 )
+set_owner() { chown "$user:$group" "$1" && chmod "$mode" "$1"; }
+# Safety rule: cp creates a new file and changes it only through its descriptor, so a link in its place is never followed.
+place_file() { cp -T --remove-destination --preserve=mode,ownership "$1" "$2" && rm "$1"; }
 awaits_files() { [ -n "$carried" ] && [ -e "$1/${savedFilesName}" ]; }
 saved_here() { [ -n "$root_volume" ] && [ "$(head -n 1 "$1/${savedFilesName}")" = "$root_volume" ]; }
 mark_root() { mkdir -p "$(dirname ${marker})" && : >${marker}; }
@@ -102,7 +120,9 @@ require_own_archive() {
     answer refused "$1/${savedFilesName} does not belong to root: chown it if Moult wrote it, or else delete it"
 }
 require_files_fit() {
-  [ -z "$carried" ] || files_fit ||
+  [ -n "$carried" ] || return 0
+  failure=$(check_links 2>&1) || answer refused "the node's files cannot be carried: $failure"
+  files_fit ||
     answer refused "the carried files exceed ${String(carryLimits.files)} files or ${String(carryLimits.mebibytes)} MiB"
 }
 save_files() {
@@ -111,8 +131,8 @@ save_files() {
   if awaits_files "$1" && ! saved_here "$1"; then require_own_archive "$1"; return; fi
   rm -f "$1/${savedFilesName}".*
   failure=$({
-    draft=$(mktemp "$1/${savedFilesName}.XXXXXX") && { printf '%s\\n' "$root_volume" && pack_files; } >"$draft" &&
-      mark_root && mv -T "$draft" "$1/${savedFilesName}"
+    draft=$(mktemp) && trap 'rm -f "$draft"' EXIT && { printf '%s\\n' "$root_volume" && pack_files; } >"$draft" &&
+      place_file "$draft" "$1/${savedFilesName}.new" && mark_root && mv -T "$1/${savedFilesName}.new" "$1/${savedFilesName}"
   } 2>&1) || answer refused "the node's files could not be saved in $1: $failure"
 }
 restore_files() {

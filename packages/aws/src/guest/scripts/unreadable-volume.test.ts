@@ -18,6 +18,7 @@ function runOnBroken(script: string, args: readonly string[], overrides: Record<
   const programs = {
     base64: failing,
     cat: failing,
+    setpriv: 'shift 4; exec "$@"',
     sync: failing,
     curl: 'exit 1',
     jq: 'echo "$4"',

@@ -1,5 +1,14 @@
 import { type ImageDefinitionInput, recipeFolder } from '@moult/image-builder';
 
+const scripts = [
+  'archive',
+  'archive-configure.sh',
+  'archive-leftovers.sh',
+  'archive-recovery.sh',
+  'archive-schedule.sh',
+  'archive-wal',
+];
+
 /** Adds pgBackRest and its scripts. Every image has them, so that environments with and without point-in-time recovery can share one. */
 export function addArchive(image: ImageDefinitionInput): ImageDefinitionInput {
   const [from, units] = ['recovery/archive', '/etc/systemd/system'];
@@ -8,7 +17,7 @@ export function addArchive(image: ImageDefinitionInput): ImageDefinitionInput {
     folders: { ...image.folders, recovery: recipeFolder(import.meta.dirname) },
     files: [
       ...(image.files ?? []),
-      ...['archive', 'archive-schedule.sh', 'archive-recovery.sh'].map((name) => ({
+      ...scripts.map((name) => ({
         from: `${from}/${name}`,
         to: `/usr/lib/moult/${name}`,
         mode: 0o755,

@@ -80,22 +80,15 @@ test('an unreadable archive is not taken for an empty one', () => {
 
 test('a time is recovered from the history that the cluster had then', () => {
   const choose = (time: number) =>
-    run(`list_backups | choose_backup ${String(time)}`, { z: [[1, 'full', 1]], a: [[3, 'full', 1]] }).said;
+    run(`list_backups | choose_backup ${String(time)} | jq -r '"\\(.stanza) \\(.label)"'`, {
+      z: [[1, 'full', 1]],
+      a: [[3, 'full', 1]],
+    }).said;
   expect([day, 3 * day, 3 * day + 1].map(choose)).toEqual([
     'the earliest time in the archive is 1970-01-02T00:00:01Z',
-    'z day1 17 1',
-    'a day3 17 1',
+    'z day1',
+    'a day3',
   ]);
-});
-
-test('an archive that ends early is accepted only at its last commit', () => {
-  const finish = (time: string) =>
-    run(`echo 'LOG: last completed transaction was at log time 2026-01-01 11:00:00.25+01
-FATAL: recovery ended before configured recovery target was reached' >postgres.log
-replay_wal() { echo promoted; }
-finish_at_end ${time}`);
-  expect(finish('2026-01-01T10:00:00.250001Z').said).toMatch(/--to 2026-01-01T10:00:00.250000Z$/);
-  expect(finish('2026-01-01T10:00:00.25Z').said).toBe('promoted');
 });
 
 test('an error of S3 aborts a recovery, and only a missing file ends it', () => {

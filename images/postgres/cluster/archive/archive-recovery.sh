@@ -6,7 +6,8 @@ has_room() { # folder, bytes to add, percentage that must remain free
 no_room='the data volume has no room for a second copy: raise volume.sizeGiB, or run destroy without --delete-data and restore again'
 
 # Prints `working`, `failed` or `done`, and a description. After `done`, a second line has Patroni's state for the recovered data.
-poll_recovery() { # folder, time, major version
+# With a bucket and an environment, it reads that environment's archive, whose key is on standard input.
+poll_recovery() { # folder, time, major version, [bucket, environment]
   unit=moult-recovery.service
   if [ ! -d "$1" ]; then
     systemctl stop "$unit" 2>/dev/null || :
@@ -17,41 +18,81 @@ poll_recovery() { # folder, time, major version
   fi
   if systemctl is-active -q "$unit"; then
     has_room "$1" 0 10 || { systemctl stop "$unit"; rm -rf "$1"; echo "failed $no_room"; return; }
-    wal=$(tail -n 50 "$1/postgres.log" 2>/dev/null | sed -n 's/.*restored log file "\([0-9A-F]*\)".*/, WAL up to \1/p' | tail -n 1)
-    echo "working $(du -sm "$1" 2>/dev/null | cut -f 1) MiB$wal"
-  elif [ -e "$1/done" ]; then
-    echo "done $(cat "$1/done")"
-    base64 -w 0 "$1/patroni.db"
+    as_postgres "$0" describe working "$1"
   elif systemctl is-failed -q "$unit"; then
-    echo "failed $(sed 's/^archive: //' "$1/errors" | tr '\n' ' ' | cut -c -600)"
+    as_postgres "$0" describe failed "$1"
     rm -rf "$1"
+  else
+    as_postgres "$0" describe done "$1" || start_recovery "$@"
+  fi
+}
+
+# Runs as postgres, who owns the folder. The state `done` fails unless the recovery has finished.
+describe_recovery() { # state, folder
+  cd "$2"
+  case $1 in
+  working)
+    wal=$(tail -n 50 postgres.log 2>/dev/null | sed -n 's/.*restored log file "\([0-9A-F]*\)".*/, WAL up to \1/p' | tail -n 1)
+    echo "working $(du -sm . 2>/dev/null | cut -f 1) MiB$wal"
+    ;;
+  failed) echo "failed $(tail -c 600 errors | sed 's/^archive: //' | tr -c '[:print:]' ' ')" ;;
+  done)
+    [ -e done ] || return 1
+    echo "done $(head -c 600 done | tr -cd '[:print:]')"
+    base64 -w 0 patroni.db
+    ;;
+  esac
+}
+
+# Safety rule: the configuration has the archive's key, and exists only in the unit's runtime directory. systemd deletes that when the unit
+# ends for any reason, so another environment's key does not outlive the recovery even if no operator returns.
+start_recovery() { # folder, time, major version, [bucket, environment]
+  input=$(mktemp /run/moult-recovery.XXXXXX)
+  trap 'rm -f "$input"' EXIT
+  trap 'exit 1' HUP INT PIPE TERM
+  await_imds moult:cluster
+  if [ $# -gt 3 ]; then
+    key=$(cat)
+    print_repository "$4" "$5" >"$input"
   else
     write_configuration
     [ -e "$run/pgbackrest.conf" ] || { echo 'failed its instance was launched without pointInTimeRecovery'; return; }
-    # Safety rule: everything else is read-only, because a tablespace would be restored over the live one.
-    systemd-run -q --unit="$unit" --uid=postgres -p ProtectSystem=strict -p ReadWritePaths="$1" -p PrivateTmp=yes \
-      -p BindsTo=moult-data.service -p After=moult-data.service -p StandardError="truncate:$1/errors" "$0" replay "$@"
-    echo 'working started'
+    cat "$run/pgbackrest.conf" >"$input"
   fi
+  cluster=$(required cluster)
+  # Safety rule: everything else is read-only, because a tablespace would be restored over the live one.
+  systemd-run -q --unit="$unit" --uid=postgres --service-type=exec -p ProtectSystem=strict -p ReadWritePaths="$1" -p PrivateTmp=yes \
+    -p BindsTo=moult-data.service -p After=moult-data.service -p NoNewPrivileges=yes -p StandardInput="file:$input" \
+    -p RuntimeDirectory=moult-recovery -p RuntimeDirectoryMode=0700 "$0" replay "$1" "$2" "$3" "$cluster"
+  echo 'working started'
+}
+
+# IAM takes some seconds to apply the permission for another environment's archive.
+wait_for_access() {
+  deadline=$(($(date +%s) + 60))
+  until list_backups >/dev/null 2>&1 || [ "$(date +%s)" -ge "$deadline" ]; do sleep 3; done
 }
 
 # The last backup that ended before a time belongs to the history that the cluster had then.
 choose_backup() { # seconds since the epoch; the backups on standard input
-  jq -r --argjson time "$1" '(map(select(.at <= $time)) | last) as $chosen
-    | if $chosen != null then $chosen | "\(.stanza) \(.label) \(.major) \(.bytes)"
+  jq -c --argjson time "$1" '(map(select(.at <= $time)) | last) as $chosen
+    | if $chosen != null then $chosen
       elif length == 0 then "the archive has no base backup yet\n" | halt_error
       else "the earliest time in the archive is \(first.at | todate)\n" | halt_error end'
 }
 
-replay_archive() { # folder, time, major version
-  . "$run/settings"
+replay_archive() { # folder, time, major version, cluster; pgBackRest's configuration on standard input
   cd "$1"
-  rm -rf data spool etcd postgres.log
-  export PGBACKREST_SPOOL_PATH="$1/spool" PGBACKREST_LOCK_PATH=/tmp
+  exec 2>errors
+  cluster=$4
+  rm -rf data spool scan etcd postgres.log
+  export PGBACKREST_CONFIG="$RUNTIME_DIRECTORY/pgbackrest.conf" PGBACKREST_SPOOL_PATH="$1/spool" PGBACKREST_LOCK_PATH=/tmp
+  cat >"$PGBACKREST_CONFIG"
+  wait_for_access
   backups=$(list_backups)
   chosen=$(printf '%s' "$backups" | choose_backup "$(date -d "$2" +%s)")
   read -r stanza label major bytes <<EOF
-$chosen
+$(printf '%s' "$chosen" | jq -r '"\(.stanza) \(.label) \(.major) \(.bytes)"')
 EOF
   [ "$major" = "$3" ] || die "the cluster ran PostgreSQL $major then: run destroy without --delete-data, set that version, and restore again"
   has_room . "$bytes" 20 || die "$no_room"
@@ -61,9 +102,16 @@ EOF
   raise_limits "$data/$major/postgresql.conf" data/postgresql.conf
   : >data/recovery.signal
   programs=/usr/lib/postgresql/$major/bin
-  replay_wal -c "restore_command=$0 get $stanza %f %p" -c "recovery_target_time=$(date -ud "$2" '+%F %T.%6N+00')" || finish_at_end "$2"
+  # Safety rule: the target is the last wanted commit, and not the time. With a time, PostgreSQL replays everything before the next commit,
+  # and DROP DATABASE deletes its files before it commits.
+  found=$(printf '%s' "$chosen" | "$lib/archive-wal" target "$2" "$programs/pg_waldump")
+  read -r timeline target last <<EOF
+$found
+EOF
+  replay_wal -c "restore_command=$0 get $stanza %f %p" -c "recovery_target_timeline=$timeline" -c "$target" || fail_with_log
   build_patroni_state
-  echo "from the base backup $label$(read_last_commit | sed 's/^/, with the last commit at /')" >summary
+  echo "$last" >last-commit
+  echo "from the base backup $label${last:+, with the last commit at $last}" >summary
   sync -f .
   mv summary done
 }
@@ -96,18 +144,7 @@ replay_wal() { # options...
   wait "$server" && [ ! -e data/recovery.signal ]
 }
 
-read_last_commit() { sed -n 's/.*last completed transaction was at log time //p' postgres.log | tail -n 1 | date -uf - '+%FT%T.%6NZ'; }
 fail_with_log() { die "PostgreSQL cannot recover the archive: $(grep -E 'ERROR|FATAL|PANIC' postgres.log | tail -n 2)"; }
-
-# Safety rule: an archive that ends before the target may lack commits. It is accepted only if the target is its last commit.
-finish_at_end() { # time
-  grep -q 'recovery ended before configured recovery target' postgres.log || fail_with_log
-  last=$(read_last_commit)
-  [ -n "$last" ] || die "the archive has no commit after the base backup $label: choose an earlier time"
-  [ "$(date -d "$last" +%s%N)" = "$(date -d "$1" +%s%N)" ] ||
-    die "the archive ends before that time, so commits may be missing. To accept that, restore to its last commit: --to $last"
-  replay_wal -c restore_command=false || fail_with_log
-}
 
 # An etcd snapshot with the cluster's current settings and the recovered data's identifier, which keeps empty members from creating a database.
 build_patroni_state() {

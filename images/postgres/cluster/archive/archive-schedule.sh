@@ -5,6 +5,8 @@ query() { PGOPTIONS='-c synchronous_commit=local' /usr/bin/psql -XAtq -h /run/po
 # Fails on a standby.
 read_timeline() { query 'select left(pg_walfile_name(pg_current_wal_lsn()), 8) where not pg_is_in_recovery()' 2>/dev/null | grep .; }
 
+is_standby() { [ "$(query 'select pg_is_in_recovery()' 2>/dev/null)" = t ]; }
+
 run_on_primary() { run_in_stanza "$data/$(major_here)" --pg1-socket-path=/run/postgres "$@"; }
 
 # The base backups of all histories as JSON, oldest first. pgBackRest truncates times to seconds, so `at` is rounded up.
@@ -13,7 +15,8 @@ list_backups() {
   listed=$(backrest --output=json info) || return 1
   printf '%s' "$listed" | jq -c '[.[] | if .status.code == 99 then "the archive is unreadable: \(.repo[0].status.message)\n" | halt_error else . end
     | . as $stanza | .backup[] | {
-      stanza: $stanza.name, major: $stanza.db[0].version, "label": .label, type, at: (.timestamp.stop + 1), timeline: .archive.stop[:8], bytes: .info.size
+      stanza: $stanza.name, major: $stanza.db[0].version, "label": .label, type, at: (.timestamp.stop + 1), timeline: .archive.stop[:8], bytes: .info.size,
+      first: .archive.start, last: .archive.stop, lsn: .lsn.stop
     }] | sort_by(.at)'
 }
 
@@ -55,6 +58,27 @@ back_up_if_due() { # timeline
   echo "$plan"
 }
 
+# Standbys do not archive, so without this test a denied archive would show only after a switchover. An upgrade halts on the file `denied`.
+test_access() {
+  [ ! -e "$run/work/allowed" ] || return 0
+  if echo | timeout 20 "$lib/pgbackrest" repo-put --raw access-test 2>"$run/work/access.log"; then
+    : >"$run/work/allowed"
+    rm -f "$run/work/denied"
+  else
+    { grep -m 1 ERROR "$run/work/access.log" || echo 'S3 does not respond'; } >"$run/work/denied"
+  fi
+}
+
+# The uploads have their own loop, because a base backup can take hours.
+run_schedule() {
+  while :; do
+    test_access
+    "$0" upload || :
+    sleep 5
+  done &
+  schedule_backups
+}
+
 # `moult status` shows the file `problem`. A failed backup is repeated after five minutes.
 schedule_backups() {
   known=
@@ -77,11 +101,13 @@ schedule_backups() {
   done
 }
 
-# A recovery reaches its target only at a later commit, which an idle database lacks.
+# Only a later commit proves that the archive has everything up to a time, and an idle database has none.
 commit_marker() { query 'select pg_current_xact_id()' >/dev/null; }
 
 flush_wal() {
-  read_timeline >/dev/null || return 0
-  commit_marker
-  run_on_primary check
+  if read_timeline >/dev/null; then
+    commit_marker
+    run_on_primary check
+  fi
+  upload_leftovers
 }

@@ -110,6 +110,7 @@ export { gossipKeyName, newGossipKey } from './ssm/gossip-key.js';
 export { type OutputsOf, publishOutputs } from './ssm/outputs.js';
 export { backupKeyFolder, type ParameterFolders, parameterFolders } from './ssm/parameter-folders.js';
 export { type BackupContent, type BackupManifest, BackupStore } from './backup/backup-store.js';
+export { grantArchiveRead, revokeArchiveRead } from './backup/archive-grant.js';
 export { keepImageUntil } from './backup/keep-image.js';
 export { type AcceptedPlan, acceptedPlans } from './backup/accepted-plans.js';
 export {

@@ -11,6 +11,8 @@ export interface RestoreContext extends AccessContext {
   readonly snapshot: Uint8Array;
   /** The result of `BackupSupport.secrets` at the time of the backup. */
   readonly saved: ReadonlyMap<string, string>;
+  /** Whether the data comes from another environment. */
+  readonly isCopy?: boolean;
 }
 
 /** The input of a script that loads a backup into one node's data directory. */
@@ -113,6 +115,33 @@ interface ArchiveRecovery {
   /** ISO 8601 in UTC, with up to six decimals. */
   readonly time: string;
   readonly serviceVersion: string;
+  /** Present if the archive is another environment's. The recovery script then gets its key on standard input, and must not keep it. */
+  readonly source?: { readonly bucket: string; readonly environment: string };
+}
+
+/** The times that an archive can recover. */
+interface ArchiveCoverage {
+  /** Oldest first, with gaps between them. */
+  readonly ranges: readonly { readonly from: number; readonly to: number }[];
+  /** The missing file that ends the last range, and since when the archive has later ones. */
+  readonly hole: { readonly file: string; readonly since: number } | null;
+}
+
+/** The state of an archive, as the leader reports it. Times are in milliseconds since the epoch. */
+interface ArchiveState {
+  readonly at: number;
+  readonly isEnabled: boolean;
+  /** The file whose archiving has failed since the last success. */
+  readonly failedFile: string | null;
+  readonly lastArchivedAt: number | null;
+  /** The files that wait for the archive, and since when the oldest does. */
+  readonly backlog: { readonly files: number; readonly since: number | null };
+  /** Why the last base backup failed. */
+  readonly backupFailure: string | null;
+  /** The end of the current data's newest base backup. Null if it has none. */
+  readonly baseBackupAt: number | 'unreadable' | null;
+  /** `unsupported`: the image is too old to report it. */
+  readonly coverage: ArchiveCoverage | 'unreadable' | 'unsupported';
 }
 
 /** Point-in-time recovery from an archive that the nodes write. One node recovers the data, and the others copy it. Root runs the scripts. */
@@ -126,6 +155,17 @@ export interface ArchiveSupport {
    * while there is progress. After `done`, a second line has a small snapshot for all nodes, in Base64.
    */
   buildRecoveryScript(recovery: ArchiveRecovery): string;
+  /**
+   * Checks the recovered data, and prints `done` or `failed` with a description. In a copy, it also disables everything that would act on
+   * other systems. Idempotent.
+   */
+  buildCheckScript?(recovery: ArchiveRecovery): string;
+  /** A shell condition that holds if this member runs and is not the leader. Such a node is preferred for the recovery. */
+  readonly isFollowerScript?: string;
+  /** The path of a program that only images have which can recover another environment's archive. Omit if none can. */
+  readonly copyProgram?: string;
+  /** Reads the archive's state for `status`. The script changes nothing, and `parse` returns null for a member that is not the leader. */
+  readonly monitor?: { readonly script: string; parse(output: string): ArchiveState | null };
   /** Replaces a stopped member's data. `source` is the small snapshot, and `hasFolder` marks the recovering node. Idempotent. */
   buildLoadScript(input: LoadInput, recovery: ArchiveRecovery, hasFolder: boolean): string;
 }

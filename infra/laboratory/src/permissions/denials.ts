@@ -10,7 +10,7 @@ export type FindPolicies = (principal: string) => readonly PolicyDocument[] | un
 const exempt: ReadonlySet<string> = new Set(['sts:GetCallerIdentity', 's3:CreateBucket']);
 
 /**
- * Describes the calls that IAM would have denied, without duplicates. A node has the inline policy that its role had at the time of the
+ * Describes the calls that IAM would have denied, without duplicates. A node has the inline policies that its role had at the time of the
  * call, so `calls` must be complete and in order. Pure.
  */
 export function listDenials(
@@ -19,16 +19,19 @@ export function listDenials(
   findPolicies: FindPolicies,
 ): readonly string[] {
   const paths = new Map<string, string>();
-  const roles = new Map<string, readonly PolicyDocument[]>();
+  const roles = new Map<string, Map<string, PolicyDocument>>();
   const denials = new Set<string>();
   for (const call of calls) {
     if (call.service === 'iam') trackRoles(call, paths, roles);
     const principal = call.caller.principal?.replace(/^(role\/.+)\/i-\w+$/, '$1') ?? '';
-    const policies = roles.get(principal) ?? findPolicies(principal);
+    const inline = roles.get(principal);
+    const policies = inline === undefined ? findPolicies(principal) : [...inline.values()];
     // A call with an expired key is rejected before its action is read.
     if (policies === undefined || call.action === '') continue;
-    for (const asked of listAuthorizations(call, { ...location, paths }))
-      if (!isAllowed(policies, asked)) denials.add(`${principal}: ${asked.action} on ${asked.resource}`);
+    for (const { action, resource, context } of listAuthorizations(call, { ...location, paths })) {
+      const asked = { action, resource, context: { ...context, 'aws:CurrentTime': call.time } };
+      if (!isAllowed(policies, asked)) denials.add(`${principal}: ${action} on ${resource}`);
+    }
   }
   return [...denials];
 }
@@ -36,17 +39,20 @@ export function listDenials(
 function trackRoles(
   { action, parameters }: CallRecord,
   paths: Map<string, string>,
-  roles: Map<string, readonly PolicyDocument[]>,
+  roles: Map<string, Map<string, PolicyDocument>>,
 ): void {
   const {
     RoleName = '',
     InstanceProfileName = RoleName,
     Path,
-    PolicyName,
+    PolicyName = '',
     PolicyDocument: text = '',
   } = parameters;
   if (Path !== undefined) paths.set(InstanceProfileName, Path);
-  if (action !== 'PutRolePolicy' || PolicyName !== RoleName) return;
+  const inline = roles.get(`role/${RoleName}`) ?? new Map<string, PolicyDocument>();
+  // The stack's own policy has the role's name. It stays, because instances may still be shutting down when Terraform deletes it.
+  if (action === 'DeleteRolePolicy' && PolicyName !== RoleName) inline.delete(PolicyName);
+  if (action !== 'PutRolePolicy' || (inline.size === 0 && PolicyName !== RoleName)) return;
   const { Version, Statement } = JSON.parse(text) as PolicyDocument;
   // IAM also accepts a single action or resource instead of a list.
   const statements = Statement.map((one) => ({
@@ -54,7 +60,7 @@ function trackRoles(
     Action: [one.Action].flat(),
     Resource: [one.Resource].flat(),
   }));
-  roles.set(`role/${RoleName}`, [{ Version, Statement: statements }]);
+  roles.set(`role/${RoleName}`, inline.set(PolicyName, { Version, Statement: statements }));
 }
 
 function isAllowed(policies: readonly PolicyDocument[], asked: Asked): boolean {

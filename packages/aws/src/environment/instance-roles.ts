@@ -142,7 +142,8 @@ async function removePolicies(iam: IAMClient, RoleName: string): Promise<void> {
   }
 }
 
-async function ignoreMissing<Value>(call: Promise<Value>): Promise<Value | null> {
+/** Resolves to null if IAM reports that the entity does not exist. */
+export async function ignoreMissing<Value>(call: Promise<Value>): Promise<Value | null> {
   try {
     return await call;
   } catch (error) {

@@ -28,7 +28,7 @@ function covers({ Action, Resource, Condition = {} }: Statement, asked: Asked): 
 
 /** Evaluates conditions. A missing key equals no value, and commas separate the values of a multivalued key. */
 function holds(conditions: Conditions, context: Readonly<Record<string, string>>): boolean {
-  const { StringEquals, StringLike, ArnEquals, Null } = conditions;
+  const { StringEquals, StringLike, ArnEquals, DateLessThan, Null } = conditions;
   const valuesOf = (key: string): readonly string[] => context[key]?.split(',') ?? [];
   return [
     holdsForEach(StringEquals, (key, value) => context[key] === value),
@@ -40,6 +40,7 @@ function holds(conditions: Conditions, context: Readonly<Record<string, string>>
     holdsForEach(conditions['ForAllValues:StringNotLike'], (key, pattern) =>
       valuesOf(key).every((value) => !isLike(pattern, value)),
     ),
+    holdsForEach(DateLessThan, (key, time) => Date.parse(context[key] ?? '') < Date.parse(time)),
     holdsForEach(Null, (key, absent) => String(context[key] === undefined) === absent),
   ].every(Boolean);
 }

@@ -116,6 +116,7 @@ export const environmentActions: readonly NeededAction[] = [
   { action: 'iam:ListRolePolicies', commands: ['paginateListRolePolicies'], on: 'roles below /moult/' },
   { action: 'iam:ListRoleTags', commands: ['ListRoleTagsCommand'], on: 'roles below /moult/' },
   { action: 'iam:ListRoles', commands: ['paginateListRoles'], on: 'any' },
+  { action: 'iam:PutRolePolicy', commands: ['PutRolePolicyCommand'], on: 'roles of the cluster' },
   {
     action: 'iam:RemoveRoleFromInstanceProfile',
     commands: ['RemoveRoleFromInstanceProfileCommand'],

@@ -25,6 +25,8 @@ export interface Conditions {
   readonly 'ForAllValues:StringNotLike'?: Readonly<Record<string, string>>;
   /** The key must equal one of the ARNs. */
   readonly ArnEquals?: Readonly<Record<string, readonly string[]>>;
+  /** The key must be an earlier time (ISO 8601). */
+  readonly DateLessThan?: Readonly<Record<string, string>>;
   /** `true`: the request has no such key; `false`: it has one. */
   readonly Null?: Readonly<Record<string, 'true' | 'false'>>;
 }

@@ -41,7 +41,6 @@ export const stackActions: readonly Pick<NeededAction, 'action' | 'on'>[] = [
     'iam:AddRoleToInstanceProfile',
     'iam:CreateInstanceProfile',
     'iam:CreateRole',
-    'iam:PutRolePolicy',
     'iam:TagInstanceProfile',
     'iam:TagRole',
   ]),

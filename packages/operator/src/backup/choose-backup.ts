@@ -23,8 +23,7 @@ async function findSource(
   session: ClusterSession,
   wanted: Parameters<typeof findBackup>[1],
 ): Promise<Restorable> {
-  if (wanted.environment === session.config.environment && isPointInTime(wanted.id))
-    return describePointInTime(session, wanted.id);
+  if (isPointInTime(wanted.id)) return describePointInTime(session, wanted.id, wanted.environment);
   const copy = wanted.id === undefined ? undefined : await findCopy(session, wanted.environment, wanted.id);
   if (copy !== undefined) return copy;
   const manifest = await findBackup(session, wanted);

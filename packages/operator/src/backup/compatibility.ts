@@ -30,7 +30,10 @@ export function refuseIncompatible(
 ): void {
   // The node that recovers a point in time checks its version and size.
   if (backup.time === undefined) refuseIncompatibleBackup(session, backup, target);
-  else if (session.release.archive === undefined)
+  else if (
+    session.release.archive === undefined &&
+    backup.manifest.environment === session.config.environment
+  )
     throw CommandFailed.of(
       'not-supported',
       4,

@@ -73,7 +73,7 @@ test('an interrupted restore resumes with its time, and refuses another', async 
 test('a time needs an archive, and no other source', async () => {
   const { session, steps } = new BackupAccount();
   await expect(restore(session, request)).rejects.toMatchObject({ reasons: ['not-supported'] });
-  await expect(restore(session, { ...request, from: 'dev' })).rejects.toMatchObject({
+  await expect(restore(session, { ...request, id: 'backup' })).rejects.toMatchObject({
     reasons: ['invalid-input'],
   });
   expect(steps).toEqual([]);

@@ -2,6 +2,7 @@ import { CommandFailed } from '@moult/service';
 import { z } from 'zod';
 import { clusterLabel, type ClusterSession } from '../provisioned/session/cluster-session.js';
 import { archiveKey, openBackupKeys } from '../provisioned/stack/archive.js';
+import type { CommandHints } from '../render/command-hints.js';
 import type { Restorable } from './stored-backups.js';
 
 /** ISO 8601, or PostgreSQL's notation. A time without an offset is refused, because a wrong guess would restore another hour. */
@@ -37,15 +38,21 @@ export function isPointInTime(id: string | undefined): id is `${string}Z` {
   return z.iso.datetime().safeParse(id).success;
 }
 
-/** Describes a point in time as the source of a restore. Only a node can tell whether the archive covers it. */
-export function describePointInTime(session: ClusterSession, time: string): Restorable {
+/** The refusal of `--from` with `--to` on an image that can read only its own cluster's archive. Pure. */
+export function createOldImageRefusal(image: string, hints: CommandHints): CommandFailed {
+  const because = `${image} is too old to recover another environment's archive. Rebuild it, and apply that if the cluster exists.`;
+  return CommandFailed.of('image-incompatible', 4, because, hints.other('build', '--refresh'));
+}
+
+/** Describes a point in time of an environment as the source of a restore. Only a node can tell whether the archive covers it. */
+export function describePointInTime(session: ClusterSession, time: string, environment: string): Restorable {
   const { config, release } = session;
   return {
     time,
     manifest: {
       version: 1,
       id: time,
-      environment: config.environment,
+      environment,
       service: release.service.name,
       serviceVersion: '',
       release: release.name,
@@ -56,12 +63,12 @@ export function describePointInTime(session: ClusterSession, time: string): Rest
       data: { kind: 'snapshot', bytes: 0 },
     },
     read: async () => {
-      if ((await openBackupKeys(session).list()).includes(archiveKey))
+      if ((await openBackupKeys(session, environment).list()).includes(archiveKey))
         return { snapshot: new Uint8Array(), saved: new Map() };
       throw CommandFailed.of(
         'backup-not-found',
         4,
-        `${clusterLabel(config)} has no archive, or its key is lost.`,
+        `${clusterLabel({ ...config, environment })} has no archive, or its key is lost.`,
       );
     },
   };

@@ -19,7 +19,12 @@ export async function sayLostWrites(
     say(`backup ${manifest.id} of ${manifest.environment}: ${manifest.service} ${manifest.serviceVersion}`);
   say(`All data of ${clusterLabel(config)} is replaced. Writes after ${manifest.at} are lost${earlier}.`);
   sayLostSettings(session);
-  if (manifest.environment !== config.environment || time !== undefined) return;
+  const isOwn = manifest.environment === config.environment;
+  if (!isOwn && time !== undefined)
+    say(
+      `${manifest.environment} keeps its data. The copy starts with subscriptions and scheduled jobs disabled.`,
+    );
+  if (!isOwn || time !== undefined) return;
   // Only the copies of runs count, because a restore also takes snapshots of empty and damaged volumes.
   const newest = (await upgradeCopies(session, manifest.environment)).findLast(
     ({ upgradedTo }) => upgradedTo !== undefined,

@@ -35,8 +35,11 @@ export class RestoreStages {
   constructor(nodes: RestoreNodes, job: RestoreJob) {
     this.#nodes = nodes;
     this.#job = job;
+    const { time, restore, manifest } = job;
     this.#data =
-      job.time === undefined ? new RestoreData(nodes, job) : new ArchiveData(nodes, job.restore, job.time);
+      time === undefined
+        ? new RestoreData(nodes, job)
+        : new ArchiveData(nodes, restore, { time, environment: manifest.environment });
     this.#support = requireCapability(nodes.target.service, 'backup');
   }
 
@@ -135,11 +138,12 @@ export class RestoreStages {
       target,
       cluster,
     } = this.#nodes;
-    const { snapshot, saved } = this.#job;
+    const { snapshot, saved, manifest } = this.#job;
     return {
       ...accessContext(secretsOf(session), target.description, cluster.reach, session.now()),
       snapshot,
       saved,
+      isCopy: manifest.environment !== session.config.environment,
     };
   }
 }

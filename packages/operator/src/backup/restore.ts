@@ -30,12 +30,13 @@ import { replaceVolumes } from './discard-volumes.js';
 import { sayArchiveDowntime, sayDowntime } from './downtime-estimate.js';
 import { presetPlacement, refuseOtherPlacement } from './initial-size.js';
 import { createSourceRefusal } from './other-restore.js';
-import { parsePointInTime } from './point-in-time.js';
+import { isPointInTime, parsePointInTime } from './point-in-time.js';
 import { checkCertificates, checkCredentials } from './restore-checks.js';
 import { chooseLoader, type RestoreJob } from './restore-data.js';
 import { remountVolumes } from './restore-instances.js';
 import { sayApplicationSteps, sayLostWrites, sayServiceSteps } from './restore-notices.js';
 import { findVolumeLosses, recordStage, runRestore } from './restore-run.js';
+import { SourceArchive } from './source-archive.js';
 import { removeRestoreLeftovers } from './staged-copies.js';
 import type { Restorable } from './stored-backups.js';
 import { recoverFromSurvivor } from './survivor-recovery.js';
@@ -46,7 +47,7 @@ export interface RestoreRequest {
   readonly id: string | undefined;
   /** The environment that has the backup. Default: the session's. */
   readonly from: string | undefined;
-  /** A point in time to restore from the cluster's archive, instead of a backup. */
+  /** A point in time to restore from the archive of `from`, instead of a backup. */
   readonly to?: string | undefined;
   /** Rebuilds the cluster from a surviving member instead. `id` then names its node. Default: the most advanced one. */
   readonly fromSurvivor?: boolean | undefined;
@@ -87,8 +88,8 @@ export async function restore(opened: ClusterSession, given: RestoreRequest): Pr
 /** A point in time takes the place of a backup's id, also in the journal. */
 function resolveTime({ to, ...request }: RestoreRequest, { now }: ClusterSession): RestoreRequest {
   if (to === undefined) return request;
-  if ((request.id ?? request.from) !== undefined || request.fromSurvivor === true)
-    throw CommandFailed.of('invalid-input', 1, "--to uses this cluster's archive: name no other source.");
+  if (request.id !== undefined || request.fromSurvivor === true)
+    throw CommandFailed.of('invalid-input', 1, '--to uses an archive: name no backup or survivor.');
   return { ...request, id: parsePointInTime(to, now()) };
 }
 
@@ -161,6 +162,10 @@ export async function abandonRestore(given: ClusterSession): Promise<ExitCode> {
   await withClusterLease(session, async (leased) => {
     const entry = await readUnfinishedRestore(recordsOf(leased.session));
     if (entry === null) throw CommandFailed.of('no-run', 1, 'There is no unfinished restore.');
+    const { environment, id } = entry.backup;
+    // This comes first, so that the command can be repeated if it fails.
+    if (isPointInTime(id) && environment !== session.config.environment)
+      await new SourceArchive(leased.session, environment).close();
     // Released versions did not mark their loads.
     const isMixed = entry.stage === 'load' && session.release.service.backup?.loader.kind === 'offline';
     await recordStage(leased.session, entry, 'abandoned', isMixed ? { mixed: true } : {});

@@ -1,14 +1,15 @@
 import { X509Certificate } from 'node:crypto';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { describeExpiry } from '../adopted/certificate-ends.js';
+import { readArchiveStatus } from '../backup/archive-status.js';
 import { assessBackups, describeUnrestorable } from '../backup/restorable-backups.js';
 import { parseDuration } from '../config/duration.js';
 import { type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
-import type { ClusterStatus } from './results.js';
+import type { ArchiveStatus, ClusterStatus } from './results.js';
 
-type Monitoring = Required<Pick<ClusterStatus, 'backup' | 'certificates'>>;
+type Monitoring = Required<Pick<ClusterStatus, 'backup' | 'certificates'>> & Pick<ClusterStatus, 'archive'>;
 
-/** Reads the newest restorable backup and the stored certificates, and warns of an overdue backup. A part that cannot be read is null. */
+/** Reads the archive's state, the newest restorable backup and the stored certificates, and warns of an overdue backup. A part that cannot be read is null. */
 export async function readMonitoring(
   session: ClusterSession,
   maxAge: string | undefined,
@@ -17,30 +18,37 @@ export async function readMonitoring(
     session.say(`warning: cannot read the ${what}: ${errorMessage(error)}`);
     return null;
   };
+  const archive = await readArchiveStatus(session);
   const [backup, certificates] = await Promise.all([
-    readBackupAge(session, maxAge).catch(warn('backups')),
+    readBackupAge(session, archive, maxAge).catch(warn('backups')),
     readCertificates(session).catch(warn('certificates')),
   ]);
-  return { backup, certificates };
+  return { backup, certificates, ...(archive && { archive }) };
 }
 
-async function readBackupAge(session: ClusterSession, maxAge = ''): Promise<Monitoring['backup']> {
+async function readBackupAge(
+  session: ClusterSession,
+  archive: ArchiveStatus | undefined,
+  maxAge = '',
+): Promise<Monitoring['backup']> {
   const { restorable, ...problem } = await assessBackups(session);
   if (problem.unrestorable !== undefined) session.say(describeUnrestorable(session, problem.unrestorable));
-  const noun = problem.unrestorable === undefined ? 'backup' : 'restorable backup';
-  const { id, at } = restorable ?? { id: null, at: null };
-  const ageMs = at === null ? Infinity : Math.max(0, session.now().getTime() - Date.parse(at));
-  const isOverdue = ageMs > (parseDuration(maxAge) ?? Infinity);
-  const state =
-    id === null
-      ? `there is no ${noun}`
-      : `the newest ${noun}, ${id}, is ${(ageMs / 3_600_000).toFixed(1)} h old`;
-  session.say(
-    isOverdue
-      ? `warning: ${state}, but backup.maxAge is ${maxAge}. To take one: ${session.typed.other('backup')}`
-      : state,
-  );
-  return { id, at, ageSeconds: at === null ? null : Math.floor(ageMs / 1_000), isOverdue, ...problem };
+  const noun = `${problem.unrestorable === undefined ? '' : 'restorable '}${archive === undefined ? '' : 'snapshot '}backup`;
+  const limitMs = parseDuration(maxAge) ?? Infinity;
+  const report = (state: string, isOverdue: boolean): void => {
+    const warning = `warning: ${state}, but backup.maxAge is ${maxAge}. To take one: ${session.typed.other('backup')}`;
+    session.say(isOverdue ? warning : state);
+  };
+  if (restorable == null) {
+    // A working archive counts only in a cluster without backups, so that a schedule of backups that has stopped is still noticed.
+    const isOverdue = limitMs !== Infinity && archive?.problems.length !== 0;
+    report(`there is no ${noun}`, isOverdue);
+    return { id: null, at: null, ageSeconds: null, isOverdue, ...problem };
+  }
+  const { id, at } = restorable;
+  const ageMs = Math.max(0, session.now().getTime() - Date.parse(at));
+  report(`the newest ${noun}, ${id}, is ${(ageMs / 3_600_000).toFixed(1)} h old`, ageMs > limitMs);
+  return { id, at, ageSeconds: Math.floor(ageMs / 1_000), isOverdue: ageMs > limitMs, ...problem };
 }
 
 async function readCertificates(session: ClusterSession): Promise<Monitoring['certificates']> {

@@ -65,11 +65,13 @@ export interface ClusterStatus {
     readonly id: string | null;
     readonly at: string | null;
     readonly ageSeconds: number | null;
-    /** Whether `backup.maxAge` is set, and no backup is that recent. */
+    /** Whether `backup.maxAge` is set, and no backup is that recent. A cluster without backups may have a working archive instead. */
     readonly isOverdue: boolean;
     /** Present if `restore` would refuse the newest backup. */
     readonly unrestorable?: { readonly id: string; readonly because: string };
   } | null;
+  /** Absent unless the cluster exists and has `pointInTimeRecovery`. */
+  readonly archive?: ArchiveStatus;
   /** `daysLeft` is rounded down, and negative after the expiry. Null if they cannot be read; absent if there is no cluster. */
   readonly certificates?:
     | readonly { readonly name: string; readonly expires: string; readonly daysLeft: number }[]
@@ -78,6 +80,22 @@ export interface ClusterStatus {
   readonly nodes: readonly NodeStatus[];
   /** The step that continues a stopped run or repairs the cluster. Null if there is none. */
   readonly next: NextStep | null;
+}
+
+/** The state of point-in-time recovery. Times are in ISO 8601, and a field that cannot be read is null. */
+export interface ArchiveStatus {
+  /** The times that `restore --to` can reach, oldest first. Also null if the image is too old to list them. */
+  readonly ranges: readonly { readonly from: string; readonly to: string }[] | null;
+  /** The times between the ranges. `to` is null while a gap still grows. */
+  readonly gaps: readonly { readonly from: string; readonly to: string | null }[] | null;
+  /** The primary's last upload. Also null if it has made none. */
+  readonly lastArchivedAt: string | null;
+  /** The WAL files that wait for the archive, and how long the oldest has waited. */
+  readonly backlog: { readonly files: number; readonly ageSeconds: number } | null;
+  /** The newest base backup of the current data. Also null if there is none. */
+  readonly baseBackup: { readonly at: string; readonly ageSeconds: number } | null;
+  /** Empty if archiving and base backups are known to work. Later versions may add kinds. */
+  readonly problems: readonly { readonly kind: string; readonly message: string }[];
 }
 
 /** A suggested next step. */

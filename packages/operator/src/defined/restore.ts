@@ -1,4 +1,5 @@
 import type { ExitCode } from '@moult/service';
+import { createOldImageRefusal } from '../backup/point-in-time.js';
 import { restore, type RestoreRequest } from '../backup/restore.js';
 import { assignCommand } from '../provisioned/session/admit-session.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
@@ -14,18 +15,39 @@ export async function restoreDefined(
   opened: ClusterSession,
   request: Omit<RestoreRequest, 'creator'>,
 ): Promise<ExitCode> {
-  const creator: RestoreRequest['creator'] = async () => ({
-    session: deployedSession(cluster, opened, {
-      to: await resolveWantedDeployment(cluster, opened),
-      from: null,
-    }),
-    // Skips the confirmation prompt of `apply`, because the user's confirmation of the restore covered creating the cluster.
-    create: async () =>
-      applyChange(await provisionedChange(cluster, assignCommand(opened, 'restore')), {
-        confirm: () => Promise.resolve(true),
-      }),
-  });
+  const creator: RestoreRequest['creator'] = async () => {
+    const to = await resolveWantedDeployment(cluster, opened);
+    requireCopySupport(cluster, request);
+    return {
+      session: deployedSession(cluster, opened, { to, from: null }),
+      // Skips the confirmation prompt of `apply`, because the user's confirmation of the restore covered creating the cluster.
+      create: async () =>
+        applyChange(await provisionedChange(cluster, assignCommand(opened, 'restore')), {
+          confirm: () => Promise.resolve(true),
+        }),
+    };
+  };
   const code = await restore(await loadRecordedSession(cluster, opened), { ...request, creator });
   // A backup brings its own cluster settings.
   return applyClusterSettings(await loadRecordedSession(cluster, opened), code, 'exempt');
+}
+
+/**
+ * Refuses to create a copy from another environment's archive with an image that cannot read it. Pure.
+ * @throws {CommandFailed} (4)
+ */
+export function requireCopySupport(
+  {
+    environment,
+    service,
+    pinned,
+    hints,
+  }: Pick<DefinedCluster, 'environment' | 'hints' | 'pinned' | 'service'>,
+  { from, to }: Pick<RestoreRequest, 'from' | 'to'>,
+): void {
+  const program = service.backup?.archive?.copyProgram;
+  if (to === undefined || (from ?? environment) === environment || program === undefined || pinned === null)
+    return;
+  if (pinned.guestScripts?.[program] === undefined)
+    throw createOldImageRefusal(`The pinned image ${pinned.imageId}`, hints);
 }

@@ -58,6 +58,8 @@ export interface DatabaseStatus {
   readonly failedArchive?: string | null;
   /** Why the last base backup for point-in-time recovery failed. */
   readonly failedBackup?: string;
+  /** Why this member could not write to the archive of point-in-time recovery. Older images do not test that. */
+  readonly deniedArchive?: string;
   /**
    * Other major versions whose data files are still on the volume and could be started. Omitted if there are none or the user may not
    * check.
@@ -155,7 +157,7 @@ export async function readStatus({ query }: Session, { asked }: SessionOptions):
   const timeline = said.receiver?.timeline ?? said.timeline;
   const history = await readHistory(query, timeline);
   const kept = await readKept(query);
-  const backup = await readFailedBackup(query);
+  const backup = await readArchiveReports(query);
   return { ...said, timeline, history, ...backup, ...(kept.length === 0 ? {} : { kept }) };
 }
 
@@ -179,13 +181,21 @@ async function readKept(query: Session['query']): Promise<readonly number[]> {
   }
 }
 
-/** Reads the image's report of a failed base backup. It is a query of its own, because a monitoring user may not read files. */
-async function readFailedBackup(query: Session['query']): Promise<Pick<DatabaseStatus, 'failedBackup'>> {
+const reportsQuery = `select json_strip_nulls(json_build_object(
+  'failedBackup', pg_read_file('/run/postgres-archive/work/problem', 0, 500, true),
+  'deniedArchive', pg_read_file('/run/postgres-archive/work/denied', 0, 500, true))) as reports`;
+
+const reportsRow = z.object({
+  reports: z.object({ failedBackup: z.string().exactOptional(), deniedArchive: z.string().exactOptional() }),
+});
+
+/** Reads the image's reports about the archive. It is a query of its own, because a monitoring user may not read files. */
+async function readArchiveReports(
+  query: Session['query'],
+): Promise<Pick<DatabaseStatus, 'deniedArchive' | 'failedBackup'>> {
   try {
-    const [row] = await query(
-      `select pg_read_file('/run/postgres-archive/work/problem', 0, 500, true) as "failedBackup"`,
-    );
-    return z.object({ failedBackup: z.string() }).safeParse(row).data ?? {};
+    const [row] = await query(reportsQuery);
+    return reportsRow.safeParse(row).data?.reports ?? {};
   } catch (error) {
     if (error instanceof PostgresRefused) return {};
     throw error;

@@ -10,6 +10,7 @@ export function unsafeSettings(seen: ClusterSeen, { leader }: Consensus): readon
     ...(leader === null ? [] : [...paused(leader), ...unarchived(leader)]),
     ...answersOf(seen).flatMap(ownSettings),
     ...answersOf(seen).flatMap(reportCascade),
+    ...answersOf(seen).flatMap(reportDeniedArchive),
   ];
 }
 
@@ -26,7 +27,26 @@ function paused({ patroni }: MemberFacts): readonly UnsafeSetting[] {
   return patroni.paused ? [{ node: patroni.name, setting: 'pause', value: 'true', because }] : [];
 }
 
-/** Reports a failing WAL archive. Only the primary is checked, because standbys do not archive by default. */
+/** Reports a standby that could not archive after a switchover. The first node of an upgrade thus tests a new archive. */
+function reportDeniedArchive({ patroni, database }: MemberFacts): readonly UnsafeSetting[] {
+  if (!database.recovering || database.deniedArchive === undefined) return [];
+  const because = `it cannot write to the archive, so it must not become the primary: ${database.deniedArchive.trim()}`;
+  return [
+    {
+      node: patroni.name,
+      setting: 'archive_command',
+      value: 'denied',
+      because,
+      by: 'image',
+      blocksRepairOf: [],
+    },
+  ];
+}
+
+/**
+ * Reports a failing WAL archive. Only the primary is checked, because standbys do not archive by default. Safety rule: it blocks no repair
+ * of a standby, because the unarchived WAL stays on the primary.
+ */
 function unarchived({
   patroni,
   database: { failedArchive, failedBackup },
@@ -34,9 +54,11 @@ function unarchived({
   const because = 'it fails, so backups end at that file and WAL fills the volume; fix the archive first';
   // Only Moult's own archive reports failed backups. If the last change has turned it on, a rollback is the remedy.
   const origin = failedBackup === undefined ? {} : ({ by: 'image' } as const);
-  return failedArchive === undefined || failedArchive === null
-    ? []
-    : [{ node: patroni.name, setting: 'archive_command', value: failedArchive, because, ...origin }];
+  if (failedArchive === undefined || failedArchive === null) return [];
+  const node = patroni.name;
+  return [
+    { node, setting: 'archive_command', value: failedArchive, because, blocksRepairOf: [node], ...origin },
+  ];
 }
 
 function ownSettings({ patroni: { name, version }, order = [] }: MemberFacts): readonly UnsafeSetting[] {

@@ -1,17 +1,23 @@
 import { etcdLoadScript } from '@moult/etcd-probe';
+import { quoteForShell } from '@moult/member-probe';
 import type { ArchiveSupport, BackupSupport, LoadInput } from '@moult/service';
 import { databaseAccess, passwordNames } from '../client/member.js';
 import { inSession } from '../client/session.js';
+import { archiveMonitor } from './archive-state.js';
 import { secondRole } from './passwords.js';
+import { buildCheckScript, runAsPostgres, singleUserSettings } from './recovered-copy.js';
 import { readPosition } from './recovery.js';
-import { allowPromotion, keepArchivingOff, restoredMembers } from './restored-members.js';
+import { allowPromotion, dropDeclaredSlots, keepArchivingOff, restoredMembers } from './restored-members.js';
 
 /** The deadline for the checkpoint before a volume snapshot (ms). With a large cache it can take minutes. */
 const flushMs = 600_000;
 
-/** A shell expression for the backup's major version. */
+/**
+ * A shell expression for the backup's major version, or `invalid`. Safety rule: postgres has written the snapshot's files, so root reads
+ * only regular ones, and accepts only a number. It cannot read them as postgres, whose user ID may differ between images.
+ */
 const readMajor = (source: string): string =>
-  `$(cat ${source}/postgres/major 2>/dev/null || cat ${source}/postgres/[0-9]*/PG_VERSION)`;
+  `$(for name in major '[1-9][0-9]/PG_VERSION'; do find ${source}/postgres -maxdepth 2 -type f -path "${source}/postgres/$name" -exec head -c 8 {} ';'; done | head -n 1 | grep -ax '[1-9][0-9]' || echo invalid)`;
 
 /** Shell code that sets `major` to the backup's major version, and `programs` to that version's binary folder in the image. */
 const findMajor = (source: string): string =>
@@ -29,8 +35,15 @@ const archive: ArchiveSupport = {
       : null;
   },
   flushScript: 'timeout 120 runuser -u postgres -- /usr/lib/moult/archive flush',
-  buildRecoveryScript: ({ folder, time, serviceVersion }) =>
-    `/usr/lib/moult/archive recover ${folder} ${time} ${parseMajor(serviceVersion)}`,
+  buildRecoveryScript: ({ folder, time, serviceVersion, source }) => {
+    const words = [time, parseMajor(serviceVersion), ...(source ? [source.bucket, source.environment] : [])];
+    return `/usr/lib/moult/archive recover ${folder} ${words.map(quoteForShell).join(' ')}`;
+  },
+  buildCheckScript: ({ folder, time, serviceVersion, source }) =>
+    buildCheckScript(folder, time, parseMajor(serviceVersion), source !== undefined),
+  isFollowerScript: `[ "$(timeout 10 runuser -u postgres -- psql -XAtq -h /run/postgres -c 'select pg_is_in_recovery()' 2>/dev/null)" = t ]`,
+  copyProgram: '/usr/lib/moult/archive-wal',
+  monitor: archiveMonitor,
   // The recovered data is moved last, so that a repeated load finds it in one of the two places, and need not recover it again.
   buildLoadScript: (
     input,
@@ -41,6 +54,7 @@ rm -rf ${input.volume}/postgres
 major=${parseMajor(serviceVersion)}
 programs=/usr/lib/postgresql/$major/bin
 ${buildStateScript(input)}
+chown -R postgres: ${input.volume}/postgres
 ${hasFolder ? seedScript(input, `${folder}/data`) : ''}`,
 };
 
@@ -55,6 +69,9 @@ export const postgresBackup: BackupSupport = {
     await inSession(await databaseAccess(connection, node), options, ({ query }) => query('checkpoint'));
   },
   verify: (source) => `${findMajor(source)}
+for file in ${source}/postgres/"$major"/global/pg_control ${source}/etcd/member/snap/db; do
+  [ -f "$file" ] && [ "$(realpath "$file")" = "$file" ] || { echo "the snapshot has no regular file $file" >&2; exit 1; }
+done
 [ -x "$programs/pg_controldata" ] || { echo "the image has no PostgreSQL $major" >&2; exit 1; }
 control=$(LC_ALL=C "$programs/pg_controldata" ${source}/postgres/"$major" 2>&1) || { echo "$control" >&2; exit 1; }
 case $control in *WARNING* | *warning*) echo 'the control file of PostgreSQL is damaged' >&2; exit 1 ;; esac
@@ -72,8 +89,9 @@ case $control in *WARNING* | *warning*) echo 'the control file of PostgreSQL is 
   readPosition,
   afterRestore:
     'The restored data needs a new WAL archive. With pointInTimeRecovery it has one, and a base backup follows; an archive_command of your own is off now.',
-  repairLogins: async ({ reach }) => {
+  repairLogins: async ({ reach, isCopy = false }) => {
     await allowPromotion(restoredMembers(reach));
+    if (isCopy) await dropDeclaredSlots(restoredMembers(reach));
     await keepArchivingOff(restoredMembers(reach));
   },
 };
@@ -90,57 +108,48 @@ function isSeed({ node, origin, survivor, cluster }: LoadInput): boolean {
  */
 function loadScript(input: LoadInput): string {
   const { source, volume } = input;
+  const copy = `${volume}/postgres/restored`;
   return `${findMajor(source)}
 ${buildStateScript({ ...input, source: `${source}/etcd/member/snap/db` })}
-${isSeed(input) ? seedScript(input, `${volume}/postgres.restored`) : ''}`;
+${isSeed(input) ? `mv -T ${volume}/postgres.restored ${copy}` : ''}
+chown -hR postgres: ${volume}/postgres
+${isSeed(input) ? seedScript(input, copy) : ''}`;
 }
 
-/** The script that loads Patroni's state from `source`, and records the major version. */
+/** The script that loads Patroni's state from `source`, and records the major version in a new folder, which root still owns. */
 function buildStateScript(input: LoadInput): string {
   const { volume } = input;
   return `rm -rf ${volume}/etcd
 ${etcdLoadScript(input, '--skip-hash-check')}
-install -d -m 700 ${volume}/postgres
-echo "$major" >${volume}/postgres/major
-chown -R postgres: ${volume}/postgres`;
+mkdir -m 700 ${volume}/postgres
+echo "$major" >${volume}/postgres/major`;
 }
 
 /**
- * The script that prepares the first member from a backup. It recovers the data in single-user mode and sets this cluster's passwords, so
- * that the backup's are never valid here. Safety rule: the restored WAL files have the same names as the original cluster's, so it starts a
- * new history in Moult's archive, and turns any other archiving off.
+ * The script that prepares the first member from a copy that postgres owns. It recovers the data in single-user mode and sets this
+ * cluster's passwords, so that the backup's are never valid here. Safety rule: the restored WAL files have the same names as the original
+ * cluster's, so it starts a new history in Moult's archive, and turns any other archiving off.
  */
 function seedScript({ volume, restore, hasArchive = false }: LoadInput, copy: string): string {
   const { superuser, replication } = passwordNames;
-  const settings = [
-    'exit_on_error=on',
-    'shared_buffers=128MB',
-    'huge_pages=off',
-    'hot_standby=off',
-    'restore_command=false',
-    'synchronous_commit=local',
-    'log_statement=none',
-    'log_min_error_statement=panic',
-    'log_min_duration_statement=-1',
-  ];
-  return `copy=${copy}
-echo ${restore} >$copy/moult-history
-rm -f $copy/postmaster.pid
+  const prepare = `copy=$1 programs=$2 major=$3
+echo ${restore} >"$copy/moult-history"
+rm -f "$copy/postmaster.pid"
 # A standby's data needs archive recovery, because crash recovery would ignore a timeline that its control file does not name yet.
-[ ! -e $copy/standby.signal ] || mv $copy/standby.signal $copy/recovery.signal
-chown -R postgres: $copy
+[ ! -e "$copy/standby.signal" ] || mv "$copy/standby.signal" "$copy/recovery.signal"
 if ${String(hasArchive)}; then
-  sed -i '/^archive_/d' $copy/postgresql.auto.conf
-elif [ "$(runuser -u postgres -- "$programs/postgres" -D $copy -C archive_mode)" != off ]; then
-  echo "archive_mode = 'off'" >>$copy/postgresql.auto.conf
+  sed -i '/^archive_/d' "$copy/postgresql.auto.conf"
+elif [ "$("$programs/postgres" -D "$copy" -C archive_mode)" != off ]; then
+  echo "archive_mode = 'off'" >>"$copy/postgresql.auto.conf"
 fi
-rm -f $copy/pg_wal/archive_status/*.ready
-secrets=$(mktemp -d /run/moult-secrets.XXXXXX)
+rm -f "$copy"/pg_wal/archive_status/*.ready
+"$programs/postgres" --single -D "$copy" ${singleUserSettings} postgres >/dev/null
+sync -f "$copy"
+mv -T "$copy" ${volume}/postgres/"$major"`;
+  return `secrets=$(mktemp -d /run/moult-secrets.XXXXXX)
 trap 'rm -rf "$secrets"' EXIT
 /usr/lib/moult/secrets "$secrets" root ${superuser} ${replication}
 password() { printf "alter role %s password '%s'\\n" "$1" "$(sed "s/'/''/g" "$secrets/$2")"; }
 { password postgres ${superuser}; password replicator ${replication}; echo 'drop role if exists ${secondRole}'; } |
-  runuser -u postgres -- "$programs/postgres" --single -D $copy ${settings.map((one) => `-c ${one}`).join(' ')} postgres >/dev/null
-sync -f $copy
-mv -T $copy ${volume}/postgres/"$major"`;
+  ${runAsPostgres(prepare, copy, '"$programs"', '"$major"')}`;
 }

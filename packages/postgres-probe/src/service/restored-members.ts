@@ -71,6 +71,11 @@ export async function keepArchivingOff(members: RestoredMembers): Promise<void> 
   }
 }
 
+/** Removes the permanent slots that a copy has inherited. Their consumers read the source, so here they would only retain WAL. */
+export async function dropDeclaredSlots(members: RestoredMembers): Promise<void> {
+  await members.changeSettings(members.nodes[0] ?? '', { slots: null });
+}
+
 function isRunningMember({ key, value }: StateEntry): boolean {
   return (
     key.includes('/members/') && runningMember.safeParse(tryParseJson(Buffer.from(value).toString())).success

@@ -1,0 +1,89 @@
+import { quoteForShell } from '@moult/member-probe';
+
+/** Settings for single-user mode, which has no clients and starts no subscription worker or scheduled job. */
+export const singleUserSettings: string = [
+  'exit_on_error=on',
+  'shared_buffers=128MB',
+  'huge_pages=off',
+  'hot_standby=off',
+  'restore_command=false',
+  'synchronous_commit=local',
+  'default_transaction_read_only=off',
+  'search_path=pg_catalog',
+  'log_statement=none',
+  'log_min_error_statement=panic',
+  'log_min_duration_statement=-1',
+]
+  .map((one) => `-c ${one}`)
+  .join(' ');
+
+/** Shell code that runs a script as postgres. `words` are shell words, which become its arguments. Pure. */
+export function runAsPostgres(script: string, ...words: readonly string[]): string {
+  return `runuser -u postgres -- sh -euc ${quoteForShell(script)} sh ${words.join(' ')}`;
+}
+
+/** Single-user mode ends a statement at a line break. */
+const toLine = (sql: string): string => quoteForShell(sql.replaceAll(/\s+/g, ' '));
+
+/** Names are in Base64, because they may contain any character. DROP DATABASE first sets the connection limit to -2. */
+const listDatabases = `copy (select datconnlimit = -2, translate(encode(convert_to(datname, getdatabaseencoding()), 'base64'), chr(10), '')
+  from pg_database) to program 'cat >../databases'`;
+
+const checkFiles = `do $$ declare lost text; begin
+  select oid::regclass into lost from pg_class where relpersistence = 'p' and pg_relation_filepath(oid) is not null
+    and (pg_stat_file(pg_relation_filepath(oid), true)).size is null limit 1;
+  if found then raise 'the file of % is missing', lost; end if;
+end $$`;
+
+/**
+ * Safety rule: a copy does not consume or drop its source's replication slots, and runs none of its jobs a second time. A subscription
+ * loses its slot name too, or DROP SUBSCRIPTION on the copy would drop the slot at the publisher. TimescaleDB has moved its table of jobs.
+ */
+const disableAutomation = `do $$ declare jobs record; begin
+  set local session_replication_role = replica;
+  update pg_subscription set subenabled = false, subslotname = null where subenabled or subslotname is not null;
+  for jobs in select member.oid::regclass as name, known.change
+    from (values ('pg_cron', 'job', 'active = false'), ('pg_partman', 'part_config', 'automatic_maintenance = ''off'''),
+      ('timescaledb', 'bgw_job', 'scheduled = false')) known (extension, name, change)
+    join pg_extension on extname = known.extension
+    join pg_depend on refobjid = pg_extension.oid and classid = 'pg_class'::regclass and deptype = 'e'
+    join pg_class member on member.oid = objid and relname = known.name and relkind = 'r'
+  loop execute format('update %s set %s', jobs.name, jobs.change); end loop;
+end $$`;
+
+/**
+ * The script that opens every database of a recovered copy, and prints `done` or `failed` with a description. Safety rule: a database that
+ * is half dropped fails the restore. If its drop had begun before the last commit, restoring to exactly that commit accepts the loss. Older
+ * images do not record that commit, and also replay the beginning of a later drop.
+ */
+export function buildCheckScript(folder: string, time: string, major: string, isCopy: boolean): string {
+  const script = `cd "$1"
+# A restore that an earlier Moult began may have loaded the data without a check.
+[ -d data ] || { echo 'done it is already loaded'; exit 0; }
+fail() { printf 'failed %s' "$1" | tr -c '[:print:]' ' ' | head -c 600; exit 0; }
+run_in() {
+  /usr/lib/postgresql/${major}/bin/postgres --single -D "$PWD/data" ${singleUserSettings} -c archive_mode=off -- "$1" >/dev/null 2>check.log ||
+    fail "the database $1 is unusable: $(grep -E 'ERROR|FATAL|PANIC' check.log | tail -n 1)"
+}
+run_in postgres <<EOF
+$(printf %s ${toLine(listDatabases)})
+EOF
+dropped=
+while read -r is_dropped encoded; do
+  name=$(printf %s "$encoded" | base64 -d; echo .)
+  name=\${name%.}
+  if [ "$is_dropped" = t ]; then dropped="$dropped, $name"; continue; fi
+  run_in "$name" <<EOF
+$(printf '%s\\n' ${toLine(checkFiles)} ${isCopy ? toLine(disableAutomation) : ''})
+EOF
+done <databases
+[ -n "$dropped" ] || { echo 'done every database is intact'; exit 0; }
+dropped="DROP DATABASE had begun for \${dropped#, }"
+[ -e last-commit ] || fail "$dropped. Choose a time that a later commit separates from the drop, or update the image with build --refresh."
+last=$(cat last-commit)
+[ -n "$last" ] || fail "$dropped: choose another time"
+[ "$(date -d "$last" +%s%N)" = "$(date -d "$2" +%s%N)" ] ||
+  fail "$dropped. Choose an earlier time, or accept the loss by restoring to the last commit: --to $last"
+printf 'done %s; every other database is intact' "$dropped" | tr -c '[:print:]' ' '`;
+  return runAsPostgres(script, folder, quoteForShell(time));
+}

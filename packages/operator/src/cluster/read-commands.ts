@@ -6,6 +6,7 @@ import { runRecordsOf } from '../adopted/managed-adopted.js';
 import { policyFor } from '../adopted/policy-for.js';
 import type { RunRecords } from '../operations/current-run.js';
 import { deriveImagePolicy } from '../build/image-permissions.js';
+import { readUnsafeImageWarnings } from '../defined/unsafe-image.js';
 import { policyToPrint } from '../program/policy-parts.js';
 import { connect as connectProvisioned } from '../provisioned/commands/connect.js';
 import type { Status } from '../provisioned/commands/operate.js';
@@ -30,8 +31,19 @@ export function readStatus(command: Command, answer: (status: ClusterStatus) => 
       const describe: typeof managed.describe = async () => {
         const details = await managed.describe();
         if (details.cluster === null) return details;
+        const nodes = details.cluster.nodes.flatMap(({ node, role }) => (role === 'silent' ? [] : node));
+        const unsafe = await readUnsafeImageWarnings(command.cluster, session, {
+          stack: managed.stack,
+          nodes,
+        });
+        for (const warning of unsafe) session.say(`warning: ${warning}`);
         session.say(formatNodeHints(session.typed));
-        return { ...details, ...(await readMonitoring(session, command.cluster.access.backup?.maxAge)) };
+        const cluster = { ...details.cluster, warnings: [...(details.cluster.warnings ?? []), ...unsafe] };
+        return {
+          ...details,
+          cluster,
+          ...(await readMonitoring(session, command.cluster.access.backup?.maxAge)),
+        };
       };
       return clusterStatus({ ...managed, describe }, (status) =>
         answer({ ...status, nodes: listProvisionedNodes(status), next: command.readNextStep() }),

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { builtInServices } from '@moult/cli';
 import { RootFolder } from '@moult/guest-files/root-folder';
-import type { NodeScript, OfflineLoader, ServiceDefinition } from '@moult/service';
+import type { NodeScript, ServiceDefinition } from '@moult/service';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 
 vi.setConfig({ testTimeout: 60_000 });
@@ -46,7 +46,7 @@ const reach = {
   secrets: () => Promise.resolve(new Map([['password-admin', "it's new"]])),
 };
 
-const services = await Promise.all(builtInServices.map(({ load }) => load()));
+const services = await Promise.all(builtInServices.map((entry) => entry.load()));
 
 function findService(name: string): ServiceDefinition {
   const found = services.find((service) => service.name === name);
@@ -58,12 +58,13 @@ function findService(name: string): ServiceDefinition {
 function buildVolumeScripts(name: string): Readonly<Record<'load' | 'verify', string>> {
   const { backup } = findService(name);
   const support = backup?.method === 'volume' ? backup : backup?.fromVolume;
+  if (support?.loader.kind !== 'offline') throw new Error(`${name} cannot load a volume`);
   const [source, volume] = [join(folder, 'source'), join(folder, 'volume')];
   mkdirSync(volume, { recursive: true });
   const input = { cluster: { nodes }, node: 'db-1', restore: 'r1', ageMs: 0, source, volume };
   return {
-    verify: support?.verify(source) ?? '',
-    load: (support?.loader as OfflineLoader).script(input as never),
+    verify: support.verify(source),
+    load: support.loader.script(input as never),
   };
 }
 

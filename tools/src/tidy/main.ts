@@ -9,6 +9,7 @@ import { oneMechanism } from './one-mechanism.js';
 import { places } from './places.js';
 import { rootCommands } from './root-commands.js';
 import type { SourceFile } from './rule.js';
+import { serviceFolders } from './service-folders.js';
 import { serviceNames } from './service-names.js';
 import { sizes } from './sizes.js';
 
@@ -27,6 +28,7 @@ const rules = [
   serviceNames,
   oneMechanism,
   rootCommands,
+  serviceFolders,
   places(root),
 ];
 const violations = rules.flatMap((rule) => rule(files));

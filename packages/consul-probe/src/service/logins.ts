@@ -71,6 +71,7 @@ async function createTokens(acl: ConsulAcl, tokens: readonly Token[]): Promise<v
  * Prints a new management token. Consul refuses a second bootstrap with an index, and allows one if the leader's data directory has that
  * index in a file. The file exists only for the duration of one local request, because any client could use it.
  */
+// oxlint-disable-next-line typescript/no-inferrable-types -- isolatedDeclarations needs the type.
 export const bootstrapScript: string = `file=/var/lib/moult/data/consul/acl-bootstrap-reset
 bootstrap() { curl -sS -m 15 -X PUT http://127.0.0.1:${String(apiPort)}/v1/acl/bootstrap; }
 trap '${asConsul} rm -f $file' EXIT

@@ -30,7 +30,7 @@ export const cassandraInvariants: readonly DataInvariant[] = [
       {
         rule: 'a copy forgets the original peers',
         file: `${service}/backup.ts`,
-        find: 'cassandra.restored/system/peer*',
+        find: '"$1"/peer*',
         put: '',
         test: [scripts, 'neither the identity'],
       },

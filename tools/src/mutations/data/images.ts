@@ -1,5 +1,9 @@
 import type { DataInvariant } from '../mutation.js';
 
+const postgresScripts = 'images/postgres/shared-1/files/lib';
+const plantedTests = 'images/postgres/src/planted-files.test.ts';
+const unsafeImage = 'packages/operator/src/defined/unsafe-image';
+
 /** Invariants of a definition's file and of the images that are built from it. */
 export const imageInvariants: readonly DataInvariant[] = [
   {
@@ -20,6 +24,90 @@ export const imageInvariants: readonly DataInvariant[] = [
         find: 'requireGuestScripts(cluster);',
         put: '',
         test: ['packages/operator/src/defined/plan-warnings.test.ts', 'the pinned image lacks'],
+      },
+    ],
+  },
+  {
+    id: 'service-user',
+    rules: [
+      {
+        rule: 'run-as drops the privileges of root',
+        file: 'images/guest/edition-1/files/lib/run-as',
+        find: '[ "$(id -un)" != "$user" ] ||',
+        put: 'false ||',
+        test: [plantedTests, 'an undo renames nothing'],
+      },
+      {
+        rule: 'a recorded version is validated',
+        file: `${postgresScripts}/postgres-data.sh`,
+        find: '|| is_major "$content"',
+        put: '|| true',
+        test: [plantedTests, 'and deletes nothing'],
+      },
+      {
+        rule: 'a file is replaced, not written in place',
+        file: `${postgresScripts}/postgres-data.sh`,
+        find: 'write_file() { # path',
+        put: 'write_file() { cat >"$1"; return',
+        test: [plantedTests, 'a start replaces planted links'],
+      },
+      {
+        rule: 'a node without run-as is reported',
+        file: `${unsafeImage}.ts`,
+        find: "=== 'absent'",
+        put: "=== 'never'",
+        test: [`${unsafeImage}.test.ts`, 'nodes with the older scripts'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'the settings are merged as postgres',
+        file: 'images/postgres/cluster/apply-settings',
+        find: 'as_postgres jq',
+        put: 'jq',
+        test: [plantedTests, 'the settings are not merged'],
+      },
+      {
+        rule: 'patronictl runs as postgres',
+        file: `${postgresScripts}/convert-data`,
+        find: 'as_postgres patronictl',
+        put: 'patronictl',
+        test: [plantedTests, 'a conversion runs every program'],
+      },
+      {
+        rule: 'an undo renames as postgres',
+        file: `${postgresScripts}/go-back.sh`,
+        find: 'as_postgres mv',
+        put: 'mv',
+        test: [plantedTests, 'an undo renames nothing'],
+      },
+      {
+        rule: 'the previous version is validated before a start',
+        file: `${postgresScripts}/go-back.sh`,
+        find: 'other=$(read_major before)',
+        put: 'other=$(cat "$data/before" 2>/dev/null || :)',
+        test: [plantedTests, 'and deletes nothing'],
+      },
+      {
+        rule: 'the server metadata is read as consul',
+        file: 'images/consul/shared-1/files/lib/consul-configure',
+        find: 'as_consul jq',
+        put: 'jq',
+        test: ['images/consul/src/configure.test.ts', 'root does not read a file'],
+      },
+      {
+        rule: 'nodetool does not run as root',
+        file: 'images/cassandra/cluster/files/nodetool',
+        find: '[ "$(id -u)" != 0 ] ||',
+        put: 'true ||',
+        test: ['images/cassandra/src/scripts.test.ts', 'root runs nodetool as cassandra'],
+      },
+      {
+        rule: 'status reports older images',
+        file: 'packages/operator/src/cluster/read-commands.ts',
+        find: 'of unsafe)',
+        put: 'of [])',
+        test: [`${unsafeImage}.test.ts`, 'status prints the warning'],
       },
     ],
   },

@@ -184,6 +184,48 @@ export const postgresInvariants: readonly DataInvariant[] = [
     ],
   },
   {
+    id: 'conversion-settings',
+    rules: [
+      {
+        rule: 'a declared logical slot is refused',
+        file: `${scripts}/check-data.sh`,
+        find: '.slots // {} |',
+        put: '{} |',
+        test: ['images/postgres/src/check-data.test.ts', 'while Patroni declares the logical slot'],
+      },
+      {
+        rule: 'an unreadable configuration is not copied',
+        file: convert,
+        find: '[ -n "$copied" ] ||',
+        put: 'true ||',
+        test: ['images/postgres/src/dynamic-configuration.test.ts', 'keeps the old version if'],
+      },
+      {
+        rule: 'the waits follow the live ttl',
+        file: convert,
+        find: '.ttl // 30',
+        put: '0',
+        test: ['images/postgres/src/dynamic-configuration.test.ts', 'an undo outwaits'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'a conversion copies the configuration',
+        file: convert,
+        find: 'copy_settings "$old" "$new" \'',
+        put: ": '",
+        test: ['images/postgres/src/dynamic-configuration.test.ts', 'carries the dynamic configuration'],
+      },
+      {
+        rule: 'an undo uses the live values',
+        file: script,
+        find: 'wait_for $((2 * failover))',
+        put: 'wait_for 60',
+        test: ['images/postgres/src/dynamic-configuration.test.ts', 'an undo outwaits'],
+      },
+    ],
+  },
+  {
     id: 'signed-archive',
     rules: [
       {

@@ -77,6 +77,8 @@ export interface ApplicationAccess {
   issue(context: AccessContext, wanted: AccessWanted): Promise<AccessIssued | AccessRefused>;
   /** Lists the applications that have access, without querying a member. */
   list(operators: SecretStore): Promise<readonly AccessGrant[]>;
+  /** Set if no grant expires, so that `status` can report certificates without permission for the operator-only secrets. */
+  readonly neverExpires?: true;
   /** Expiry of the members' own certificates (ISO 8601); queries no member. Omit if the driver reports it. */
   membersEnd?(operators: SecretStore, secrets?: SecretStore): Promise<string | null>;
   /** Revokes the credentials of this name. */

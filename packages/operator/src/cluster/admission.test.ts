@@ -37,6 +37,7 @@ test.each([
   ['resume', 'resume'],
   ['abort', 'abort'],
   ['finalize', 'finalize'],
+  ['switchover', 'switchover'],
   ['backup', 'backup'],
   ['restore', 'restore'],
   ['abandon-restore', 'restore --abandon'],

@@ -16,7 +16,14 @@ const edits: Record<string, Parameters<SimulatedOperator['edit']>[0]> = {
   'apply nodes': { nodes: 5 },
   'apply settings': { clusterSettings: { limit: 3 } },
 };
-const prompting = [...Object.keys(edits), 'replace kv-1 --rebuild', 'finalize', 'restore', 'access enable'];
+const prompting = [
+  ...Object.keys(edits),
+  'replace kv-1 --rebuild',
+  'finalize',
+  'restore',
+  'access enable',
+  'switchover',
+];
 const commands = [
   ...prompting,
   'plan',

@@ -63,7 +63,8 @@ async function readCertificates(session: ClusterSession): Promise<Monitoring['ce
       ends: new X509Certificate(pem).validTo,
     })),
   );
-  const issued = ((await access?.list(operators)) ?? []).map(({ name, ends }) => ({
+  const expiring = access?.neverExpires === true ? undefined : access;
+  const issued = ((await expiring?.list(operators)) ?? []).map(({ name, ends }) => ({
     name: `access/${name}`,
     ends,
   }));

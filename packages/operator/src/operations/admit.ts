@@ -45,7 +45,8 @@ const [yes, resumes, no] = ['allowed', 'resumes', 'refused'] as const;
  * Which command may run while which operation is unfinished. Every command consults it at its start, and again under the lease.
  *
  * Safety rules without a condition of their own: during a resize, no other command starts a node, which may not be a member yet, or no
- * longer. During a restore, no backup is taken, because that of an empty cluster would become the newest and let the real one expire.
+ * longer. During a restore, no backup is taken, because that of an empty cluster would become the newest and let the real one expire. No
+ * switchover happens while members may differ in version, settings or passwords.
  */
 // prettier-ignore
 export const admissionTable: Readonly<Record<OperationCommand, Row>> = {
@@ -64,6 +65,7 @@ export const admissionTable: Readonly<Record<OperationCommand, Row>> = {
   abort:              [whileNew, controls, controls,  controls,  controls,  controls,  controls, yes,     yes,      yes,         resumes, yes],
   'abandon-run':      [yes,      yes,      yes,       yes,       yes,       yes,       yes,      yes,     yes,      yes,         yes,     yes],
   finalize:           [whileNew, no,       no,        no,        no,        no,        noRun,    yes,     yes,      resumes,     yes,     yes],
+  switchover:         [no,       no,       no,        no,        no,        no,        noRun,    no,      no,       yes,         no,      yes],
   backup:             [no,       yes,      yes,       yes,       oneFormat, oneFormat, yes,      yes,     yes,      yes,         yes,     yes],
   restore:            [resumes,  no,       ownCreate, no,        no,        no,        noRun,    yes,     yes,      yes,         yes,     yes],
   'abandon-restore':  [yes,      yes,      yes,       yes,       yes,       yes,       yes,      yes,     yes,      yes,         yes,     yes],

@@ -67,6 +67,7 @@ export type OperationCommand =
   | 'abort'
   | 'abandon-run'
   | 'finalize'
+  | 'switchover'
   | 'backup'
   | 'restore'
   | 'abandon-restore'

@@ -3,7 +3,6 @@ import { type AdoptedSession, observeAdopted } from '../adopted/adopted-target.j
 import { recordedService } from '../adopted/cluster/services.js';
 import { readManagedAdopted } from '../adopted/managed-adopted.js';
 import { openAdopted } from '../adopted/open-adopted.js';
-import type { OperationCommand } from '../operations/operation.js';
 import { admitCommand } from '../operations/with-operation.js';
 import { nodesOf } from '../provisioned/engine/release-of.js';
 import { openObservedCluster } from '../provisioned/rollout/open-run.js';
@@ -16,15 +15,12 @@ import { assignCluster } from '../rollout/admit-action.js';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
 import { switchOver, type SwitchoverRequest, validateSwitchover } from './switch-over.js';
 
-/** The row of the admission table that refuses every unfinished operation. */
-const command: OperationCommand = 'move-data';
-
 /** Moves the leader of a cluster that Moult created. */
 export async function switchOverProvisioned(
   given: ClusterSession,
   request: SwitchoverRequest,
 ): Promise<ExitCode> {
-  const session = await admitSession(given, command);
+  const session = await admitSession(given, 'switchover');
   const { service } = session.release;
   const { stack, situation, runner } = await readProvisioned(session);
   if (stack === null || situation.kind === 'no-machines') {
@@ -60,7 +56,7 @@ export async function switchOverAdopted(
   const connect = (): ReturnType<typeof openAdopted> => openAdopted(account, cluster);
   const { scope, runner, last } = assignCluster(
     await readManagedAdopted({ account, cluster }, connect),
-    command,
+    'switchover',
   );
   await admitCommand(scope, { last });
   const service = await recordedService(account.services, cluster);

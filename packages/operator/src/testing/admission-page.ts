@@ -16,6 +16,7 @@ const commands: Readonly<Record<OperationCommand, string>> = {
   abort: '`abort`',
   'abandon-run': '`abort` of a run beside a restore',
   finalize: '`finalize`',
+  switchover: '`switchover`',
   backup: '`backup`, `backup delete`',
   restore: '`restore`',
   'abandon-restore': '`restore --abandon`',

@@ -46,6 +46,7 @@ export class SimulatedService {
     this.definition = {
       ...base,
       rules: () => ({ ...rules, wayBack }),
+      driver: () => scenario.hands().ports.driver,
       provisioning: this.#buildProvisioning(),
       access: {
         ...requireCapability(base, 'access'),

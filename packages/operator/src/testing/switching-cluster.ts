@@ -55,7 +55,7 @@ export class SwitchingCluster {
   readonly said: string[] = [];
   readonly interrupt: AbortController = new AbortController();
   readonly #session = recordedSession({}).session;
-  readonly scope: OperationScope = assignCommand(this.#session, 'finalize').operations;
+  readonly scope: OperationScope = assignCommand(this.#session, 'switchover').operations;
 
   /** Runs the command. By default, its prompt is confirmed. */
   switchOver(node?: string, confirm: Confirm = () => Promise.resolve(true)): Promise<ExitCode> {

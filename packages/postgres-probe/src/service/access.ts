@@ -37,6 +37,7 @@ export function createAccess(connectionOptions: string): ApplicationAccess {
   return {
     isAsked: () => Promise.resolve(true),
     enable: () => Promise.resolve({ kind: 'unchanged' }),
+    neverExpires: true,
     list: async (operators) => [...(await readGrants(operators))].map(([name, one]) => toGrant(name, one)),
     issue: (context, wanted) => issue(context, wanted, connectionOptions),
     end: revoke,

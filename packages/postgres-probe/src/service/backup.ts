@@ -4,6 +4,7 @@ import type { ArchiveSupport, BackupSupport, LoadInput } from '@moult/service';
 import { databaseAccess, passwordNames } from '../client/member.js';
 import { inSession } from '../client/session.js';
 import { archiveMonitor } from './archive-state.js';
+import { restoreGrants } from './access.js';
 import { secondRole } from './passwords.js';
 import { buildCheckScript, runAsPostgres, singleUserSettings } from './recovered-copy.js';
 import { readPosition } from './recovery.js';

@@ -2,6 +2,7 @@ import {
   requireCapability,
   CommandFailed,
   type ExitCode,
+  type AccessGrant,
   type AccessIssued,
   type AccessRefused,
   type AccessStep,
@@ -17,7 +18,7 @@ import { columnLines } from '../../render/column-lines.js';
 import { cautionLine } from '../../render/plan-lines.js';
 import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import { openObservedCluster } from '../rollout/open-run.js';
-import { accessContext } from '../session/cluster-secrets.js';
+import { accessContext, allowedOperatorSecrets } from '../session/cluster-secrets.js';
 import type { AccessRequest } from './access-request.js';
 import { isPortOpen } from '../rollout/outputs.js';
 import { isDefined } from '../release/desired-deployment.js';
@@ -192,6 +193,14 @@ async function enable({ session, given, place }: At, { confirm }: AccessDialog):
   session.say(`${cluster} of ${environment} now requires authentication`);
   saySteps(session, answer.steps);
   return 0;
+}
+
+/** Lists the issued access. It is empty if the service issues none, or the caller may not read the operator-only secrets. */
+export async function readGrants(session: ClusterSession): Promise<readonly AccessGrant[]> {
+  const given = session.release.service.access;
+  if (given === undefined) return [];
+  const operators = await allowedOperatorSecrets(secretsOf(session));
+  return operators === undefined ? [] : given.list(operators);
 }
 
 /** The error for a refused access request. */

@@ -16,7 +16,7 @@ import { admitSession } from '../session/admit-session.js';
 import { accessContext } from '../session/cluster-secrets.js';
 import { clearNextPasswords, createNextPasswords, readNextPasswords } from '../session/next-passwords.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
-import { accessFailure } from './access.js';
+import { accessFailure, readGrants } from './access.js';
 import { listRunning } from './replace-expired.js';
 import { requireLogins } from '../rollout/rejected-logins.js';
 
@@ -78,7 +78,7 @@ async function rotateNodePasswords(from: ClusterSession, rotation: PasswordRotat
   say(`the new ${rotation.names.join(', ')} are stored in SSM below ${secretsOf(from).nodes.path}/`);
   say('Give them to every client that uses one, and reopen shells of connect. Open sessions stay logged in.');
   say(
-    from.release.service.access === undefined
+    (await readGrants(from)).length === 0
       ? 'Roles that you created keep their passwords.'
       : `Applications keep their passwords. To change one, run ${typed.other('access', 'issue NEW-NAME --prefix ITS-PREFIX')}, deploy the files, and end the old name's access.`,
   );

@@ -6,6 +6,7 @@ import {
   CommandFailed,
   type ExitCode,
 } from '@moult/service';
+import { readGrants } from './access.js';
 import { observeUntilHealthy, isWaitedFor } from '../../rollout/observe-until-healthy.js';
 import { nodesOf } from '../engine/release-of.js';
 import { updateOutputs } from '../rollout/update-outputs.js';
@@ -48,7 +49,7 @@ export async function replaceExpired(given: ClusterSession): Promise<ExitCode | 
     return await restartMembers(leased, stack, support);
   });
   say(
-    release.service.access === undefined
+    (await readGrants(session)).length === 0
       ? `Give every application the new ca.pem, from the SSM parameter ${secretsOf(session).nodes.path}-outputs/authority.`
       : `Issue new credentials to each application: ${typed.other('access', 'issue NAME')}`,
   );

@@ -33,6 +33,24 @@ describe('the order of indexes', () => {
     expect(read).toEqual([0, 1, 1, 2]);
   });
 
+  it('calls no function of the database’s owner', async () => {
+    const [inner, firstQueries] = [database([1], () => undefined), new Map<number, string>()];
+    const recording: WithSession = (moreMs, work) =>
+      inner(moreMs, ({ query }) =>
+        work({
+          query: (text, values) => {
+            firstQueries.set(moreMs, firstQueries.get(moreMs) ?? text);
+            return query(text, values);
+          },
+        }),
+      );
+    await readOrder(recording, new Set());
+    expect([...firstQueries.values()]).toEqual([
+      'set search_path = pg_catalog',
+      'set search_path = pg_catalog',
+    ]);
+  });
+
   it('gets a longer deadline for large indexes, within the limit of a timer', async () => {
     const large = database([...Array.from({ length: 20 }, () => 10), 5_000_000, 2 ** 40], () => undefined);
     expect(await readOrder(large, new Set())).toEqual({ kind: 'right' });

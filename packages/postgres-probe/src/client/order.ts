@@ -48,7 +48,7 @@ type Index = z.infer<typeof indexes>[number];
  * by bytes and is excluded. Text inside jsonb, records, arrays and ranges uses the database's collation, which pg_index does not record:
  * https://www.postgresql.org/docs/current/catalog-pg-index.html
  */
-const sortedByLocale = `select c.oid as id, c.oid::regclass::text as name,
+const sortedByLocale = `select c.oid as id, regexp_replace(c.oid::regclass::text, '^public[.]', '') as name,
     coalesce((pg_relation_size(c.oid) + pg_relation_size(i.indrelid)) / 8192, 0)::float8 as pages
   from pg_index i join pg_class c on c.oid = i.indexrelid join pg_am a on a.oid = c.relam
   where a.amname = 'btree' and c.relkind = 'i' and i.indisvalid and c.relpersistence = 'p' and (exists (
@@ -76,10 +76,11 @@ const dayMs = 86_400_000;
  * marked on the member for other processes, which needs a superuser.
  */
 export async function readOrder(
-  withSession: WithSession,
+  withAnySession: WithSession,
   passed: Set<number>,
   onProgress?: (progress: OrderProgress) => void,
 ): Promise<IndexOrder> {
+  const withSession = restrictSearchPath(withAnySession);
   const marks = onProgress !== undefined;
   const list = marks
     ? `select *, ${isMarked('id')} as marked from (${sortedByLocale}) one order by pages`
@@ -120,6 +121,15 @@ export async function readOrder(
     if (found.kind !== 'right') return found;
   }
   return { kind: 'right' };
+}
+
+/** Safety rule: a database's owner can set its `search_path`, and so replace a function that the superuser calls. */
+function restrictSearchPath(withSession: WithSession): WithSession {
+  return (moreMs, work) =>
+    withSession(moreMs, async (session) => {
+      await session.query('set search_path = pg_catalog');
+      return work(session);
+    });
 }
 
 async function readIndex(

@@ -16,6 +16,7 @@ import {
 } from '@moult/image-builder';
 import { postgresImage } from '../shared-1/index.js';
 import { addArchive } from './archive.js';
+import { addSlotFetcher } from './slots.js';
 import { chooseDebian, chooseSources, extensionPackages, majorOf, publishedPackage } from './sources.js';
 
 const defaultVersion = '18.7';
@@ -156,7 +157,7 @@ export const images: ServiceImages = {
   image: (request) => {
     const base = baseName(request, chooseDebian(request));
     const server = postgresImage({ version: request.version, base, sources: chooseSources(request) });
-    const recipe = addArchive(addExtensions(server, request));
+    const recipe = addSlotFetcher(addArchive(addExtensions(server, request)));
     const image = clusterImage(recipe, request, {
       folder: recipeFolder(import.meta.dirname),
       arm64,

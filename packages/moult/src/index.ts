@@ -39,6 +39,7 @@ export {
   type PreflightFinding,
   type RehearseOptions,
   type RenewalMode,
+  type LossOptions,
   type RolloutOptions,
   type SshOptions,
   type SwitchoverResult,

@@ -31,6 +31,7 @@ export type {
   ReplicaGroup,
   ServiceCrash,
   ServiceSeen,
+  StateAtRisk,
   UnsafeSetting,
   VolumeSeen,
   VolumeSnapshotSeen,
@@ -50,6 +51,7 @@ export { savedText, savedValue } from './model/saved-text.js';
 export { clockText, dateText, dateTimeText, secondsText, spanText } from './model/time-text.js';
 
 export { planUpgrade, type Planned, type PlanRequest } from './plan/plan-upgrade.js';
+export { isPlannedChange } from './plan/order.js';
 export type { Conversion, Intent, Move, NodeBefore, Place, Plan, ServiceTraits } from './plan/plan.js';
 export type { CallPoint, LookFocus, PendingUndo, ServiceCall } from './model/service-call.js';
 export { describeRefusal, type Refusal } from './plan/refusal.js';

@@ -18,6 +18,8 @@ export interface DriverInput {
   readonly rules: ServiceRules;
   /** Folder for the service's own snapshots. */
   readonly snapshots: string;
+  /** Whether a leadership transfer may lose the state of this name, once the driver has tried to keep it. Default: it may lose none. */
+  readonly acceptsLoss?: ((name: string) => boolean) | undefined;
 }
 
 /**

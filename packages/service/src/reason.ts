@@ -160,6 +160,7 @@ export const reasonCodes = [
   'security-group-in-use',
   'service-version-required',
   'setting-refused',
+  'state-at-risk',
   'several-local-clouds',
   'ssh-key-mismatch',
   'ssh-key-unusable',

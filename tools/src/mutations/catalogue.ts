@@ -21,6 +21,7 @@ import { imageInvariants } from './data/images.js';
 import { keptStateInvariants } from './data/kept-state.js';
 import { leaseInvariants } from './data/leases.js';
 import { loginInvariants } from './data/logins.js';
+import { logicalSlotInvariants } from './data/logical-slots.js';
 import { membershipInvariants } from './data/membership.js';
 import { mongodbInvariants } from './data/mongodb.js';
 import { roleInvariants } from './data/roles.js';
@@ -113,6 +114,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...roleInvariants,
   ...newNodeInvariants,
   ...archiveInvariants,
+  ...logicalSlotInvariants,
   ...imageInvariants,
   ...newerRecordInvariants,
 ];

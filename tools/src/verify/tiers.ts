@@ -88,12 +88,15 @@ export const soakParts: Parts = {
   recovery: [
     'e2e/src/own-cluster/data-from.',
     'e2e/src/own-cluster/diagnosis.',
+    'e2e/src/own-cluster/dropped-database.',
     'e2e/src/own-cluster/point-in-time.',
     'e2e/src/own-cluster/repair.',
     'e2e/src/own-cluster/restore.',
+    'e2e/src/own-cluster/unarchived-wal.',
   ],
   maintenance: [
     'e2e/src/own-cluster/closed-window.',
+    'e2e/src/own-cluster/logical-slots.',
     'e2e/src/own-cluster/resize.',
     'e2e/src/own-cluster/resize-faults.',
     'e2e/src/own-cluster/rotation.',

@@ -7,7 +7,7 @@ import {
   switchoverCommand,
 } from './cluster-commands.js';
 import { exampleText } from './examples.js';
-import { type NamedCommand, noWrites, pickCommands } from './release-commands.js';
+import { acceptLossOption, type NamedCommand, noWrites, pickCommands } from './release-commands.js';
 import { resultAndEvents, verboseOption } from './output-options.js';
 import { unusedYesOption } from './yes-option.js';
 
@@ -52,6 +52,7 @@ const commands: readonly NamedCommand<DefinedCommandName>[] = [
     options: [
       new Option('--out <file>', 'save the plan for apply'),
       rehearsal,
+      acceptLossOption,
       new Option('--json', 'print the plan as JSON'),
     ],
   },
@@ -67,6 +68,7 @@ const commands: readonly NamedCommand<DefinedCommandName>[] = [
         'upgrade without a rehearsal; the reason is recorded in the journal',
       ),
       new Option('--backup', 'store a backup before any node is replaced; not when creating or resuming'),
+      acceptLossOption,
       noWrites,
       ...resultAndEvents,
     ],
@@ -86,7 +88,7 @@ const commands: readonly NamedCommand<DefinedCommandName>[] = [
     says: 'replace failed nodes, using the last applied definition',
     options: [unusedYesOption, noWrites, ...resultAndEvents],
   },
-  switchoverCommand,
+  { ...switchoverCommand, options: [acceptLossOption, ...switchoverCommand.options] },
   ...nodeCommands,
   ...pickCommands(shared),
   ...pickCommands(['policy']).map((command) => ({

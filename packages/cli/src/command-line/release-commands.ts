@@ -20,6 +20,15 @@ const jsonOption = (what: string): Option => new Option('--json', what);
 /** Disables the write probe, which writes one small key to measure availability while nodes are replaced. */
 export const noWrites: Option = new Option('--no-writes', 'do not write a test key while nodes are replaced');
 
+/** Lets a planned change lose the named state. */
+export const acceptLossOption: Option = new Option(
+  '--accept-loss <names>',
+  'logical replication slots that may be lost, separated by commas; recorded in the journal',
+).argParser((text, earlier: readonly string[] = []) => [
+  ...earlier,
+  ...text.split(',').map((name) => name.trim().toLowerCase()),
+]);
+
 /** The reason of `pause`, `resume` and `abort`. */
 export const reason: Option = new Option(
   '--because <reason>',
@@ -42,12 +51,12 @@ const rolls: readonly ReleaseCommand[] = [
   {
     name: 'plan',
     says: 'show the planned changes, their order and the reasons; exit code 2 if there are any',
-    options: [jsonOption('print the plan as JSON')],
+    options: [acceptLossOption, jsonOption('print the plan as JSON')],
   },
   {
     name: 'upgrade',
     says: 'upgrade the cluster to this release, or resume an upgrade',
-    options: [unusedYesOption, noWrites, ...resultAndEvents],
+    options: [acceptLossOption, unusedYesOption, noWrites, ...resultAndEvents],
   },
   {
     name: 'rollback',
@@ -84,6 +93,7 @@ const rolls: readonly ReleaseCommand[] = [
       new Option('--applications-ready', 'confirm that all applications have the new ca.pem, and continue'),
       new Option('--passwords', 'rotate only the passwords of the users that Moult created'),
       new Option('--reset-logins', 'only make the members accept the stored passwords and tokens again'),
+      acceptLossOption,
       unusedYesOption,
       noWrites,
       ...resultAndEvents,
@@ -174,6 +184,7 @@ const runs: readonly ReleaseCommand[] = [
         '--format <volumes...>',
         'confirm that these volumes never held data, so that they may be formatted',
       ),
+      acceptLossOption,
       unusedYesOption,
       noWrites,
       ...resultAndEvents,

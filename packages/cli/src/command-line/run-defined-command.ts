@@ -71,6 +71,7 @@ interface Options
     > {
   readonly deadline?: Readonly<Record<string, number>>;
   readonly writes?: boolean;
+  readonly acceptLoss?: readonly string[];
   readonly format?: readonly string[];
 }
 
@@ -122,7 +123,7 @@ const commands: Readonly<Record<DefinedCommandName, Run>> = {
   finalize: (cluster) => cluster.finalize(),
   repair: (cluster, options) => cluster.repair(options),
   replace: (cluster, options, nodes) => cluster.replace(nodes, options),
-  switchover: async (cluster, _, [node]) => recordResult(await cluster.switchover(node)),
+  switchover: async (cluster, options, [node]) => recordResult(await cluster.switchover(node, options)),
   pause: (cluster, { because = '' }) => cluster.pause(because),
   resume: (cluster, { because = '', deadline, ...options }) =>
     cluster.resume(because, { ...options, deadlinesMs: deadline }),

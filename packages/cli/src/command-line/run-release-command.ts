@@ -47,7 +47,11 @@ interface Json {
   readonly json: Flag;
 }
 
-interface Rolling {
+interface Accepting {
+  readonly acceptLoss?: readonly string[];
+}
+
+interface Rolling extends Accepting {
   readonly writes: boolean;
 }
 
@@ -70,8 +74,9 @@ const createResultPrinter = ({ json }: Json): ((data: unknown) => void) =>
   json === true ? printJson : recordResult;
 
 /** Configures a session for a command that replaces nodes: it writes a report, and test keys unless `--no-writes` is given. */
-const rolling = (session: ClusterSession, { writes }: Rolling): ClusterSession => ({
+const rolling = (session: ClusterSession, { writes, acceptLoss }: Rolling): ClusterSession => ({
   ...session,
+  acceptedLosses: acceptLoss,
   writes: writes ? 'tried' : 'left',
   report: 'on',
 });
@@ -157,7 +162,9 @@ const restoring: Work = ({ operands: [id] = [], ...invocation }) =>
 const works: Readonly<Record<ReleaseCommandName, Work>> = {
   preflight: onSessionOptions({}, (parts, typed: Json) => preflight(parts, createResultPrinter(typed))),
   create: onSession((session, typed: Json) => create(session, createResultPrinter(typed))),
-  plan: onSession((session, typed: Json) => plan(session, createResultPrinter(typed))),
+  plan: onSession((session, typed: Accepting & Json) =>
+    plan({ ...session, acceptedLosses: typed.acceptLoss }, createResultPrinter(typed)),
+  ),
   upgrade: onSession((session, typed: Rolling) => upgrade(rolling(session, typed))),
   rollback: onSession((session, typed: Rolling & { yes: Flag; previousRelease: Flag }) => {
     const to = typed.previousRelease === true ? 'previous-release' : 'previous-image';

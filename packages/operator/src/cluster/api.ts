@@ -70,8 +70,14 @@ export interface RolloutOptions extends CommandOptions {
   readonly writes?: boolean | undefined;
 }
 
+/** The options of a command that is refused if it would lose state, such as a logical replication slot. */
+export interface LossOptions extends CommandOptions {
+  /** The names of the state that may be lost, which the journal records. */
+  readonly acceptLoss?: readonly string[] | undefined;
+}
+
 /** The options of `plan`. */
-export interface PlanOptions extends CommandOptions {
+export interface PlanOptions extends LossOptions {
   /** A file to save the plan in. */
   readonly out?: string | undefined;
   /** The path of a rehearsal record from another machine. */
@@ -79,7 +85,7 @@ export interface PlanOptions extends CommandOptions {
 }
 
 /** The options of `apply`. */
-export interface ApplyOptions extends RolloutOptions, Pick<PlanOptions, 'rehearsal'> {
+export interface ApplyOptions extends RolloutOptions, Pick<PlanOptions, 'acceptLoss' | 'rehearsal'> {
   /** The reason for upgrading without a rehearsal, which the journal records. */
   readonly skipRehearsal?: string | undefined;
   /** Whether to store a backup before any node is replaced. */
@@ -177,7 +183,7 @@ export interface Cluster extends AsyncDisposable {
     options?: RolloutOptions & { readonly rebuild?: boolean | undefined },
   ): Promise<ChangeResult>;
   /** Moves the leader to `node`, by default the most advanced member that can lead, and waits until the cluster is healthy. */
-  switchover(node?: string, options?: CommandOptions): Promise<SwitchoverResult>;
+  switchover(node?: string, options?: LossOptions): Promise<SwitchoverResult>;
   pause(because: string, options?: CommandOptions): Promise<void>;
   /**
    * `format` confirms that these volumes never held data. `deadlinesMs` raises deadlines by step, such as `{ prove: 3_600_000 }`; its key
@@ -185,10 +191,11 @@ export interface Cluster extends AsyncDisposable {
    */
   resume(
     because: string,
-    options?: RolloutOptions & {
-      readonly format?: readonly string[] | undefined;
-      readonly deadlinesMs?: Readonly<Record<string, number>> | undefined;
-    },
+    options?: LossOptions &
+      RolloutOptions & {
+        readonly format?: readonly string[] | undefined;
+        readonly deadlinesMs?: Readonly<Record<string, number>> | undefined;
+      },
   ): Promise<ChangeResult>;
   /** A run that was aborted is not complete, so this rejects with `aborted`, as the command exits with 3. */
   abort(because: string, options?: RolloutOptions): Promise<ChangeResult>;
@@ -211,7 +218,7 @@ export interface Cluster extends AsyncDisposable {
   listAccess(options?: CommandOptions): Promise<readonly AccessGrant[]>;
   revokeAccess(application: string, options?: CommandOptions): Promise<void>;
   enableAuthentication(options?: CommandOptions): Promise<void>;
-  renewCertificates(mode?: RenewalMode, options?: RolloutOptions): Promise<ChangeResult>;
+  renewCertificates(mode?: RenewalMode, options?: LossOptions & RolloutOptions): Promise<ChangeResult>;
   backup(
     options?: CommandOptions & {
       readonly keepDays?: number | undefined;

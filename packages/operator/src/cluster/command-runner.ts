@@ -1,4 +1,4 @@
-import type { CommandOptions, RolloutOptions } from './api.js';
+import type { CommandOptions, LossOptions, RolloutOptions } from './api.js';
 import { type ClusterCaller, type Command, runCommand } from './command.js';
 
 /**
@@ -33,18 +33,20 @@ export class CommandRunner {
   /** Runs a command, and returns its runs and reports. */
   run(
     line: CommandWords,
-    options: RolloutOptions | undefined,
+    options: (LossOptions & RolloutOptions) | undefined,
     work: (command: Command) => Promise<number>,
   ): ReturnType<typeof runCommand> {
+    const { writes, acceptLoss } = options ?? {};
+    const words = [...spellOut(line), ...spellOut([{ 'accept-loss': acceptLoss?.join(',') }])];
     return this.track(options ?? {}, (signal) =>
-      runCommand(this.#caller, { words: spellOut(line), signal, writes: options?.writes }, work),
+      runCommand(this.#caller, { words, signal, writes, acceptLoss }, work),
     );
   }
 
   /** Runs a command, and returns the value that it passes to `answer`. */
   async ask<Value>(
     line: CommandWords,
-    options: CommandOptions | undefined,
+    options: LossOptions | undefined,
     work: (command: Command, answer: (value: Value) => void) => Promise<number>,
   ): Promise<Value> {
     let answered: Value | undefined;

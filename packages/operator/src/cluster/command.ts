@@ -5,7 +5,13 @@ import { mergeResult, type ResultFields, mergeOutcome, noOutcome } from '../prog
 import type { Frontend } from '../program/frontend.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import type { SessionOptions } from '../provisioned/session/open-session.js';
-import { type ChangeResult, ClusterError, type NextStep, type RolloutOptions } from './api.js';
+import {
+  type ChangeResult,
+  ClusterError,
+  type LossOptions,
+  type NextStep,
+  type RolloutOptions,
+} from './api.js';
 import { chooseScope } from './command-traits.js';
 import { toFailure } from './to-failure.js';
 
@@ -36,6 +42,8 @@ export interface Command {
   readonly frontend: Frontend;
   /** Whether a test key is written while nodes are replaced. */
   readonly writes: boolean;
+  /** The names of the state that may be lost. */
+  readonly acceptLoss?: readonly string[] | undefined;
   /** Returns the last step that this command has suggested. */
   readonly readNextStep: () => NextStep | null;
 }
@@ -50,7 +58,8 @@ export async function runCommand(
     words,
     signal,
     writes = true,
-  }: RolloutOptions & { readonly words: readonly string[]; readonly signal: AbortSignal },
+    acceptLoss,
+  }: LossOptions & RolloutOptions & { readonly words: readonly string[]; readonly signal: AbortSignal },
   work: (command: Command) => Promise<number>,
 ): Promise<ChangeResult & ResultFields> {
   const [name = ''] = words;
@@ -81,7 +90,7 @@ export async function runCommand(
   try {
     if (signal.aborted) throw CommandFailed.of('interrupted', 130, `${name} was cancelled before it began.`);
     cluster = await caller.load(chooseScope(name), words);
-    exitCode = await work({ name, cluster, caller, frontend, writes, readNextStep });
+    exitCode = await work({ name, cluster, caller, frontend, writes, acceptLoss, readNextStep });
     failed.signal.throwIfAborted();
   } catch (error) {
     const cause: unknown = failed.signal.aborted ? failed.signal.reason : error;

@@ -64,7 +64,7 @@ export function withProvisionedOptions<Value>(
  * edits in the working tree cannot affect it. With `own`, `work` chooses a definition itself.
  */
 export function withProvisioned<Value>(
-  command: Parameters<typeof withProvisionedOptions>[0] & Partial<Pick<Command, 'writes'>>,
+  command: Parameters<typeof withProvisionedOptions>[0] & Partial<Pick<Command, 'acceptLoss' | 'writes'>>,
   definition: 'own' | 'recorded',
   work: (session: ClusterSession) => Promise<Value>,
 ): Promise<Value> {
@@ -76,7 +76,8 @@ export function withProvisioned<Value>(
         { ...opened, onTerraformCall, ...(onApplied && { onApplied }) },
         definition,
       );
-      return work({ ...session, writes: command.writes === false ? 'left' : 'tried', report: 'on' });
+      const writes = command.writes === false ? 'left' : 'tried';
+      return work({ ...session, writes, acceptedLosses: command.acceptLoss, report: 'on' });
     }),
   );
 }

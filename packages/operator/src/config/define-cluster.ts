@@ -165,8 +165,12 @@ export interface ClusterOptions {
   readonly tags?: Readonly<Record<string, string>>;
   /** ARNs of IAM policies for the instance role, and ports to open. */
   readonly monitoring?: { readonly policies?: readonly string[]; readonly ports?: readonly MonitoringPort[] };
-  /** PostgreSQL: parameters for the whole cluster, such as `max_connections`. They change in place, and others keep their values. */
+  /** PostgreSQL: parameters for the whole cluster, such as `work_mem`. They change in place, and others keep their values. */
   readonly clusterSettings?: Readonly<Record<string, boolean | number | string>>;
+  /** PostgreSQL: the logical replication slots that survive restarts and switchovers, by name. `plugin` defaults to `pgoutput`; `false` drops a slot. */
+  readonly logicalSlots?: Readonly<
+    Record<string, { readonly database: string; readonly plugin?: string } | false>
+  >;
   /** PostgreSQL: archives WAL and base backups for `restore --to`. `true` keeps 14 days, with a base backup every 24 hours. */
   readonly pointInTimeRecovery?:
     | boolean

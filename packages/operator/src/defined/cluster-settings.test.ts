@@ -1,4 +1,5 @@
 import { etcd } from '@moult/etcd-probe/service';
+import { postgres } from '@moult/postgres-probe/service';
 import type { ClusterSettingsSupport } from '@moult/service';
 import { expect, test } from 'vitest';
 import { resolveAccess } from '../definition/resolve.js';
@@ -32,11 +33,34 @@ test('a member restarts only while all are healthy', async () => {
 
 test('a service without these capabilities refuses their keys, unless they are turned off', () => {
   const environments = {
-    on: { clusterSettings: { a: 1 }, pointInTimeRecovery: true },
-    off: { clusterSettings: {}, pointInTimeRecovery: false },
+    on: {
+      clusterSettings: { a: 1 },
+      logicalSlots: { feed: { database: 'shop' } },
+      pointInTimeRecovery: true,
+    },
+    off: { clusterSettings: {}, logicalSlots: {}, pointInTimeRecovery: false },
   };
   const written = { name: 'kv', service: { name: 'etcd', version: '3.5.30' }, environments };
   const listKeys = (name: string) =>
     findDatabaseProblems(resolveAccess(written, name, '.').definition, etcd).map(({ key }) => key);
-  expect(['on', 'off'].map(listKeys)).toEqual([['clusterSettings', 'pointInTimeRecovery'], []]);
+  expect(['on', 'off'].map(listKeys)).toEqual([
+    ['clusterSettings', 'logicalSlots', 'pointInTimeRecovery'],
+    [],
+  ]);
+});
+
+test('problems name their key, also a parameter that service.settings would override', () => {
+  const written = {
+    name: 'db',
+    service: { name: 'postgres', version: '17.12', settings: { Work_Mem: '8MB' } },
+    clusterSettings: { work_mem: '4MB', temp_buffers: '8MB', fsync: false },
+    logicalSlots: { 'my feed': { database: 'shop' } },
+    environments: { prod: {} },
+  };
+  const problems = findDatabaseProblems(resolveAccess(written, 'prod', '.').definition, postgres);
+  expect(problems.map(({ key }) => key)).toEqual([
+    'clusterSettings.fsync',
+    'logicalSlots.my feed',
+    'clusterSettings.work_mem',
+  ]);
 });

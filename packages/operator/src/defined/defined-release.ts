@@ -1,5 +1,5 @@
 import { synthesiseCluster } from '@moult/cluster-stack';
-import { requireCapability, type ServiceDefinition } from '@moult/service';
+import { type ConfiguredSettings, requireCapability, type ServiceDefinition } from '@moult/service';
 import { imageIdentity, type ResolvedCluster } from '../definition/resolved.js';
 import { moultBuild } from '../program/moult-build.js';
 import type { DesiredDeployment } from '../provisioned/release/desired-deployment.js';
@@ -10,14 +10,8 @@ export function toDeployment(
   service: ServiceDefinition,
   name: string,
 ): DesiredDeployment {
-  const {
-    tags,
-    volume,
-    monitoring,
-    authentication,
-    clusterSettings,
-    pointInTimeRecovery: archive,
-  } = definition;
+  const { tags, volume, monitoring, authentication, pointInTimeRecovery: archive } = definition;
+  const clusterSettings = mergeClusterSettings(definition);
   const { clientPorts } = requireCapability(service, 'provisioning');
   return {
     source: 'definition',
@@ -42,4 +36,12 @@ export function toDeployment(
     ...(clientPorts === undefined ? {} : { clientPorts }),
     ...(authentication ? { access: 'tokens' } : {}),
   };
+}
+
+/** The settings that a service's `ClusterSettingsSupport` receives. Undefined if the definition has none. Pure. */
+export function mergeClusterSettings({
+  clusterSettings,
+  logicalSlots,
+}: ResolvedCluster): ConfiguredSettings | undefined {
+  return logicalSlots === undefined ? clusterSettings : { ...clusterSettings, logicalSlots };
 }

@@ -40,8 +40,8 @@ export interface DeploymentRecord {
 }
 
 /**
- * The stored version while a change of cluster settings is unfinished. Earlier versions refuse it. They would restart the members for
- * the recorded settings at once, whatever the change is waiting for.
+ * The stored version while a change of cluster settings is unfinished, or the definition has logical slots. Earlier versions refuse it. They
+ * would restart the members at once, whatever the change is waiting for, and switch over to a standby whose slots are not usable.
  */
 const guardedVersion = 2;
 
@@ -144,7 +144,8 @@ export async function writeDeployment(
       (command, options) => s3.send(command, options),
     );
   const [stored, change] = await Promise.all([readStored(records), readSettingsChange(records)]);
-  const next = { ...record, version: change.length > 0 ? guardedVersion : 1 };
+  const hasSlots = Object.values(record.current.definition.logicalSlots ?? {}).some(Boolean);
+  const next = { ...record, version: change.length > 0 || hasSlots ? guardedVersion : 1 };
   const Body = `${JSON.stringify(stored === null ? next : addUnknownKeys(next, stored))}\n`;
   await s3.send(
     new PutObjectCommand({ Bucket, Key: `${prefix}definition.json`, Body, ContentType: 'application/json' }),

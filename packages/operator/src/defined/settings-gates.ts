@@ -19,6 +19,8 @@ export interface Restarting {
   readonly stack: ClusterDescription;
   /** The service version that the members run. */
   readonly serviceVersion: string;
+  /** Whether the change follows a creation, a rollback or a restore, which no check may block. */
+  readonly isExempt: boolean;
 }
 
 /** Appends an event to the journal of the change. */

@@ -1,5 +1,5 @@
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage, type StateAtRisk } from '@moult/rolling-upgrade';
 import { type ClusterSettingsSupport, CommandFailed, poll, type Reason } from '@moult/service';
 import { readRunningStack } from '../backup/cluster-state.js';
 import { approvalName } from '../checks/approval.js';
@@ -7,6 +7,7 @@ import type { Gate } from '../checks/gate.js';
 import { describeCauses } from '../diagnosis/remedies.js';
 import { nodesOf } from '../provisioned/engine/release-of.js';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
+import { describeAcceptedLoss, refuseLoss } from '../rollout/state-at-risk.js';
 import { readSettingsChange, type SettingsChange } from '../operations/settings-record.js';
 import { openObservedCluster } from '../provisioned/rollout/open-run.js';
 import {
@@ -48,7 +49,8 @@ export async function restartForSettings(
   gates: readonly Gate[] | null,
 ): Promise<SettingsEnd> {
   const stack = await readRunningStack(leased.session);
-  const restarting = { leased, stack, serviceVersion: (await findRecordedVersion(leased)) ?? '' };
+  const serviceVersion = (await findRecordedVersion(leased)) ?? '';
+  const restarting = { leased, stack, serviceVersion, isExempt: gates === null };
   const before = await readChange(leased);
   if (before === null) return runChange(restarting, gates ?? []);
   warnOfDropped(leased.session, before);
@@ -121,9 +123,9 @@ async function performSteps(
   { first, findStep }: { readonly first: Step; readonly findStep: (deadlineMs?: number) => Promise<Step> },
 ): Promise<boolean> {
   const { leased, stack } = restarting;
-  // One step stores the settings, and a member restarts once for the limits that rise and once for those that fall. Each step may have to
+  // A member restarts once for the limits that rise and once for those that fall, and up to four steps store settings. Each step may have to
   // pass its checks twice.
-  const maxAttempts = 2 * (2 * stack.nodes.length + 1);
+  const maxAttempts = 2 * (2 * stack.nodes.length + 4);
   for (
     let [step, attempts] = [first, 0];
     attempts <= maxAttempts;
@@ -139,7 +141,7 @@ async function performSteps(
     // Safety rule: the checks may have taken long, so the members are observed again. Waiting for them now could outlast the window.
     const current = gates.length === 0 ? step : await findStep(0).catch(() => null);
     if ((await readChange(leased))?.phase !== 'running') return false;
-    await performIfDue(leased, step, current);
+    await performIfDue(restarting, step, current);
   }
   throw await recordHalt(
     leased,
@@ -149,12 +151,14 @@ async function performSteps(
 
 /** Performs the current step, unless the checks were passed for another node. */
 async function performIfDue(
-  leased: LeasedSession,
+  restarting: Restarting,
   checked: { readonly node?: string },
   current: Step,
 ): Promise<void> {
   if (current === null || current === 'stopped' || current.node !== checked.node) return;
-  const { says, node } = current;
+  const { leased } = restarting;
+  const { node } = current;
+  const says = [current.says, ...admitLoss(restarting, current)].join('. ');
   const parameters = Object.keys(leased.session.release.clusterSettings ?? {});
   leased.signals.leave.throwIfAborted();
   await recordEvent(leased, { kind: 'step', says, parameters, ...(node !== undefined && { node }) });
@@ -163,6 +167,16 @@ async function performIfDue(
   await current.perform().catch(async (error: unknown) => {
     throw await recordHalt(leased, error);
   });
+}
+
+/** Returns the sentences that record what a step loses. Safety rule: a planned step loses only what the operator has accepted. */
+function admitLoss(
+  { leased, isExempt }: Restarting,
+  { atRisk = [] }: { readonly atRisk?: readonly StateAtRisk[] },
+): readonly string[] {
+  if (isExempt) return atRisk.map(({ says }) => says);
+  refuseLoss(atRisk, leased.session.acceptedLosses);
+  return describeAcceptedLoss(atRisk, leased.session.acceptedLosses);
 }
 
 /** Journals a failure, and returns it. An interrupt is no failure, and an operator's request to stop stays in force. */

@@ -61,7 +61,7 @@ type Rule = readonly [
 ];
 
 const rules: readonly Rule[] = [
-  ...(['clusterSettings', 'pointInTimeRecovery'] as const).map((key): Rule => [
+  ...(['clusterSettings', 'logicalSlots', 'pointInTimeRecovery'] as const).map((key): Rule => [
     key,
     'is not supported for an adopted cluster: remove it',
     (definition, { isAdopted }) => isAdopted && definition[key] !== undefined,

@@ -169,11 +169,13 @@ function resolveService({
 /** A key that is empty or turned off is left out, so that it changes no digest. */
 function resolveDatabaseKeys({
   clusterSettings = {},
+  logicalSlots = {},
   pointInTimeRecovery: recovery = false,
-}: ClusterDefinition): Pick<ResolvedCluster, 'clusterSettings' | 'pointInTimeRecovery'> {
+}: ClusterDefinition): Pick<ResolvedCluster, 'clusterSettings' | 'logicalSlots' | 'pointInTimeRecovery'> {
   const defaults = { retentionDays: 14, baseBackupHours: 24 };
   return {
     ...(Object.keys(clusterSettings).length > 0 && { clusterSettings }),
+    ...(Object.keys(logicalSlots).length > 0 && { logicalSlots }),
     ...(recovery !== false && { pointInTimeRecovery: { ...defaults, ...(recovery !== true && recovery) } }),
   };
 }

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import type {
+  ClusterDefinition,
   MonitoringPort,
   NetworkOptions,
   ServiceOptions,
@@ -52,6 +53,7 @@ export interface ResolvedCluster {
   readonly strategy: 'swap' | 'replace';
   readonly permissionsBoundary?: string;
   readonly clusterSettings?: Readonly<Record<string, boolean | number | string>>;
+  readonly logicalSlots?: NonNullable<ClusterDefinition['logicalSlots']>;
   readonly pointInTimeRecovery?: { readonly retentionDays: number; readonly baseBackupHours: number };
 }
 
@@ -138,6 +140,15 @@ export const resolvedSchema: z.ZodType<ResolvedCluster> = z.looseObject({
   strategy: z.enum(['swap', 'replace']),
   permissionsBoundary: z.string().exactOptional(),
   clusterSettings: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])).exactOptional(),
+  logicalSlots: z
+    .record(
+      z.string(),
+      z.union([
+        z.literal(false),
+        z.looseObject({ database: z.string(), plugin: z.string().exactOptional() }),
+      ]),
+    )
+    .exactOptional(),
   pointInTimeRecovery: z.looseObject({ retentionDays: z.int(), baseBackupHours: z.int() }).exactOptional(),
 });
 

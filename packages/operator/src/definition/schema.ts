@@ -132,6 +132,16 @@ const options = {
       'must be an object',
     )
     .exactOptional(),
+  logicalSlots: z
+    .record(
+      z.string(),
+      z.union(
+        [z.literal(false), keys({ database: z.string().min(1), plugin: text.exactOptional() })],
+        'must be false, or an object with the strings database and plugin',
+      ),
+      'must be an object',
+    )
+    .exactOptional(),
   pointInTimeRecovery: z
     .union(
       [

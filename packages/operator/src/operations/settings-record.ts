@@ -67,16 +67,21 @@ function findResumedCheck(entries: readonly SettingsEntry[]): SettingsChange['re
     : { check, by: resume.by, because: resume.says };
 }
 
-/** Appends an event to the unfinished change, or begins one. Returns false, and writes nothing, if the change has finished meanwhile. */
+/**
+ * Appends an event to the unfinished change, or begins one. Returns false, and writes nothing, if the change has finished meanwhile. An event
+ * that stands `alone` needs no change.
+ */
 export async function recordSettingsEvent(
   records: RunRecords,
   event: Omit<SettingsEntry, 'run'>,
+  scope: 'alone' | 'of-change' = 'of-change',
 ): Promise<boolean> {
   const journal = new S3SettingsJournal(records.s3, records.place);
   const run = (await currentRun(records)).pointer.record?.run ?? null;
   for (let collisions = 0; collisions < maxCollisions; collisions += 1) {
     const history = await journal.read();
-    if (event.kind !== 'begun' && selectUnfinished(history.entries).length === 0) return false;
+    if (scope !== 'alone' && event.kind !== 'begun' && selectUnfinished(history.entries).length === 0)
+      return false;
     if ((await journal.append({ ...event, run }, history)) === 'written') return true;
   }
   throw new Error('Other commands keep changing the journal of cluster settings.');

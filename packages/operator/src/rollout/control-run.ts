@@ -18,6 +18,7 @@ import { describeDeadlines } from './journal.js';
 import type { Deployment, ManagedCluster, Runner } from './managed-cluster.js';
 import { decideAction } from './admit-action.js';
 import { resumeRun } from './run-rollout.js';
+import { describeAcceptedLoss } from './state-at-risk.js';
 
 /** A request to pause, resume or abort a run, with the reason for the journal. */
 export interface ControlRequest extends Pick<Ask, 'kind' | 'because'> {
@@ -46,7 +47,9 @@ export async function controlRun(cluster: ManagedCluster, request: ControlReques
   }
   if (kind !== 'resume') {
     if (request.kind === 'abort') await cluster.checkAbort?.();
-    await recordControl(runner, journalOf(records, record.run), request);
+    const names = (runner.acceptedLosses ?? []).map((name) => ({ name }));
+    const reasons = [because, ...describeAcceptedLoss(names, runner.acceptedLosses)];
+    await recordControl(runner, journalOf(records, record.run), { ...request, because: reasons.join(' ') });
     runner.say(`${request.kind} is recorded: ${because}`);
   }
   const isAborting = request.kind === 'abort' || cluster.situation.kind === 'aborting';

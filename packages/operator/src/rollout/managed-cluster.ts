@@ -125,6 +125,8 @@ export interface Runner {
   readonly report: 'on' | 'off';
   /** The configured engine settings, not yet validated. A resumed run takes only a higher `memberMs` from them. */
   readonly settings?: Readonly<Record<string, unknown>> | undefined;
+  /** The names of the state that the operator has accepted to lose, with `--accept-loss`. */
+  readonly acceptedLosses?: readonly string[] | undefined;
   /** The configured hooks, alarms, approval and maintenance windows; absent if there are none. */
   readonly checks?: CheckSetup;
   readonly onEvent?: ((event: RunEvent) => void) | undefined;
@@ -145,6 +147,10 @@ export interface RolloutRequest {
   readonly only?: Selection;
   /** The checks between the nodes of an upgrade. */
   readonly checks?: readonly PlannedCheck[];
+  /** The names of the state that the rollout may lose. */
+  readonly acceptedLosses?: readonly string[] | undefined;
+  /** Present if the command goes on to replace nodes even if this plan is empty, as a rotation does. */
+  readonly replacesLater?: true;
 }
 
 /** A plan or the reasons why none is needed, and the observation that it rests on. */

@@ -7,6 +7,7 @@ import {
   type PlanRequest,
   planUpgrade,
   type Release,
+  type StateAtRisk,
 } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import { adaptToService } from './adapt-to-service.js';
@@ -19,6 +20,7 @@ import type {
   RolloutRequest,
   Target,
 } from './managed-cluster.js';
+import { describeAcceptedLoss, refuseLoss, selectLost } from './state-at-risk.js';
 
 /**
  * Observes the nodes and plans their move to a target. Changes nothing.
@@ -27,7 +29,9 @@ import type {
 export async function planRollout(target: Target, request: RolloutRequest): Promise<PlannedRollout> {
   const { intent, last } = request;
   const input = await target.observe(request);
-  const seen = withCautions(input.observation, request.cautions ?? []);
+  const { atRisk = [] } = input.observation.service;
+  const accepted = describeAcceptedLoss(atRisk, request.acceptedLosses);
+  const seen = withCautions(input.observation, [...(request.cautions ?? []), ...accepted]);
   // Service settings that an aborted run left changed (its guard) are restored by the next run.
   const result = planUpgrade({
     ...input,
@@ -57,8 +61,15 @@ export async function planRollout(target: Target, request: RolloutRequest): Prom
           refusals: result.refusals ?? [],
           seen,
         };
+  refuseLoss(listLost(planned, request), request.acceptedLosses);
   await target.checkPlan(planned);
   return planned;
+}
+
+function listLost(planned: PlannedRollout, { replacesLater }: RolloutRequest): readonly StateAtRisk[] {
+  const { atRisk = [] } = planned.seen.service;
+  if (planned.kind === 'planned') return selectLost(atRisk, planned.plan);
+  return replacesLater === true ? selectLost(atRisk, null) : [];
 }
 
 /**
@@ -69,7 +80,7 @@ export function upgradeRequest({ runner, last, rollBack }: ManagedCluster): Roll
   const checks = configuredChecks(runner.checks).map(({ rollback, ...check }) =>
     rollback === undefined || rollBack === undefined ? check : { ...check, rollback },
   );
-  return { intent: 'upgrade', last, checks };
+  return { intent: 'upgrade', last, checks, acceptedLosses: runner.acceptedLosses };
 }
 
 /**

@@ -8,12 +8,14 @@ import {
 } from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode, type ServiceDefinition } from '@moult/service';
 import type { HeldLease } from '../account/held-lease.js';
+import { recordSettingsEvent } from '../operations/settings-record.js';
 import { type OperationScope, withOperation } from '../operations/with-operation.js';
 import { reportDeclined } from '../program/outcome.js';
 import { cautionLine } from '../render/plan-lines.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
 import type { Runner } from '../rollout/managed-cluster.js';
 import { noMembersSeen } from '../rollout/members.js';
+import { describeAcceptedLoss, mayLose, refuseLoss, selectLost } from '../rollout/state-at-risk.js';
 import {
   decideSwitchover,
   findImageObstacle,
@@ -83,7 +85,10 @@ export async function switchOver(cluster: SwitchoverCluster, request: Switchover
   const leader = await withOperation(scope, runner, async (lease) => {
     const fresh = await assess(switching, shown.to);
     if (fresh.kind === 'already-leads') return fresh.leader;
-    if (fresh.from === shown.from) return transfer(switching, fresh, lease);
+    if (fresh.from === shown.from) {
+      await recordAcceptedLoss(cluster, fresh);
+      return transfer(switching, fresh, lease);
+    }
     const because = `The leader has changed from ${shown.from} to ${fresh.from} in the meantime.`;
     throw CommandFailed.of('stale-plan', 4, because, runner.hints.other('status'));
   });
@@ -99,8 +104,16 @@ async function assess(
   const { seen, decision } = await observeAndDecide(switching, candidate);
   if (decision.kind === 'refused') throw toFailure(switching, decision);
   if (decision.kind === 'already-leads') return decision;
+  const { acceptedLosses } = switching.runner;
+  refuseLoss(selectLost(seen.atRisk ?? [], null), acceptedLosses);
+  const acceptsLoss = (name: string): boolean => mayLose(name, undefined, acceptedLosses);
   // A transfer saves no snapshot, so nothing is written to the folder.
-  const driver = service.driver({ connection, rules: service.rules(seen, ''), snapshots: tmpdir() });
+  const driver = service.driver({
+    connection,
+    rules: service.rules(seen, ''),
+    snapshots: tmpdir(),
+    acceptsLoss,
+  });
   const move = { ...decision, seen, driver };
   await requireImageFit(switching, move);
   return move;
@@ -148,6 +161,22 @@ function confirmTransfer(runner: Runner, { from, to }: Transfer, confirm: Confir
   if (runner.checks?.given !== undefined)
     runner.say(cautionLine('Maintenance windows, alarms, hooks and approval do not apply to a switchover.'));
   return confirm(`Make ${to} the ${nameLeader(runner)} in place of ${from}? Writes pause meanwhile.`);
+}
+
+/** A switchover has no journal of its own, so an accepted loss is recorded among the changes of cluster settings. */
+async function recordAcceptedLoss(
+  { runner, scope }: SwitchoverCluster,
+  { from, to, seen }: CheckedTransfer,
+): Promise<void> {
+  for (const sentence of describeAcceptedLoss(seen.atRisk ?? [], runner.acceptedLosses)) {
+    const says = `switchover from ${from} to ${to}. ${sentence}`;
+    await recordSettingsEvent(
+      scope.records,
+      { kind: 'finished', says, by: runner.holder, at: runner.now().toISOString() },
+      'alone',
+    );
+    runner.say(cautionLine(sentence));
+  }
 }
 
 /** Transfers leadership, and returns the new leader once the members have confirmed it. */

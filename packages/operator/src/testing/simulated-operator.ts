@@ -2,7 +2,13 @@ import { Readable } from 'node:stream';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { CommandFailed } from '@moult/service';
 import { vi } from 'vitest';
-import { ClusterError, type ClusterStatus, type NextStep, type RenewalMode } from '../cluster/api.js';
+import {
+  ClusterError,
+  type ClusterStatus,
+  type LossOptions,
+  type NextStep,
+  type RenewalMode,
+} from '../cluster/api.js';
 import { type ClusterCommands, createClusterCommands } from '../cluster/defined-cluster.js';
 import type { CheckOptions } from '../config/define-cluster.js';
 import type { DefinedCluster } from '../defined/context.js';
@@ -34,10 +40,21 @@ export interface CommandEnd {
 
 const quiet = { writes: false };
 
+/** Parses `--accept-loss=NAMES`. */
+function parseLosses(args: readonly string[]): LossOptions {
+  return {
+    acceptLoss: args
+      .find((one) => one.startsWith('--accept-loss='))
+      ?.replace(/.*=/, '')
+      .split(','),
+  };
+}
+
 const methods: Readonly<Record<string, (cluster: ClusterCommands, args: string[]) => Promise<unknown>>> = {
-  plan: (cluster) => cluster.plan(),
+  plan: (cluster, args) => cluster.plan(parseLosses(args)),
   // oxlint-disable-next-line prefer-spread -- This is the command, not Function.prototype.apply.
-  apply: (cluster, args) => cluster.apply(undefined, { ...quiet, backup: args.includes('--backup') }),
+  apply: (cluster, args) =>
+    cluster.apply(undefined, { ...quiet, ...parseLosses(args), backup: args.includes('--backup') }),
   rollback: (cluster) => cluster.rollback(quiet),
   repair: (cluster) => cluster.repair(quiet),
   replace: (cluster, args) =>
@@ -45,11 +62,16 @@ const methods: Readonly<Record<string, (cluster: ClusterCommands, args: string[]
       args.filter((one) => one !== '--rebuild'),
       { ...quiet, rebuild: args.includes('--rebuild') },
     ),
+  switchover: (cluster, args) =>
+    cluster.switchover(
+      args.find((one) => !one.startsWith('--')),
+      parseLosses(args),
+    ),
   finalize: (cluster) => cluster.finalize(),
-  'renew-certificates': (cluster, [flag = '--renew']) =>
-    cluster.renewCertificates(flag.slice(2) as RenewalMode, quiet),
+  'renew-certificates': (cluster, [flag = '--renew', ...args]) =>
+    cluster.renewCertificates(flag.slice(2) as RenewalMode, { ...quiet, ...parseLosses(args) }),
   pause: (cluster) => cluster.pause('advice'),
-  resume: (cluster) => cluster.resume('advice', quiet),
+  resume: (cluster, args) => cluster.resume('advice', { ...quiet, ...parseLosses(args) }),
   abort: (cluster) => cluster.abort('advice', quiet),
   status: (cluster) => cluster.status(),
   journal: (cluster) => cluster.journal(),

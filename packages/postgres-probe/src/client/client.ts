@@ -1,5 +1,6 @@
 import type { CallOptions } from '@moult/member-probe';
 import type { ImageRequirement } from '@moult/rolling-upgrade';
+import { type MemberSlots, readLogicalSlots } from './logical-slots.js';
 import { readCheckSeconds } from './order-markers.js';
 import { type IndexOrder, type OrderState, readOrder } from './order.js';
 import { deleteKey, type KeyValue, readKeys, writeKey, writeKeyOnce } from './keys.js';
@@ -42,6 +43,8 @@ export interface PostgresClient {
   order(database: string, more?: CallOptions & OrderState): Promise<IndexOrder>;
   /** The CPU time of the member's running index checks, in seconds. */
   orderSeconds?(more?: CallOptions): Promise<number>;
+  /** Reads the member's logical replication slots. It needs a superuser. */
+  logicalSlots?(more?: CallOptions): Promise<MemberSlots>;
   /** Tests the files that the data needs from the image. The deadline applies to each database. */
   requirements?(more?: CallOptions): Promise<readonly ImageRequirement[]>;
   /** Reads keys from this member's own copy of the table `moult.keys`. */
@@ -91,6 +94,7 @@ export function postgresClient({
       );
     },
     orderSeconds: (more = {}) => inSession(database, shared('index check', more), readCheckSeconds),
+    logicalSlots: (more = {}) => inSession(database, shared('logical slots', more), readLogicalSlots),
     requirements: (more = {}) =>
       testRequirements((work, name = database.database) =>
         inSession({ ...database, database: name }, about(`libraries of ${name}`, more), work),

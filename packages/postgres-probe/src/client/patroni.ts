@@ -193,6 +193,11 @@ export async function restartMember(access: PatroniAccess, options: CallOptions)
   await exchange(access, { method: 'POST', path: '/restart', body: {} }, options);
 }
 
+/** Makes the member's Patroni write PostgreSQL's configuration and reload it, in its next loop. */
+export async function reloadMember(access: PatroniAccess, options: CallOptions): Promise<void> {
+  await exchange(access, { method: 'POST', path: '/reload', body: {} }, options);
+}
+
 interface Question {
   readonly method: TransportRequest['method'];
   readonly path: string;
@@ -232,7 +237,7 @@ function exchange(
         body: body === undefined ? null : JSON.stringify(body),
         signal,
       });
-      if (answer.status === 200) return { asked, text: await textOf(answer, asked) };
+      if (answer.status === 200 || (answer.status === 202 && path === '/reload')) return { asked, text: await textOf(answer, asked) };
       throw new PatroniRefused(
         asked,
         answer.status,

@@ -23,7 +23,7 @@ export function postgresDriver(options: PostgresDriverOptions): ServiceDriver {
   const context = contextOf(options, rounds);
   const driver = driverFrom(context, {
     observer: postgresObserver(context),
-    leadership,
+    leadership: createLeadership(options),
     writeSentinel: async (client, { key, value }, limits) => {
       const row = await client.writeKeyOnce({ key, value }, limits);
       if (row === null) return { kind: 'again', because: `another client keeps deleting ${key}` };
@@ -50,25 +50,29 @@ export function postgresDriver(options: PostgresDriverOptions): ServiceDriver {
   };
 }
 
-const leadership: Leadership<PostgresClient, LeaderClaim> = {
-  claim: async (client, limits) => {
-    const [database, patroni] = await Promise.all([client.status(limits), client.patroni(limits)]);
-    return database.recovering || patroni.unlocked ? null : { name: patroni.name, term: database.timeline };
-  },
-  transfer: async ({ node: from, client }, to, limits) => {
-    const target = (await client.members(limits)).find(({ name }) => name === to);
-    if (target === undefined)
-      return { kind: 'refused', because: `${to} is not among the members of ${from}` };
-    if (!target.mayLead) {
-      const because = `${to} cannot lead: it has the tag nofailover, or a failover_priority of 0 or less`;
-      return { kind: 'refused', because };
-    }
-    await client.switchOver({ from, to }, limits);
-    return 'requested';
-  },
-  // Only the new primary can confirm a switchover, because the old one stops before the new one accepts writes.
-  confirmedBy: 'new-leader',
-};
+function createLeadership({ slotKeeper }: PostgresDriverOptions): Leadership<PostgresClient, LeaderClaim> {
+  return {
+    claim: async (client, limits) => {
+      const [database, patroni] = await Promise.all([client.status(limits), client.patroni(limits)]);
+      return database.recovering || patroni.unlocked ? null : { name: patroni.name, term: database.timeline };
+    },
+    transfer: async ({ node: from, client }, to, limits) => {
+      const target = (await client.members(limits)).find(({ name }) => name === to);
+      if (target === undefined)
+        return { kind: 'refused', because: `${to} is not among the members of ${from}` };
+      if (!target.mayLead) {
+        const because = `${to} cannot lead: it has the tag nofailover, or a failover_priority of 0 or less`;
+        return { kind: 'refused', because };
+      }
+      const delay = await slotKeeper?.prepare({ from, to }, await client.settings(limits), limits);
+      if (delay != null) return delay;
+      await client.switchOver({ from, to }, limits);
+      return 'requested';
+    },
+    // Only the new primary can confirm a switchover, because the old one stops before the new one accepts writes.
+    confirmedBy: 'new-leader',
+  };
+}
 
 /** SQLSTATE classes: a broken connection, too many connections, or a member that is starting, stopping or just demoted. */
 const transientStates = /^(?:08|25006|53300|57P)/;

@@ -16,6 +16,7 @@ import { guardIn, retentionOf } from '../guard/guard.js';
 import { consensusOf } from '../health/consensus.js';
 import { judge, mayLead } from '../health/judge.js';
 import { classifyReasons } from '../health/reason.js';
+import { judgeSlots } from '../slots/observe-slots.js';
 import { adoptedAnswer, layoutCautions, unsafeLayout } from './adopted-layout.js';
 import type { DriverContext } from './options.js';
 import { OrderChecks } from './order-checks.js';
@@ -32,7 +33,12 @@ export function postgresObserver(
 ): Observer<PostgresClient, MemberFacts, readonly KeyValue[]> {
   const orders = new OrderChecks();
   return {
-    status: (client, limits) => memberFacts(client, { ...limits, order: 'no' }),
+    status: async (client, limits) => {
+      const facts = await memberFacts(client, { ...limits, order: 'no' });
+      const hasSlots = context.adopted !== true && (facts.database.logicalSlots ?? []).length > 0;
+      const slots = hasSlots ? await client.logicalSlots?.(limits) : undefined;
+      return slots === undefined ? facts : { ...facts, slots };
+    },
     nameOf: ({ patroni }) => patroni.name,
     readSentinels: (client, limits) => client.readKeys(context.prefix, limits),
     requery: (members, query) =>
@@ -49,6 +55,9 @@ export function postgresObserver(
       const primary = members.find(({ label }) => label === leader?.patroni.name);
       const written = primary?.client ? primary.sentinels : null;
       const { nodes, adopted = false } = context;
+      const slots = adopted
+        ? { cautions: layoutCautions(leader, nodes) }
+        : judgeSlots(answersOf(seen), leader);
       return {
         answerOf: ({ label, answer, sentinels }, index) => {
           const own = memberAnswer(
@@ -65,7 +74,8 @@ export function postgresObserver(
         },
         guard: guardIn(leader?.settings),
         unsafe: [...unsafeSettings(seen, consensus), ...(adopted ? unsafeLayout(leader, nodes) : [])],
-        cautions: [...cautionsOf(seen, consensus), ...(adopted ? layoutCautions(leader, nodes) : [])],
+        ...slots,
+        cautions: [...cautionsOf(seen, consensus), ...slots.cautions],
         ...keptBy(seen),
         ...retentionOf(leader ?? answersOf(seen)[0]),
         ...(await measureChecks(members, seen, orders)),

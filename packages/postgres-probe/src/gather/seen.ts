@@ -1,5 +1,6 @@
 import type { MemberReport as Report } from '@moult/member-probe';
 import type { ClusterSettings, ListedMember, PatroniStatus } from '../client/patroni.js';
+import type { MemberSlots } from '../client/logical-slots.js';
 import type { IndexOrder } from '../client/order.js';
 import type { DatabaseStatus } from '../client/status.js';
 
@@ -9,6 +10,8 @@ export interface MemberFacts {
   readonly database: DatabaseStatus;
   /** The index check's result for each database with another collation version. Omitted if the check was not requested. */
   readonly order?: readonly (IndexOrder & { readonly database: string })[];
+  /** The details of its logical slots. Omitted if it has none, or they were not requested. */
+  readonly slots?: MemberSlots;
   readonly patroni: PatroniStatus;
   /** The cluster's members according to this member's Patroni. */
   readonly members: readonly ListedMember[];

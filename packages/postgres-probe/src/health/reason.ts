@@ -104,7 +104,8 @@ export function describeReason(reason: ClusterReason): string {
   return describeBy(ofCluster, reason);
 }
 
-function sizeText(bytes: number): string {
+/** Formats a number of bytes with PostgreSQL's units. */
+export function sizeText(bytes: number): string {
   const units = ['bytes', 'kB', 'MB', 'GB'];
   const power = Math.min(units.length - 1, Math.floor(Math.log(Math.max(1, bytes)) / Math.log(1024)));
   return `${String(Math.round(bytes / 1024 ** power))} ${units[power] ?? ''}`;

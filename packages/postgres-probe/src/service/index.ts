@@ -3,12 +3,21 @@ import { tmpdir } from 'node:os';
 import { createCertificateSupport, etcdSecretNames, etcdService as etcd } from '@moult/etcd-probe';
 import type { ClientPort, ClientSupport, Provisioning, ServiceDefinition } from '@moult/service';
 import { withLocalEtcd } from '../adopted/local-etcd.js';
-import { databasePort, passwordNames, patroniPort, postgresMember } from '../client/member.js';
+import {
+  databaseAccess,
+  databasePort,
+  passwordNames,
+  patroniPort,
+  postgresMember,
+} from '../client/member.js';
 import { postgresDriver } from '../driver/driver.js';
 import { postgresRules } from '../driver/rules.js';
+import { clusterSettings } from '../settings/cluster-settings.js';
+import { openSlotCopies } from '../slots/slot-copies.js';
+import { SlotKeeper } from '../slots/slot-keeper.js';
+import { createAccess } from './access.js';
 import { postgresAdoption } from './adoption.js';
 import { postgresBackup } from './backup.js';
-import { clusterSettings } from './cluster-settings.js';
 import { diagnostics, lockServerDiagnostics } from './diagnostics.js';
 import { logins } from './logins.js';
 import { passwords } from './passwords.js';
@@ -89,7 +98,7 @@ export const postgres: ServiceDefinition = {
   name: 'postgres',
   roleNames: { leader: 'primary', follower: 'standby' },
   rules: () => postgresRules,
-  driver: ({ connection, rules }) => {
+  driver: ({ connection, rules, acceptsLoss }) => {
     const options = {
       rules,
       nodes: connection.nodes,
@@ -99,8 +108,10 @@ export const postgres: ServiceDefinition = {
     };
     if (connection.adopted !== undefined)
       return withLocalEtcd(postgresDriver({ ...options, adopted: true }), connection);
+    const copies = openSlotCopies((node) => databaseAccess(connection, node));
+    const slotKeeper = new SlotKeeper({ copies, now: connection.now, acceptsLoss });
     // The etcd driver only observes here and takes no snapshots, so nothing is written to its snapshot folder.
-    return postgresDriver({ ...options, vote: etcd.driver(etcd.rules(), connection, tmpdir()) });
+    return postgresDriver({ ...options, slotKeeper, vote: etcd.driver(etcd.rules(), connection, tmpdir()) });
   },
   adoption: postgresAdoption,
   provisioning,
@@ -109,12 +120,13 @@ export const postgres: ServiceDefinition = {
       "A rebuilt member gets the primary's ALTER SYSTEM settings in place of its own, and does not keep Patroni tags that were set by hand, such as nofailover and nosync.",
     resize: "A new member copies the primary's ALTER SYSTEM settings, and no Patroni tags.",
     restore:
-      'Every member gets the ALTER SYSTEM settings of the restored data in place of its own. Patroni tags that were set by hand, such as nofailover and nosync, are not kept.',
+      'Every member gets the ALTER SYSTEM settings of the restored data in place of its own. Patroni tags that were set by hand, such as nofailover and nosync, are not kept. Logical replication slots lose their positions, so their consumers need a new snapshot.',
   },
   rebuild,
   resize,
   backup: postgresBackup,
   rotations: { default: postgresRenewal },
+  access: createAccess(connectionOptions),
   client,
   workload: async () => (await import('../workload/index.js')).workload,
   keyValue: async (connection, node) => {

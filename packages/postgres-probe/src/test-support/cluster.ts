@@ -109,7 +109,9 @@ async function specsOf(network: string): Promise<readonly MemberSpec[]> {
   const nodes = [1, 2, 3].map(
     (number) => [`pg-${String(number)}`, `${network}.${String(10 + number)}`] as const,
   );
-  const certificate = await newCertificate(nodes.map(([, address]) => address));
+  const certificate = await newCertificate(
+    nodes.flatMap(([node, address]) => [`DNS:${node}`, `IP:${address}`]),
+  );
   return nodes.map(([node, address]) => ({
     node,
     address,
@@ -119,11 +121,11 @@ async function specsOf(network: string): Promise<readonly MemberSpec[]> {
   }));
 }
 
-async function newCertificate(addresses: readonly string[]): Promise<MemberSpec['certificate']> {
+async function newCertificate(subjects: readonly string[]): Promise<MemberSpec['certificate']> {
   const folder = await mkdtemp(join(tmpdir(), 'postgres-probe-tls-'));
   try {
     const [key, cert] = [join(folder, 'key.pem'), join(folder, 'cert.pem')];
-    const names = `subjectAltName=${addresses.map((address) => `IP:${address}`).join()}`;
+    const names = `subjectAltName=${subjects.join()}`;
     await promisify(execFile)('openssl', [
       ...[
         'req',

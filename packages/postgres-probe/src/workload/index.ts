@@ -75,8 +75,8 @@ export const workload: Workload = {
   maxOutageMs: 6_000,
   // The bake time, for which a replaced node must stay healthy. It is twice the time that a standby takes to report a lost primary.
   bakes: { bakeMs: 10_000, canaryBakeMs: 10_000 },
-  // The time allowed for a failover. It starts only when the dead primary's leader lock expires, after 20 s.
-  takeoverMs: 40_000,
+  // The time allowed for a failover. It starts only when the dead primary's leader lock expires, after a new cluster's `ttl` of 30 s.
+  takeoverMs: 50_000,
   prepare,
   target: (node, connection) => postgresTarget(node, asApplication(connection)),
   quorumProbe: (node, connection) =>

@@ -16,6 +16,9 @@ const drivenSteps: ReadonlySet<StepName> = new Set<StepName>([
   'finish-resize',
 ]);
 
+/** The steps whose call may wait for a download: of a snapshot, or of the log that the next leader lacks. */
+const downloadingSteps: ReadonlySet<StepName> = new Set<StepName>(['save-snapshot', 'hand-over']);
+
 /** Progress extends a step by at most this long (ms), in case a measure keeps rising although the work never ends. */
 const maxExtensionMs = 86_400_000;
 
@@ -40,7 +43,7 @@ export function isOverdue(
 ): boolean {
   const { settings } = plan;
   const deadlineMs = deadlineOf({ plan, progress }, step) + callTimeoutMs(plan, state);
-  const movedAt = Math.max(progress.resumedAt ?? 0, step === 'save-snapshot' ? downloadedAt : 0);
+  const movedAt = Math.max(progress.resumedAt ?? 0, downloadingSteps.has(step) ? downloadedAt : 0);
   const since = Math.max(state.at, calledAt(state, progress), movedAt);
   const waitedMs = observation.at - Math.max(since, Math.min(work?.advancedAt ?? 0, since + maxExtensionMs));
   // The bake time restarts when a run is resumed, so the health check step (`prove`) needs that much longer.

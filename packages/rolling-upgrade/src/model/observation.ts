@@ -174,6 +174,8 @@ export interface ServiceSeen {
   readonly work?: readonly MemberWork[];
   /** Warnings about settings that do not block a rolling upgrade, one sentence each. */
   readonly cautions?: readonly string[];
+  /** State outside the replicated data that replacing a node or moving leadership would lose. The planner ignores it; its caller decides. */
+  readonly atRisk?: readonly StateAtRisk[];
   /** Service-specific values that its version rules depend on. The driver defines the names. */
   readonly facts?: Readonly<Record<string, string>>;
   /** The longest election timeout (ms) configured on any member; omitted if no member reports one. */
@@ -190,6 +192,16 @@ export interface ServiceSeen {
     /** Present if a plan with longer deadlines only gets a warning. Raising a deadline beyond the window is still refused. */
     readonly warnsOnly?: true;
   };
+}
+
+/** State that a change would lose, such as a replication slot. */
+export interface StateAtRisk {
+  /** The name with which an operator accepts the loss. */
+  readonly name: string;
+  /** Whole sentences that say what would be lost, and how to keep it. */
+  readonly says: string;
+  /** Present if only a conversion of the data loses it. */
+  readonly lostBy?: 'conversion';
 }
 
 /** Work that a member must finish before it counts as healthy, such as an index check. */

@@ -22,7 +22,7 @@ const reportMs = 10_000;
 
 /** Follows work that spans observations. Nothing is journaled: the next runner checks and measures again. */
 export class Monitor {
-  /** When the download of the service's snapshot last made progress. */
+  /** When a driver's download last made progress. */
   downloadedAt = 0;
   readonly #furthest = new Map<string, number>();
   readonly #checks = new Map<string, { isDue: boolean; result?: ImageChecks }>();

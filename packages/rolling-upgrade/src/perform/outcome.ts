@@ -9,7 +9,7 @@ export type Outcome =
   | {
       readonly kind: 'again';
       readonly because: string;
-      /** Set if a snapshot's download has received data since the last call. The step's deadline then restarts. */
+      /** Set if a download, such as that of a snapshot, has received data since the last call. The step's deadline then restarts. */
       readonly isDownloading?: true;
     }
   | { readonly kind: 'unknown'; readonly because: string }

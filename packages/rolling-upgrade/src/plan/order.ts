@@ -72,6 +72,12 @@ export function replacesOnlyFailed({ moves, skipped }: Pick<Plan, 'moves' | 'ski
   return moves.length > 0 && skipped.length > 0 && moves.every(isDown);
 }
 
+/** Whether a plan is an upgrade or a resize that may wait, unlike a creation, a repair or a rollback. Pure. */
+export function isPlannedChange(plan: Plan): boolean {
+  if (plan.forms === 'yes' || (plan.intent !== 'upgrade' && plan.intent !== 'scale')) return false;
+  return plan.conversion !== undefined || plan.resize !== undefined || !replacesOnlyFailed(plan);
+}
+
 function staleness({ instance, surplus, version }: NodeState, release: Release): string | null {
   if (instance === null) return 'it has no instance';
   if (instance.image !== release.image.id) return `it runs image ${instance.image}, not ${release.image.id}`;

@@ -56,3 +56,19 @@ test('memberMs is absent from the settings unless it is set, so that plan hashes
   expect(settingsSchema.parse({ memberMs: 4_000, freshMs: 8_000 }).memberMs).toBe(4_000);
   expect(() => settingsSchema.parse({ memberMs: 4_000 })).toThrow('freshMs must be at least twice memberMs');
 });
+
+test('a leadership transfer is awaited beyond its deadline while the next leader downloads its log', async () => {
+  const scenario = new Scenario({ seed: 1, nodes: 3 });
+  const plan = await scenario.mustPlan('upgrade', '2');
+  const hands = scenario.hands();
+  const { driver } = hands.ports;
+  const transfer = driver.transferLeadership.bind(driver);
+  let calls = 0;
+  driver.transferLeadership = (...asked) => {
+    calls += 1;
+    if (calls > 60) return transfer(...asked);
+    scenario.world.time.pass(15_000);
+    return Promise.resolve({ kind: 'again', because: 'it is downloading', isDownloading: true });
+  };
+  expect(await scenario.runOnce(plan, hands)).toMatchObject({ kind: 'finished' });
+});

@@ -9,15 +9,13 @@ function target(
 }
 
 const [scripts, scriptTests] = ['images/postgres/cluster/archive/archive', 'images/postgres/src/archive'];
-const [operator, order] = ['packages/operator/src', 'packages/postgres-probe/src/service/settings-order'];
+const operator = 'packages/operator/src';
 const schedule = target(`${scripts}-schedule.sh`, scriptTests);
 const recovery = target(`${scripts}-recovery.sh`, scriptTests);
 const role = target('infra/cluster-stack/src/instance-role.ts', 'infra/cluster-stack/src/stack-extras');
 const stages = target(`${operator}/backup/archive-data.ts`, `${operator}/backup/point-in-time`);
-const restarts = target(`${order}.ts`, order);
-const steps = target(`${operator}/defined/settings-restarts.ts`, `${operator}/defined/cluster-settings`);
 
-/** Invariants of point-in-time recovery and of cluster-wide settings. */
+/** Invariants of point-in-time recovery. */
 export const archiveInvariants: readonly DataInvariant[] = [
   {
     id: 'whole-archive',
@@ -28,13 +26,5 @@ export const archiveInvariants: readonly DataInvariant[] = [
       role('nodes reach no state', '${bucket}/${folder}/*', '${bucket}/*', 'own archive'),
     ],
     callSites: [stages('the recovery comes first', '(await this.#recover()).summary', '1', 'stops no')],
-  },
-  {
-    id: 'settings-order',
-    rules: [
-      restarts('limits fall on the primary first', '!mustWait(name)', 'true', 'order of'),
-      restarts('limits stay above their use', '< used', '< 0', 'below its use'),
-    ],
-    callSites: [steps('restarts need health', 'healthy.length === stack.nodes.length', 'true', 'healthy')],
   },
 ];

@@ -134,7 +134,7 @@ async function rollOutSecrets(session: ClusterSession): Promise<ExitCode> {
   for (;;) {
     const action = await decideAction('rotate', await readProvisioned(session));
     const { cluster } = action;
-    if (action.kind === 'roll') return rollOut(cluster, upgradeRequest(cluster));
+    if (action.kind === 'roll') return rollOut(cluster, { ...upgradeRequest(cluster), replacesLater: true });
     // Resumes the unfinished run and then plans again, because that run may be older than the secrets and only a fresh plan proves that
     // every node has them.
     const code = await resumeRun(cluster, action.record);

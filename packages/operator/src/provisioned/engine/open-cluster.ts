@@ -56,6 +56,8 @@ export interface RunTarget extends ClusterTarget {
   readonly snapshots: string;
   /** The run's plan. If omitted, the run neither rebuilds members nor tags volumes with their image. */
   readonly plan?: Plan;
+  /** Whether a leadership transfer may lose the state of this name. Default: it may lose none. */
+  readonly acceptsLoss?: (name: string) => boolean;
 }
 
 /** A cluster opened for observation. The only possible changes are client writes to its members. */
@@ -120,7 +122,7 @@ export function clusterPrefix(of: { readonly environment: string; readonly clust
 
 /** Creates the engine's ports for a run, by wiring it to EC2, S3, SSH and the service's driver. */
 export function openCluster(access: RunTarget): OpenCluster {
-  const { clients, description, stateBucket: bucket, service } = access;
+  const { clients, description, stateBucket: bucket, service, rules, snapshots, acceptsLoss } = access;
   const prefix = clusterPrefix(description);
   let { memberMs } = access.plan?.settings ?? access;
   const { parts, sshPool, observer, reach, clock, close } = connectCluster(access, () => memberMs);
@@ -132,7 +134,7 @@ export function openCluster(access: RunTarget): OpenCluster {
     machines: new Ec2Machines(parts),
     belongings: new Ec2Attachments(parts, { keepSnapshotsMs }),
     guests,
-    driver: service.driver({ connection: reach, rules: access.rules, snapshots: access.snapshots }),
+    driver: service.driver({ connection: reach, rules, snapshots, acceptsLoss }),
     eyes: observer,
     addProblems: new MemberInspector(service, reach).addKnownProblems,
     setMemberMs: (ms) => void (memberMs = ms),
@@ -223,6 +225,8 @@ async function readOperatorSecrets({
   service,
 }: ClusterTarget): Promise<ReadonlyMap<string, string>> {
   const { operatorOnlySecrets = [] } = requireProvisioning({ service });
+  // Without such secrets, the caller needs no permission for their folder.
+  if (operatorOnlySecrets.length === 0) return new Map();
   const at = { environment, cluster: parameterFolders(cluster).operators };
   const secrets = new ClusterSecrets(clients.ssm, at);
   const names = await secrets.list();

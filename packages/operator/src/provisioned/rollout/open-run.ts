@@ -11,6 +11,7 @@ import {
 } from '../engine/open-cluster.js';
 import { tagKeys } from '@moult/aws';
 import { sshRoute } from '../../account/ssh-route.js';
+import { mayLose } from '../../rollout/state-at-risk.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
 
 /**
@@ -27,7 +28,8 @@ export async function openRun(
   },
 ): Promise<OpenCluster> {
   const way = await buildConnectionTarget(session, what.description);
-  return openCluster({ ...way, ...what, snapshots: join(session.folder, 'snapshots') });
+  const acceptsLoss = (name: string): boolean => mayLose(name, what.plan, session.acceptedLosses);
+  return openCluster({ ...way, ...what, acceptsLoss, snapshots: join(session.folder, 'snapshots') });
 }
 
 /** Opens the cluster for observations and client requests. */

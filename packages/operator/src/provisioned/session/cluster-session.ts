@@ -70,6 +70,8 @@ export interface ClusterSession {
   readonly onTerraformCall?: TerraformSettings['onCall'];
   /** `tried` writes a test key to measure availability while nodes are replaced. Default: no test writes. */
   readonly writes?: 'tried' | 'left';
+  /** The names of the state that the operator has accepted to lose, with `--accept-loss`. */
+  readonly acceptedLosses?: readonly string[] | undefined;
   /** Whether each run ends with a report in `folder`. Default: `off`. */
   readonly report?: 'on' | 'off';
   readonly interrupts: Interrupts;
@@ -165,6 +167,7 @@ export function runnerOf(session: ClusterSession): Runner {
     writeProbe,
     report,
     settings: session.config.settings,
+    acceptedLosses: session.acceptedLosses,
     onEvent,
     frontend,
   };

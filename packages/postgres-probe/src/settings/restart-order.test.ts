@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { clusterSettings } from './cluster-settings.js';
-import { chooseRestart, findUnfitSettings, type Values, wantedSchema } from './settings-order.js';
+import { chooseRestart } from './restart-order.js';
+import type { Values } from './wanted-settings.js';
 
 const createMembers = (pendingRestart: string[]) =>
   ['primary', 'a', 'b'].map((node) => ({
@@ -8,8 +8,6 @@ const createMembers = (pendingRestart: string[]) =>
     isPrimary: node === 'primary',
     values: Object.fromEntries(['max_connections', 'max_wal_senders'].map((name) => [name, '100'])),
     pendingRestart,
-    hasLogicalSlots: node === 'primary',
-    needed: { max_connections: node === 'primary' ? 60 : 1 },
   }));
 
 test.each<[Values, string]>([
@@ -30,30 +28,4 @@ test.each<[Values, string]>([
 
 test('no member restarts before its Patroni has the new value', () => {
   expect(() => chooseRestart(createMembers([]), { max_connections: '200' })).toThrow('has not applied');
-});
-
-test('a limit below its use is refused', () => {
-  expect(findUnfitSettings(createMembers([]), { max_connections: '60', wal_level: 'logical' })).toEqual([]);
-  expect(findUnfitSettings(createMembers([]), { max_connections: '59', wal_level: 'replica' })).toHaveLength(
-    2,
-  );
-});
-
-test('values are read in the usual notations, and those that Patroni would ignore are refused', () => {
-  const given = {
-    wal_keep_size: '2 GB',
-    wal_level: 'Logical',
-    track_commit_timestamp: true,
-    max_connections: 25,
-  };
-  expect(Object.values(wantedSchema.parse(given))).toEqual(['2048', 'logical', 'on', '25']);
-  const wrong = {
-    max_connections: 24,
-    max_wal_senders: 65_536,
-    wal_level: 'minimal',
-    work_mem: '4MB',
-    constructor: 1,
-    wal_keep_size: 8,
-  };
-  expect(clusterSettings.validate(wrong).map(({ key }) => key)).toEqual(Object.keys(wrong));
 });

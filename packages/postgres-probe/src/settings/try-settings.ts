@@ -1,0 +1,63 @@
+import { quoteForShell, runOnNode } from '@moult/member-probe';
+import type { ClusterConnection } from '@moult/service';
+import { escapeLiteral } from 'pg';
+import { PostgresRefused } from '../client/refusal.js';
+import { inNewSession, type MemberValues } from './read-settings.js';
+import type { Values } from './wanted-settings.js';
+
+/** The SQLSTATE of a missing file. */
+const undefinedFile = '58P01';
+
+/**
+ * Lets a member's server program parse parameters, which changes nothing. Returns a sentence if it rejects one. Safety rule: a reload only
+ * logs an invalid value, and then no member would start again.
+ */
+export async function tryParameters(
+  connection: ClusterConnection,
+  { node, major }: MemberValues,
+  parameters: Values,
+): Promise<readonly string[]> {
+  const options = Object.entries(parameters).map(
+    ([name, value]) => `-c ${quoteForShell(`${name}=${value}`)}`,
+  );
+  if (options.length === 0) return [];
+  const command = `/usr/lib/postgresql/${String(major)}/bin/postgres -C port -D / -c config_file=/dev/null ${options.join(' ')}`;
+  const output = await runOnNode(
+    connection,
+    node,
+    `cd /\nLC_ALL=C runuser -u postgres -- ${command} 2>&1 || true`,
+  );
+  const messages = [...output.matchAll(/(?:FATAL|DETAIL|HINT): +(.*?)\.?$/gm)].map(
+    ([, message = '']) => message,
+  );
+  if (messages.length > 0) return [`PostgreSQL rejects clusterSettings: ${messages.join('. ')}.`];
+  if (/^\d+$/m.test(output)) return [];
+  throw new Error(`${node} could not check the parameters: ${output.slice(0, 500)}`);
+}
+
+/** Loads a library in a session of its own. Returns a sentence about the definition's `key` if the member lacks it. */
+export async function tryLibrary(
+  connection: ClusterConnection,
+  node: string,
+  { key, library }: { readonly key: string; readonly library: string },
+): Promise<readonly string[]> {
+  try {
+    await inNewSession(connection, node, ({ query }) => query(`load ${escapeLiteral(library)}`));
+    return [];
+  } catch (error) {
+    if (!(error instanceof PostgresRefused)) throw error;
+    // A library that must be preloaded may refuse to be loaded this way.
+    if (error.code !== undefinedFile) return [];
+    return [
+      `${key} needs the library ${library}, which ${node} lacks. Add it to the image, and apply that first.`,
+    ];
+  }
+}
+
+/** The libraries in a value of `shared_preload_libraries`. Pure. */
+export function listLibraries(value = ''): readonly string[] {
+  return value
+    .split(',')
+    .map((one) => one.trim().replace(/^"(.*)"$/, '$1'))
+    .filter((one) => one !== '');
+}

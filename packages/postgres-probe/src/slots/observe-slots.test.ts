@@ -1,0 +1,68 @@
+import { expect, test } from 'vitest';
+import type { MemberSlots } from '../client/logical-slots.js';
+import { fakeCluster, type FakeOptions } from '../test-support/fake-cluster.js';
+import { factsOf } from '../test-support/seen.js';
+import { declaringFeed, feed } from '../test-support/slots.js';
+
+/** Observes three members that each have the slot `feed`, unless `change` says otherwise. */
+function observe(options: FakeOptions, change: (node: string) => Partial<MemberSlots> = () => ({})) {
+  const readSlots = (node: string) => ({
+    slots: [feed],
+    sendsFeedback: true,
+    fetchesFiles: true,
+    ...change(node),
+  });
+  return fakeCluster({
+    ...options,
+    settings: { ...factsOf('pg-1').settings, ...options.settings },
+    facts: (node) => {
+      const facts = factsOf(node);
+      const logicalSlots = readSlots(node).slots.map(({ name }) => name);
+      return { ...facts, database: { ...facts.database, logicalSlots } };
+    },
+    client: (node) => ({ logicalSlots: () => Promise.resolve(readSlots(node)) }),
+  }).driver.look(['pg-1', 'pg-2', 'pg-3']);
+}
+
+const declared = { settings: declaringFeed };
+
+test.each([
+  [{}],
+  [{ slots: { feed: { database: 'shop', plugin: 'wal2json' } } }],
+  [{ slots: { feed: { type: 'physical' } } }],
+  [{ ...declaringFeed, postgresql: { use_slots: false } }],
+  [{ ignore_slots: [{ name: 'feed' }] }],
+])('a slot that Patroni does not copy is at risk with %j', async (settings) => {
+  const { atRisk = [], cautions } = await observe({ settings });
+  expect(atRisk.filter(({ lostBy }) => lostBy === undefined)).toMatchObject([{ name: 'feed' }]);
+  expect(cautions).toEqual([expect.stringContaining('feed: {"database":"shop","plugin":"pgoutput"}')]);
+});
+
+test('a declared slot is lost only by a major upgrade', async () => {
+  expect(await observe(declared)).toMatchObject({
+    atRisk: [{ name: 'feed', lostBy: 'conversion' }],
+    cautions: [],
+  });
+});
+
+test('a declared slot is at risk while a standby sends no feedback', async () => {
+  const { atRisk } = await observe(declared, (node) => ({ sendsFeedback: node !== 'pg-3' }));
+  expect(atRisk?.[0]?.says).toContain('hot_standby_feedback is off on pg-3');
+});
+
+test('an adopted cluster only gets a warning', async () => {
+  const seen = await observe({ adopted: true });
+  expect([seen.atRisk, seen.cautions]).toEqual([undefined, [expect.stringContaining('feed')]]);
+});
+
+test.each<[string, (node: string) => Partial<MemberSlots>]>([
+  ['feed is invalid', () => ({ slots: [{ ...feed, isInvalid: true }] })],
+  [
+    'retains 95 MB of WAL, and is invalidated after 1 MB more',
+    () => ({ slots: [{ ...feed, restart: 0, safeBytes: 2 ** 20 }] }),
+  ],
+  ['no valid copy on pg-2,', (node) => (node === 'pg-2' ? { slots: [] } : {})],
+  ['build --refresh', () => ({ fetchesFiles: false })],
+])('an observation warns: %s', async (warning, change) => {
+  expect((await observe(declared, change)).cautions).toEqual([expect.stringContaining(warning)]);
+});

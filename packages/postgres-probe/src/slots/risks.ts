@@ -1,0 +1,94 @@
+import type { StateAtRisk } from '@moult/rolling-upgrade';
+import type { LogicalSlot, MemberSlots } from '../client/logical-slots.js';
+import { sizeText } from '../health/reason.js';
+import { matchesDeclaration, type SlotDeclaration } from './declared.js';
+
+/** One member's logical slots. */
+export interface SlotHolder extends MemberSlots {
+  readonly node: string;
+  readonly isPrimary: boolean;
+}
+
+type Declared = ReadonlyMap<string, SlotDeclaration>;
+
+/** The slots that Patroni would drop at a restart or a switchover. An invalid slot has nothing left to lose. Pure. */
+export function findUndeclaredSlots(
+  members: readonly SlotHolder[],
+  declared: Declared,
+): readonly StateAtRisk[] {
+  const found = members.flatMap(({ node, slots }) =>
+    slots
+      .filter((slot) => !slot.isInvalid && !matchesDeclaration(slot, declared.get(slot.name)))
+      .map(({ name, database, plugin }) => ({
+        name,
+        says: `A restart or a switchover drops the logical replication slot ${name} on ${node}, with the changes that its consumer has not read. To keep it, add ${name}: ${JSON.stringify({ database, plugin })} to logicalSlots, and apply that edit alone.`,
+      })),
+  );
+  return found.filter(({ name }, at) => found.findIndex((one) => one.name === name) === at);
+}
+
+/** The slots that a replacement of nodes or a switchover would lose. Pure. */
+export function findSlotsAtRisk(members: readonly SlotHolder[], declared: Declared): readonly StateAtRisk[] {
+  const mute = members.filter(({ sendsFeedback }) => !sendsFeedback).map(({ node }) => node);
+  const unprotected = (mute.length === 0 ? [] : listKeptSlots(members, declared)).map(({ name }) => ({
+    name,
+    says: `A switchover can lose the logical replication slot ${name}, because hot_standby_feedback is off on ${mute.join(', ')}. Turn it on with ALTER SYSTEM RESET.`,
+  }));
+  return [...findUndeclaredSlots(members, declared), ...unprotected];
+}
+
+/** The slots that a major upgrade loses, although they survive other changes. Pure. */
+export function findUnconvertedSlots(declared: Declared): readonly StateAtRisk[] {
+  return [...declared.keys()].map((name) => ({
+    name,
+    says: `A major upgrade cannot keep the logical replication slot ${name}, and would halt at check-data until it is dropped. Let its consumer catch up, set it to false in logicalSlots, and apply that edit alone.`,
+    lostBy: 'conversion',
+  }));
+}
+
+/** The primary's valid slots that Patroni copies to the standbys. Pure. */
+export function listKeptSlots(members: readonly SlotHolder[], declared: Declared): readonly LogicalSlot[] {
+  const { slots = [] } = members.find(({ isPrimary }) => isPrimary) ?? {};
+  return slots.filter((slot) => !slot.isInvalid && matchesDeclaration(slot, declared.get(slot.name)));
+}
+
+/** Warnings about the slots, a sentence each. `position` is the primary's WAL position in bytes. Pure. */
+export function listSlotCautions(
+  members: readonly SlotHolder[],
+  declared: Declared,
+  position: number,
+): readonly string[] {
+  const primary = members.find(({ isPrimary }) => isPrimary);
+  const kept = listKeptSlots(members, declared);
+  return [
+    ...(primary?.slots ?? []).flatMap((slot) => warnOfBacklog(slot, position)),
+    ...kept.flatMap((slot) => warnOfMissingCopies(slot, members)),
+    ...(kept.length === 0 || members.every(({ fetchesFiles }) => fetchesFiles) ? [] : [olderImage]),
+  ];
+}
+
+const olderImage =
+  'This image cannot fetch the WAL of a logical replication slot, so a rebuilt or added member keeps restarting until the consumers have caught up. Update the image with build --refresh.';
+
+function warnOfBacklog(
+  { name, isInvalid, restart, safeBytes }: LogicalSlot,
+  position: number,
+): readonly string[] {
+  if (isInvalid)
+    return [
+      `The logical replication slot ${name} is invalid: the primary has removed WAL that its consumer had not read (max_slot_wal_keep_size). Drop it with pg_drop_replication_slot, and give the consumer a new snapshot.`,
+    ];
+  if (restart === null || safeBytes === null || safeBytes > position - restart) return [];
+  return [
+    `The logical replication slot ${name} retains ${sizeText(position - restart)} of WAL, and is invalidated after ${sizeText(Math.max(0, safeBytes))} more (max_slot_wal_keep_size). Check its consumer.`,
+  ];
+}
+
+function warnOfMissingCopies({ name }: LogicalSlot, members: readonly SlotHolder[]): readonly string[] {
+  const lacking = members.filter(({ slots }) => !slots.some((one) => one.name === name && !one.isInvalid));
+  if (lacking.length === 0) return [];
+  const nodes = lacking.map(({ node }) => node).join(', ');
+  return [
+    `The logical replication slot ${name} has no valid copy on ${nodes}, so a failover there loses it.`,
+  ];
+}

@@ -18,7 +18,7 @@ const flushMs = 600_000;
  * only regular ones, and accepts only a number. It cannot read them as postgres, whose user ID may differ between images.
  */
 const readMajor = (source: string): string =>
-  `$(for name in major '[1-9][0-9]/PG_VERSION'; do find ${source}/postgres -maxdepth 2 -type f -path "${source}/postgres/$name" -exec head -c 8 {} ';'; done | head -n 1 | grep -ax '[1-9][0-9]' || echo invalid)`;
+  `$(for name in major '[1-9][0-9]/PG_VERSION'; do find ${source}/postgres -maxdepth 2 -type f -path "${source}/postgres/$name" -exec head -c 8 {} ';'; done | sed -n 1p | grep -ax '[1-9][0-9]' || echo invalid)`;
 
 /** Shell code that sets `major` to the backup's major version, and `programs` to that version's binary folder in the image. */
 const findMajor = (source: string): string =>
@@ -90,10 +90,11 @@ case $control in *WARNING* | *warning*) echo 'the control file of PostgreSQL is 
   readPosition,
   afterRestore:
     'The restored data needs a new WAL archive. With pointInTimeRecovery it has one, and a base backup follows; an archive_command of your own is off now.',
-  repairLogins: async ({ reach, isCopy = false }) => {
+  repairLogins: async ({ reach, operators, isCopy = false }) => {
     await allowPromotion(restoredMembers(reach));
     if (isCopy) await dropDeclaredSlots(restoredMembers(reach));
     await keepArchivingOff(restoredMembers(reach));
+    await restoreGrants({ reach, operators });
   },
 };
 

@@ -227,6 +227,7 @@ function patroniConfiguration({ node, address, cluster }: MemberSpec): unknown {
       parameters: {
         unix_socket_directories: '/run/node',
         fsync: 'off',
+        jit: 'off',
         ssl: 'on',
         ssl_cert_file: certfile,
         ssl_key_file: keyfile,

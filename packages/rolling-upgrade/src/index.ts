@@ -31,11 +31,11 @@ export type {
   ReplicaGroup,
   ServiceCrash,
   ServiceSeen,
-  StateAtRisk,
   UnsafeSetting,
   VolumeSeen,
   VolumeSnapshotSeen,
 } from './model/observation.js';
+export type { StateAtRisk } from './model/state-at-risk.js';
 export type { ImageCheck, ImageRequirement } from './model/image-check.js';
 export type { AttachedRoot, KnownRoot, RootsAsked, RootsSeen, RootTaskSeen } from './model/roots.js';
 export {

@@ -24,8 +24,8 @@ export const noWrites: Option = new Option('--no-writes', 'do not write a test k
 export const acceptLossOption: Option = new Option(
   '--accept-loss <names>',
   'logical replication slots that may be lost, separated by commas; recorded in the journal',
-).argParser((text, earlier: readonly string[] = []) => [
-  ...earlier,
+).argParser((text, earlier: readonly string[] | undefined) => [
+  ...(earlier ?? []),
   ...text.split(',').map((name) => name.trim().toLowerCase()),
 ]);
 

@@ -69,6 +69,19 @@ test.each([
   },
 );
 
+test('resume lets a stopped upgrade hand over despite a loss, which the journal records', async () => {
+  const operator = new SimulatedOperator();
+  operator.edit({ version: '2' });
+  operator.checks = { approval: 'canary' };
+  expect(await operator.run('apply')).toMatchObject({ exitCode: 3 });
+  expect(mayHandOver('feed')).toBe(false);
+  expect(await operator.run(`resume ${accepting}`)).toMatchObject({ exitCode: 0 });
+  expect([mayHandOver('feed'), await readJournal(operator)]).toEqual([
+    true,
+    expect.stringContaining(acceptance),
+  ]);
+});
+
 test('a rotation is refused before it writes a secret', async () => {
   const operator = addSlots();
   expect(await operator.run('renew-certificates')).toMatchObject(refused);

@@ -52,8 +52,8 @@ function parseLosses(args: readonly string[]): LossOptions {
 
 const methods: Readonly<Record<string, (cluster: ClusterCommands, args: string[]) => Promise<unknown>>> = {
   plan: (cluster, args) => cluster.plan(parseLosses(args)),
-  // oxlint-disable-next-line prefer-spread -- This is the command, not Function.prototype.apply.
   apply: (cluster, args) =>
+    // oxlint-disable-next-line prefer-spread -- This is the command, not Function.prototype.apply.
     cluster.apply(undefined, { ...quiet, ...parseLosses(args), backup: args.includes('--backup') }),
   rollback: (cluster) => cluster.rollback(quiet),
   repair: (cluster) => cluster.repair(quiet),

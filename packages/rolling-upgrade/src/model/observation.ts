@@ -1,5 +1,6 @@
 import type { MemberProblem } from './problem.js';
 import type { RootsSeen } from './roots.js';
+import type { StateAtRisk } from './state-at-risk.js';
 
 /** Milliseconds since the epoch by the runner's clock. */
 export type Instant = number;
@@ -192,16 +193,6 @@ export interface ServiceSeen {
     /** Present if a plan with longer deadlines only gets a warning. Raising a deadline beyond the window is still refused. */
     readonly warnsOnly?: true;
   };
-}
-
-/** State that a change would lose, such as a replication slot. */
-export interface StateAtRisk {
-  /** The name with which an operator accepts the loss. */
-  readonly name: string;
-  /** Whole sentences that say what would be lost, and how to keep it. */
-  readonly says: string;
-  /** Present if only a conversion of the data loses it. */
-  readonly lostBy?: 'conversion';
 }
 
 /** Work that a member must finish before it counts as healthy, such as an index check. */

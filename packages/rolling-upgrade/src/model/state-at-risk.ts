@@ -1,0 +1,9 @@
+/** State that a change would lose, such as a replication slot. */
+export interface StateAtRisk {
+  /** The name with which an operator accepts the loss. */
+  readonly name: string;
+  /** Whole sentences that say what would be lost, and how to keep it. */
+  readonly says: string;
+  /** Present if only a conversion of the data loses it. */
+  readonly lostBy?: 'conversion';
+}

@@ -90,6 +90,25 @@ test("a node's calls are judged by the policy that Terraform gave its role", () 
   ]);
 });
 
+test("a node's calls are judged by a further policy of its role until that is deleted", () => {
+  const putPolicy = (PolicyName: string, ...Statement: object[]) =>
+    record('root', 'iam:PutRolePolicy', {
+      RoleName: 'kv',
+      PolicyName,
+      PolicyDocument: JSON.stringify({ Statement }),
+    });
+  const calls = [
+    putPolicy('kv'),
+    putPolicy('grant', { Action: 's3:ListBucket', Resource: '*' }),
+    record('role/kv/i-1', 's3:ListObjectsV2', { Bucket: 'during' }),
+    record('root', 'iam:DeleteRolePolicy', { RoleName: 'kv', PolicyName: 'grant' }),
+    record('role/kv/i-1', 's3:ListObjectsV2', { Bucket: 'after' }),
+  ];
+  expect(listDenials(calls, location, () => undefined)).toEqual([
+    'role/kv: s3:ListBucket on arn:aws:s3:::after',
+  ]);
+});
+
 test("the nodes' calls are judged although no operator's key was issued", () => {
   const PolicyDocument = JSON.stringify({ Statement: [] });
   const calls = [

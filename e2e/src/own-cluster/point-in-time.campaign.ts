@@ -156,6 +156,7 @@ test('a major upgrade starts a new history by itself', { timeout }, async () => 
 });
 
 test('a copy has its own archive, and that of its source outlives the cluster', { timeout }, async () => {
+  await lab.root('postgres-1', `${patronictl} edit-config --force -s slots.reader.type=physical`);
   await moult('backup dev');
   await insert('h');
   await lab.root(await findPrimary(), 'cd /; runuser -u postgres -- /usr/lib/moult/archive flush');
@@ -166,6 +167,8 @@ test('a copy has its own archive, and that of its source outlives the cluster', 
     .poll(async () => (await listArchive('copy')).join(' '), slowly)
     .toMatch(/-restore-\S+backup\.manifest/);
   expect(await listArchive('dev')).toEqual(source);
+  const [instance = ''] = await lab.instances('copy');
+  expect(await lab.rootOn(instance, `${patronictl} show-config`)).not.toContain('reader');
   await moult('destroy copy --delete-data --yes');
 
   const [, last = ''] =

@@ -105,3 +105,15 @@ test('a recovery gets the higher of the current limits and those of its backup',
 write 100 8 >now; write 20 10 >old; raise_limits lost old; raise_limits now old; tail -n 2 old`);
   expect(said).toBe("max_prepared_transactions = '100'; max_replication_slots = '10'");
 });
+
+test('PostgreSQL replays up to the last wanted commit, and not up to the time', () => {
+  const { said } = run(
+    `lib=$PWD RUNTIME_DIRECTORY=$PWD
+printf '#!/bin/sh\\necho 2 recovery_target_lsn=0/1 LAST' >archive-wal; chmod +x archive-wal
+has_room() { :; }; sed() { :; }; raise_limits() { mkdir data; }; build_patroni_state() { :; }; sync() { :; }
+replay_wal() { echo "$*"; }
+replay_archive "$PWD" 1970-01-03T00:00Z 17 orders </dev/null; cat done`,
+    { own: [[1, 'full', 1]] },
+  );
+  expect(said).toMatch(/%p -c recovery_target_timeline=2 -c recovery_target_lsn=0\/1; .* at LAST$/);
+});

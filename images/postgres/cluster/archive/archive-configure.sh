@@ -8,7 +8,7 @@ print_repository() { # bucket, environment; the key in $key
   endpoint=$(endpoint_of s3 "$region")
   authority=$(sed -n 's/^\(export \)\{0,1\}AWS_CA_BUNDLE=//p' /etc/environment 2>/dev/null | tail -n 1 | tr -d "\"'")
   install -d -m 750 -g postgres "$run"
-  install -m 644 "${authority:-/etc/ssl/certs/ca-certificates.crt}" "$run/ca.pem"
+  [ -e "$run/ca.pem" ] || install -m 644 "${authority:-/etc/ssl/certs/ca-certificates.crt}" "$run/ca.pem"
   # Path-style requests also work for a bucket with dots in its name, which S3's wildcard certificate does not cover.
   cat <<EOF
 [global]

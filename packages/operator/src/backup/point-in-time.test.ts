@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { readUnfinishedRestore } from '../operations/restore-record.js';
 import { secretsOf, recordsOf } from '../provisioned/session/cluster-session.js';
 import { archiveKey, ensureArchiveKey, openBackupKeys } from '../provisioned/stack/archive.js';
+import { ArchiveAccount } from '../testing/archive-account.js';
 import { BackupAccount } from '../testing/backup-account.js';
 import { newest } from '../testing/recovery-setup.js';
 import { parsePointInTime } from './point-in-time.js';
@@ -12,24 +13,7 @@ const request = { ...newest, to: '2026-01-31 15:05+01' };
 
 /** A cluster whose recovery reports these states in turn, and then stays in the last one. */
 async function createAccount(...states: string[]) {
-  const account = new (class extends BackupAccount {
-    protected override runScript(instance: string, text: string, step: string | undefined) {
-      if (!text.includes('#recover 2026-01-31T14:05:00Z')) return super.runScript(instance, text, step);
-      const state = (states.length > 1 ? states.shift() : states[0]) ?? '';
-      this.steps.push(state);
-      return state;
-    }
-  })({
-    archive: {
-      findConflict: () => null,
-      flushScript: '',
-      buildRecoveryScript: ({ time }) => `#recover ${time}`,
-      buildLoadScript: () => '#load',
-    },
-  });
-  Object.assign(account.session.release, { archive: { retentionDays: 1, baseBackupHours: 1 } });
-  await ensureArchiveKey(account.session);
-  return account;
+  return Object.assign(await ArchiveAccount.create(), { states });
 }
 
 test.each([
@@ -53,6 +37,22 @@ test('a time that the archive does not reach stops no member', async () => {
   await expect(restore(session, request)).rejects.toThrow(/No data was replaced.*it ends early/);
   expect(steps).toEqual(['working 1', 'failed it ends early']);
   expect(await readUnfinishedRestore(recordsOf(session))).toBeNull();
+});
+
+test('a recovered copy that fails its check stops no member', async () => {
+  const account = await createAccount('done well');
+  account.check = 'failed shop is half dropped';
+  await expect(restore(account.session, request)).rejects.toThrow(/No data was replaced.*half dropped/);
+  expect(account.steps).toEqual(['done well', 'failed shop is half dropped']);
+});
+
+test('a follower recovers and checks the data once, also if the roles change', async () => {
+  const account = await createAccount('done well');
+  account.follower = 'i-3';
+  account.onStep = () => (account.follower = 'i-1');
+  expect(await restore(account.session, request)).toBe(0);
+  expect(account.seed).toBe('i-3');
+  expect(account.steps.filter((step) => step === 'done intact')).toHaveLength(1);
 });
 
 test('an interrupted restore resumes with its time, and refuses another', async () => {

@@ -1,10 +1,10 @@
 import { X509Certificate } from 'node:crypto';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { describeExpiry } from '../adopted/certificate-ends.js';
-import { readArchiveStatus } from '../backup/archive-status.js';
 import { assessBackups, describeUnrestorable } from '../backup/restorable-backups.js';
 import { parseDuration } from '../config/duration.js';
 import { type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
+import { readArchiveStatus } from './archive-status.js';
 import type { ArchiveStatus, ClusterStatus } from './results.js';
 
 type Monitoring = Required<Pick<ClusterStatus, 'backup' | 'certificates'>> & Pick<ClusterStatus, 'archive'>;

@@ -38,12 +38,24 @@ describe('before and during an upgrade the driver', () => {
       }).driver.look(nodes);
     const file = '000000020000000000000007';
     expect((await withArchive(file)).unsafe).toMatchObject([
-      { node: 'pg-1', setting: 'archive_command', value: file },
+      { node: 'pg-1', setting: 'archive_command', value: file, blocksRepairOf: ['pg-1'] },
     ]);
     const own = await withArchive(file, { failedBackup: 'AccessDenied' });
     expect(own.unsafe).toMatchObject([{ by: 'image' }]);
     expect(own.cautions?.join()).toContain('AccessDenied');
     expect((await withArchive(null)).unsafe).toEqual([]);
+  });
+
+  it('finds a standby unsafe that cannot write to the archive, which blocks no repair', async () => {
+    const { driver } = fakeCluster({
+      facts: (name) => {
+        const facts = factsOf(name);
+        return name === 'pg-3' ? facts : { ...facts, database: { ...facts.database, deniedArchive: '403' } };
+      },
+    });
+    expect((await driver.look(nodes)).unsafe).toMatchObject([
+      { node: 'pg-2', setting: 'archive_command', by: 'image', blocksRepairOf: [] },
+    ]);
   });
 
   it('advises rebuilding indexes only once all members have the new locales', async () => {

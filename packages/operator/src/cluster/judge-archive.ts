@@ -1,6 +1,6 @@
 import { spanText } from '@moult/rolling-upgrade';
 import type { ArchiveSupport } from '@moult/service';
-import type { ArchiveStatus } from '../cluster/results.js';
+import type { ArchiveStatus } from './results.js';
 
 /** The state of an archive, as the service reports it. */
 export type ArchiveState = NonNullable<ReturnType<NonNullable<ArchiveSupport['monitor']>['parse']>>;

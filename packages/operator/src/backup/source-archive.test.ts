@@ -1,0 +1,89 @@
+import { PutObjectCommand } from '@aws-sdk/client-s3';
+import { allows, type PolicyDocument } from '@moult/aws';
+import { expect, test } from 'vitest';
+import { requireCopySupport } from '../defined/restore.js';
+import { archiveKey, openBackupKeys } from '../provisioned/stack/archive.js';
+import { ArchiveAccount } from '../testing/archive-account.js';
+import { stateKey, terraformState } from '../testing/recorded-session.js';
+import { newest } from '../testing/recovery-setup.js';
+import { recordStage } from './restore-run.js';
+import { abandonRestore, restore } from './restore.js';
+
+const time = '2026-01-31T14:05:00Z';
+const request = { ...newest, from: 'live', to: time };
+
+/** A cluster with an instance role. The environment `live` is gone, but has left the key of its archive. */
+async function createAccount() {
+  const account = await ArchiveAccount.create();
+  const { session } = account;
+  const state = JSON.parse(terraformState()) as { resources: object[] };
+  const attributes = { id: 'nodes', name: 'nodes' };
+  state.resources.push({ mode: 'managed', type: 'aws_iam_role', name: 'role', instances: [{ attributes }] });
+  await session.clients.s3.send(
+    new PutObjectCommand({ Bucket: session.stateBucket, Key: stateKey, Body: JSON.stringify(state) }),
+  );
+  await openBackupKeys(session, 'live').ensure(archiveKey, () => 'key of live');
+  return account;
+}
+
+test("a copy can only read its source's archive, for a limited time, and loses that before a member stops", async () => {
+  const account = await createAccount();
+  const { session, steps } = account;
+  Object.assign(session.release, { archive: undefined });
+  expect(await restore(session, request)).toBe(0);
+  expect(steps.slice(0, 5)).toEqual(['grant', 'done well', 'revoke', 'done intact', 'stop i-1']);
+  expect(steps.lastIndexOf('grant')).toBe(0);
+  const isAllowed = (action: string, path: string, hours = 0): boolean =>
+    allows(JSON.parse(account.policy) as PolicyDocument, {
+      action,
+      resource: `arn:aws:s3:::${session.stateBucket}/moult/live/consul/${path}`,
+      context: { 'aws:CurrentTime': new Date(account.now.getTime() + hours * 3_600_000).toISOString() },
+    });
+  expect(isAllowed('s3:GetObject', 'archive/wal')).toBe(true);
+  expect(isAllowed('s3:GetObject', 'archive/wal', 2)).toBe(false);
+  expect(isAllowed('s3:GetObject', 'definition.json')).toBe(false);
+  expect(['s3:PutObject', 's3:DeleteObject'].filter((one) => isAllowed(one, 'archive/wal'))).toEqual([]);
+});
+
+test('a long recovery renews its permission, and loses it when it fails', async () => {
+  const account = await createAccount();
+  account.states = ['working 1', 'working 2', 'failed it ends early'];
+  account.onStep = (step) => {
+    if (step === 'working 2') account.now = new Date(account.now.getTime() + 600_000);
+  };
+  await expect(restore(account.session, request)).rejects.toThrow(/it ends early/);
+  expect(account.steps.join()).toBe('grant,working 1,working 2,grant,failed it ends early,revoke');
+});
+
+test('abandoning a killed restore revokes its permission', async () => {
+  const { session, steps } = await createAccount();
+  await recordStage(session, { restore: 'restore-1', backup: { environment: 'live', id: time } }, 'prepare');
+  expect(await abandonRestore(session)).toBe(0);
+  expect(steps).toEqual(['revoke']);
+});
+
+test('a source without an archive, and nodes with an older image, are refused before any change', async () => {
+  const account = await createAccount();
+  const { session, steps } = account;
+  await expect(restore(session, { ...request, from: 'other' })).rejects.toMatchObject({
+    reasons: ['backup-not-found'],
+  });
+  account.isOldImage = true;
+  await expect(restore(session, request)).rejects.toMatchObject({
+    reasons: ['image-incompatible'],
+    exitCode: 4,
+  });
+  expect(steps).toEqual([]);
+});
+
+test('a copy is not created from a pinned image that cannot read its source', async () => {
+  const { release, typed: hints } = (await createAccount()).session;
+  const check = (guestScripts: object, from: string) => () =>
+    requireCopySupport(
+      { environment: 'scratch', service: release.service, hints, pinned: { guestScripts } as never },
+      { from, to: time },
+    );
+  expect(check({}, 'live')).toThrow(/too old/);
+  expect(check({}, 'scratch')).not.toThrow();
+  expect(check({ '#program': 'digest' }, 'live')).not.toThrow();
+});

@@ -1,0 +1,147 @@
+// @module-tag programs
+import { spawnSync } from 'node:child_process';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import type { LoadInput, OfflineLoader, VolumeSource } from '@moult/service';
+import { expect, onTestFinished, test } from 'vitest';
+import { postgresBackup } from './backup.js';
+
+/** A fake PostgreSQL. It logs its database and statements, lists the databases of the file `listed`, and cannot open `broken`. */
+const postgres = `for name; do :; done
+printf '%s as %s: %s\\n' "$name" "\${RUNS_AS:-root}" "$(cat)" >>$FOLDER/sessions
+[ "$name" != broken ] || { echo 'FATAL: no such file' >&2; exit 1; }
+[ ! -e $FOLDER/listed ] || [ -e databases ] || cp $FOLDER/listed databases`;
+
+/** A temporary folder with these files, in which scripts run with fake programs. A text that begins with `->` makes a link. */
+function createFolder(files: Readonly<Record<string, string>>) {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'moult-backup-')));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const programs = {
+    'bin/runuser': '#!/bin/sh\nuser=$2; shift 3; RUNS_AS=$user exec "$@"',
+    'lib/postgresql/17/bin/postgres': `#!/bin/sh\n${postgres}`,
+    'lib/postgresql/17/bin/pg_controldata': '#!/bin/sh',
+  };
+  for (const [name, text] of Object.entries({ ...programs, ...files })) {
+    const path = join(folder, name);
+    mkdirSync(dirname(path), { recursive: true });
+    if (text.startsWith('->')) symlinkSync(join(folder, text.slice(2)), path);
+    else writeFileSync(path, text, { mode: 0o755 });
+  }
+  const run = (script = '') => {
+    const env = { FOLDER: folder, PATH: `${folder}/bin:${process.env['PATH'] ?? ''}` };
+    const code = script.replaceAll('/usr/lib/', `${folder}/lib/`);
+    const { status, stdout, stderr } = spawnSync('sh', ['-euc', code], { env, encoding: 'utf8' });
+    return { status, said: (stdout + stderr).trim() };
+  };
+  return { folder, run, readSessions: () => readFileSync(join(folder, 'sessions'), 'utf8') };
+}
+
+const time = '2026-01-31T14:05:00Z';
+
+/** Checks a recovered copy with these databases. Those that end in `!` are half dropped. */
+function check(names: readonly string[], files: Readonly<Record<string, string>> = {}, isCopy = false) {
+  const listed = names.map((name) => `${name.endsWith('!') ? 't' : 'f'}\t${btoa(name)}\n`).join('');
+  const { folder, run, readSessions } = createFolder({ listed, 'data/PG_VERSION': '17', ...files });
+  const source = isCopy ? { source: { bucket: 'state', environment: 'prod' } } : {};
+  const { said } = run(
+    postgresBackup.archive?.buildCheckScript?.({ folder, time, serviceVersion: '17.1', ...source }),
+  );
+  return { said, sessions: readSessions() };
+}
+
+test('every database of a recovered copy is opened as postgres, whatever its name', () => {
+  const name = `-a "b" $(id) 'c'\\`;
+  const { said, sessions } = check(['template0', name]);
+  expect(said).toMatch(/^done /);
+  expect(sessions.match(/^.* as \w+(?=: do)/gm)).toEqual(['template0 as postgres', `${name} as postgres`]);
+  expect(check(['shop', 'broken']).said).toMatch(/^failed the database broken .* no such file/);
+});
+
+test('a half dropped database is accepted only at the last commit', () => {
+  const checkAt = (last: string) => check(['shop!'], { 'last-commit': last }).said;
+  expect(check(['shop!']).said).toMatch(/^failed .*shop.*build --refresh/);
+  expect(checkAt('')).toMatch(/^failed /);
+  expect(checkAt('2026-01-31T14:04:00.000000Z')).toMatch(/^failed .*--to 2026-01-31T14:04:00.000000Z$/);
+  expect(checkAt('2026-01-31T14:05:00.000000Z')).toMatch(/^done DROP DATABASE had begun for shop/);
+});
+
+test('subscriptions and jobs are disabled only in a copy of another environment', () => {
+  expect(check(['shop'], {}, true).sessions).toMatch(/subenabled = false, subslotname = null.*pg_cron/);
+  expect(check(['shop']).sessions).not.toContain('update');
+});
+
+const snapshot = {
+  'source/postgres/major': '17\n',
+  'source/postgres/17/global/pg_control': 'control',
+  'source/etcd/member/snap/db': 'db',
+  'root-only/global/pg_control': '17\n',
+};
+
+test.each([
+  ['a path as its version', { 'source/postgres/major': '../../root-only' }],
+  ['a link as its version', { 'source/postgres/major': '->root-only/global/pg_control' }],
+  ['a link as its control file', { 'source/postgres/17/global/pg_control': '->root-only/global/pg_control' }],
+  ["a link as Patroni's state", { 'source/etcd/member/snap/db': '->root-only/global/pg_control' }],
+])('root refuses a snapshot with %s', (_, planted) => {
+  const verify = (files: Readonly<Record<string, string>>) => {
+    const { folder, run } = createFolder(files);
+    return run((postgresBackup as VolumeSource).verify(`${folder}/source`));
+  };
+  expect(verify(snapshot)).toEqual({ status: 0, said: '' });
+  expect(verify({ ...snapshot, ...planted }).said).toContain('has no regular file');
+});
+
+const cluster = { nodes: [{ name: 'db-1', serviceAddress: '10.0.0.1' }] } as never;
+const describeLoad = (folder: string): LoadInput => ({
+  cluster,
+  node: 'db-1',
+  restore: 'r',
+  ageMs: 0,
+  volume: folder,
+  source: `${folder}/source`,
+  hasArchive: true,
+});
+
+test.each([
+  ['17\n', '17'],
+  ['..', 'invalid'],
+  ['', '15'],
+])('the version %j in a snapshot selects the folder %s', (major, selected) => {
+  const { folder, run } = createFolder({
+    'source/postgres/major': major,
+    'source/postgres/15/PG_VERSION': '15\n',
+  });
+  const word = (postgresBackup.loader as OfflineLoader).selectData?.(describeLoad(folder)) ?? '';
+  expect(run(`echo ${word}`).said).toBe(`${folder}/source/postgres/${selected}`);
+});
+
+test('the recovered data is changed only by postgres, who cannot write through a link to a file of root', () => {
+  const { folder, run, readSessions } = createFolder({
+    'bin/chown': '#!/bin/sh',
+    'bin/mktemp': '#!/bin/sh\necho $FOLDER/secrets',
+    'bin/runuser': '#!/bin/sh\nuser=$2; shift 3; RUNS_AS=$user exec "$@" 7<&-',
+    'lib/moult/secrets': '#!/bin/sh\nmkdir "$1"; touch "$1/$3" "$1/$4"',
+    'staged/data/postgresql.auto.conf': '',
+    'root-only/file': 'of root',
+  });
+  const recovery = { folder: `${folder}/staged`, time, serviceVersion: '17.1' };
+  const script = postgresBackup.archive?.buildLoadScript(describeLoad(folder), recovery, true) ?? '';
+  // Only root has the descriptor through which the link leads. The lines that load etcd's data are left out.
+  const load = `exec 7<${folder}/root-only\n${script.replace(/^rm -rf \S+\/etcd$.*^mv -T \S+ \S+\/etcd$/ms, '')}`;
+  symlinkSync('/proc/self/fd/7/file', `${folder}/staged/data/moult-history`);
+  expect(run(load).said).toContain('moult-history');
+  expect(readFileSync(`${folder}/root-only/file`, 'utf8')).toBe('of root');
+  rmSync(`${folder}/staged/data/moult-history`);
+  expect(run(load)).toEqual({ status: 0, said: '' });
+  expect(readFileSync(`${folder}/postgres/17/moult-history`, 'utf8')).toBe('r\n');
+  expect(readSessions()).toContain('postgres as postgres: alter role');
+});

@@ -1,7 +1,8 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { allows, type PolicyDocument } from '@moult/aws';
-import { expect, test } from 'vitest';
-import { requireCopySupport } from '../defined/restore.js';
+import type { BackupSupport } from '@moult/service';
+import { expect, test, vi } from 'vitest';
+import { restoreDefined } from '../defined/restore.js';
 import { archiveKey, openBackupKeys } from '../provisioned/stack/archive.js';
 import { ArchiveAccount } from '../testing/archive-account.js';
 import { stateKey, terraformState } from '../testing/recorded-session.js';
@@ -77,13 +78,21 @@ test('a source without an archive, and nodes with an older image, are refused be
 });
 
 test('a copy is not created from a pinned image that cannot read its source', async () => {
-  const { release, typed: hints } = (await createAccount()).session;
-  const check = (guestScripts: object, from: string) => () =>
-    requireCopySupport(
-      { environment: 'scratch', service: release.service, hints, pinned: { guestScripts } as never },
-      { from, to: time },
-    );
-  expect(check({}, 'live')).toThrow(/too old/);
-  expect(check({}, 'scratch')).not.toThrow();
-  expect(check({ '#program': 'digest' }, 'live')).not.toThrow();
+  const account = await createAccount();
+  const { session, steps } = account;
+  account.running = 0;
+  const pinned = { imageId: 'ami-1', guestScripts: {} };
+  const cluster = { environment: 'prod', service: session.release.service, hints: session.typed, pinned };
+  await expect(restoreDefined(cluster as never, session, request)).rejects.toMatchObject({
+    reasons: ['image-incompatible'],
+  });
+  expect(steps).toEqual([]);
+});
+
+test('the service learns whether it has restored a copy', async () => {
+  const { session } = await createAccount();
+  const repairLogins = vi.fn<BackupSupport['repairLogins']>(() => Promise.resolve());
+  Object.assign(session.release.service.backup ?? {}, { repairLogins });
+  for (const from of ['live', undefined]) await restore(session, { ...request, from });
+  expect(repairLogins.mock.calls.map(([{ isCopy }]) => isCopy)).toEqual([true, false]);
 });

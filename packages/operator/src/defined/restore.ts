@@ -16,8 +16,8 @@ export async function restoreDefined(
   request: Omit<RestoreRequest, 'creator'>,
 ): Promise<ExitCode> {
   const creator: RestoreRequest['creator'] = async () => {
-    const to = await resolveWantedDeployment(cluster, opened);
     requireCopySupport(cluster, request);
+    const to = await resolveWantedDeployment(cluster, opened);
     return {
       session: deployedSession(cluster, opened, { to, from: null }),
       // Skips the confirmation prompt of `apply`, because the user's confirmation of the restore covered creating the cluster.
@@ -36,13 +36,8 @@ export async function restoreDefined(
  * Refuses to create a copy from another environment's archive with an image that cannot read it. Pure.
  * @throws {CommandFailed} (4)
  */
-export function requireCopySupport(
-  {
-    environment,
-    service,
-    pinned,
-    hints,
-  }: Pick<DefinedCluster, 'environment' | 'hints' | 'pinned' | 'service'>,
+function requireCopySupport(
+  { environment, service, pinned, hints }: DefinedCluster,
   { from, to }: Pick<RestoreRequest, 'from' | 'to'>,
 ): void {
   const program = service.backup?.archive?.copyProgram;

@@ -27,6 +27,7 @@ const repair = target(`${engine}/unsafe-for.ts`, `${engine}/unsafe-for`);
 const stages = target(`${backup}/archive-data.ts`, `${backup}/point-in-time`);
 const copy = target(`${backup}/archive-data.ts`, `${backup}/source-archive`);
 const abandon = target(`${backup}/restore.ts`, `${backup}/source-archive`);
+const create = target('packages/operator/src/defined/restore.ts', `${backup}/source-archive`);
 const grant = target('packages/aws/src/backup/archive-grant.ts', `${backup}/source-archive`);
 const judge = target(`${cluster}/judge-archive.ts`, `${cluster}/archive-status`);
 
@@ -73,6 +74,7 @@ export const archiveInvariants: readonly DataInvariant[] = [
       check('postgres changes its data', 'runuser -u postgres -- sh', 'sh', 'only by postgres'),
       copy('an end revokes the grant', 'await this.#source?.close();', ';', 'renews its permission'),
       copy('an older image is refused', 'await this.#requireCopySupport();', '', 'older image'),
+      create('an older image creates no copy', 'requireCopySupport(cluster, request);', '', 'not created'),
       abandon('abandoning revokes the grant', 'isPointInTime(id) &&', 'false &&', 'abandoning'),
     ],
   },

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { asService, builtInServices } from '@moult/cli';
 import { imageStore, Laboratory } from '@moult/laboratory';
 import { execa } from 'execa';
-import { expect } from 'vitest';
+import { expect, vi } from 'vitest';
 import { z } from 'zod';
 import { defineSmallCluster } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
@@ -48,7 +48,7 @@ export class ArchivingCluster implements AsyncDisposable {
     await defineSmallCluster(this.team, this.lab, 'postgres', ['scratch']);
     await this.team.edit('"volume":', '"pointInTimeRecovery":true,"backup":{"maxAge":"26h"},"volume":');
     await this.moult('apply dev --yes');
-    await expect.poll(() => this.readArchive('dev'), slowly).toMatchObject({ passesMonitoring: true });
+    await vi.waitFor(async () => expect((await this.readArchive('dev')).passesMonitoring).toBe(true), slowly);
   }
 
   /** Runs `moult`, expects the exit code, and logs and returns the output. */

@@ -1,6 +1,7 @@
-import type { MemberSeen } from '@moult/rolling-upgrade';
+import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
 import { warnOfEtcdVersion } from './etcd-version.js';
+import { withVotes } from './look.js';
 
 /** etcd members with these versions. Null is one that does not respond. */
 function listMembers(...versions: readonly (string | null)[]): MemberSeen[] {
@@ -18,4 +19,9 @@ test('the members whose etcd has corruption bugs are named, with the cure', () =
 
 test('fixed and unknown versions get no warning', () => {
   expect(warnOfEtcdVersion(listMembers('3.5.23', '3.5.30', 'unknown', null))).toEqual([]);
+});
+
+test('an observation has the warning about Patroni’s etcd', () => {
+  const own: ServiceSeen = { members: [], guard: { kind: 'unread' }, unsafe: [] };
+  expect(withVotes(own, { ...own, members: listMembers('3.5.16') }).cautions).toHaveLength(1);
 });

@@ -18,6 +18,7 @@ import { judge, mayLead } from '../health/judge.js';
 import { classifyReasons } from '../health/reason.js';
 import { judgeSlots } from '../slots/observe-slots.js';
 import { adoptedAnswer, layoutCautions, unsafeLayout } from './adopted-layout.js';
+import { warnOfEtcdVersion } from './etcd-version.js';
 import type { DriverContext } from './options.js';
 import { OrderChecks } from './order-checks.js';
 import { cautionsOf, unsafeSettings } from './unsafe.js';
@@ -174,7 +175,7 @@ export function withVotes(own: ServiceSeen, votes: ServiceSeen): ServiceSeen {
     ...own,
     members: own.members.map((member, index) => withVote(member, votes.members[index])),
     unsafe: [...own.unsafe, ...votes.unsafe],
-    cautions: [...(own.cautions ?? []), ...(votes.cautions ?? [])],
+    cautions: [...(own.cautions ?? []), ...(votes.cautions ?? []), ...warnOfEtcdVersion(votes.members)],
   };
 }
 

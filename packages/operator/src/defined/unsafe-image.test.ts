@@ -12,10 +12,10 @@ afterEach(() => vi.restoreAllMocks());
 
 const runAs = '/usr/lib/moult/run-as';
 
-/** The warnings for nodes with these answers, if the service's recipe and the pinned image have these files. Null is a failed login. */
+/** The warnings for nodes with these answers, if the service's recipe has these files. Null is a failed login. */
 function readWarnings(
   answers: Readonly<Record<string, string | null>>,
-  { recipe = [runAs], pin = [] }: { readonly recipe?: string[]; readonly pin?: string[] } = {},
+  recipe: readonly string[] = [runAs],
 ): Promise<readonly string[]> {
   const run = (node: string) =>
     answers[node] === null
@@ -25,8 +25,9 @@ function readWarnings(
   vi.spyOn(connections, 'openObservedCluster').mockResolvedValue(opened as never);
   const images = { image: () => ({ files: recipe.map((to) => ({ to })) }) } as unknown as ServiceImages;
   const base = definedConsul(resolved('1'), '.');
-  const guestScripts = Object.fromEntries(pin.map((path) => [path, 'checksum']));
-  const cluster = { ...base, images, pinned: base.pinned && { ...base.pinned, guestScripts } };
+  const services = [{ name: 'consul', load: vi.fn(), images: () => Promise.resolve(images) }];
+  // As for `status`, the cluster has neither a recipe nor a pin.
+  const cluster = { ...base, images: null, pinned: null, invocation: { ...base.invocation, services } };
   const running = { stack: description, nodes: Object.keys(answers) };
   return unsafeImage.readUnsafeImageWarnings(cluster, recordedSession().session, running);
 }
@@ -37,15 +38,12 @@ test('nodes with the older scripts are named, and an unreachable one is not', as
   ]);
 });
 
-test('a refreshed pin changes the advice, but the warning stays until the nodes run it', async () => {
-  expect(await readWarnings({ a: 'absent' }, { pin: [runAs] })).toEqual([
-    expect.stringMatching(/^On a, .*pinned image is fixed.* apply/),
-  ]);
+test('nodes with a rebuilt image get no warning', async () => {
   expect(await readWarnings({ a: 'present' })).toEqual([]);
 });
 
 test('a service whose images were never affected gets no warning', async () => {
-  expect(await readWarnings({ a: 'absent' }, { recipe: [] })).toEqual([]);
+  expect(await readWarnings({ a: 'absent' }, [])).toEqual([]);
 });
 
 test('status prints the warning, and has it in its result', async () => {

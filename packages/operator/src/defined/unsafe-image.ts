@@ -19,12 +19,13 @@ const script = {
  * image. A node that does not respond is left out.
  */
 export async function readUnsafeImageWarnings(
-  cluster: Pick<DefinedCluster, 'hints' | 'images' | 'pinned'>,
+  { invocation, service, hints }: Pick<DefinedCluster, 'hints' | 'invocation' | 'service'>,
   session: ClusterSession,
   { stack, nodes }: { readonly stack: ClusterDescription | null; readonly nodes: readonly string[] },
 ): Promise<readonly string[]> {
-  const { images, pinned, hints } = cluster;
-  if (stack === null || images === null || !needsRunAs(images)) return [];
+  // `status` reads too little of the definition to have its recipe or its pin.
+  const images = await invocation.services.find(({ name }) => name === service.name)?.images?.();
+  if (stack === null || images === undefined || !needsRunAs(images)) return [];
   let affected: readonly string[];
   try {
     affected = await findNodesWithoutRunAs(session, stack, nodes);
@@ -32,10 +33,7 @@ export async function readUnsafeImageWarnings(
     return [`cannot check the guest scripts of the nodes: ${errorMessage(error)}`];
   }
   if (affected.length === 0) return [];
-  const remedy =
-    pinned?.guestScripts?.[runAsPath] === undefined
-      ? `Rebuild the image, and then apply it, which replaces every node: ${hints.other('build', '--refresh')}`
-      : `The pinned image is fixed. To replace the nodes: ${hints.other('apply')}`;
+  const remedy = `Unless you already have, rebuild the image with ${hints.other('build', '--refresh')}. Then apply it, which replaces every node.`;
   return [
     `On ${affected.join(', ')}, the image's scripts run as root on input that the service's user controls, so that user may be able to become root. ${remedy}`,
   ];

@@ -15,6 +15,7 @@ export {
 export {
   type AccessGrant,
   type ApplyOptions,
+  type ArchiveStatus,
   type BuildOptions,
   type BuiltImage,
   type ChangeResult,

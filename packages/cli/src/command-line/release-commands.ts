@@ -138,7 +138,7 @@ const backups: readonly ReleaseCommand[] = [
       says: 'ID of the backup (default: the newest), or a node with --from-survivor',
     },
     options: [
-      new Option('--from <environment>', 'environment that the backup was taken in; default: this one'),
+      new Option('--from <environment>', 'environment of the backup or the archive; default: this one'),
       new Option(
         '--from-survivor',
         'rebuild a cluster without a quorum from its most advanced member, or from the named node',
@@ -146,7 +146,7 @@ const backups: readonly ReleaseCommand[] = [
       new Option(
         '--to <time>',
         'restore this point in time, such as 2026-01-31T14:05:00Z; needs pointInTimeRecovery',
-      ).conflicts(['from', 'fromSurvivor', 'abandon']),
+      ).conflicts(['fromSurvivor', 'abandon']),
       new Option('--abandon', 'abandon an unfinished restore without undoing it'),
       new Option('--yes', 'do not ask for confirmation'),
       ...resultAndEvents,

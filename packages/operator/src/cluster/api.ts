@@ -19,6 +19,7 @@ import type {
 
 export type {
   AccessGrant,
+  ArchiveStatus,
   BuiltImage,
   ChangeResult,
   ClusterBackup,
@@ -228,7 +229,7 @@ export interface Cluster extends AsyncDisposable {
   ): Promise<ClusterBackup>;
   listBackups(options?: CommandOptions): Promise<readonly ClusterBackup[]>;
   deleteBackup(id: string, options?: CommandOptions): Promise<void>;
-  /** Restores a backup, by default the newest. `from` is the environment that has it. `to` names a point in time instead (ISO 8601). */
+  /** Restores a backup, by default the newest. `from` is the environment that has it. `to` names a time in its archive instead (ISO 8601). */
   restore(
     id?: string,
     options?: CommandOptions & Readonly<Partial<Record<'from' | 'to', string | undefined>>>,

@@ -8,9 +8,9 @@ import { expect, test } from 'vitest';
  * shared files.
  */
 const released: Readonly<Record<string, string>> = {
-  v1: '2eaca66466f1e16a73eb88b9e67fde9381dc14bc5c998c6cb7333830c601557e',
-  v2: '4afced83ef7a9b7e7d181b0b2946ee6d96a699ffaad33017fe629e9c9b140572',
-  v3: 'a46f42b9364889ff1c0e8ca256cf98609e8a014c1bf2c1ed6ba32569acc0754a',
+  v1: '204d94dcbeb7e73cf983c86b6c573a89166971b9ad3f032257eb0f360807f5c5',
+  v2: '84ea9ae31cf4b5493e855871ba26446431f098e2789b72d3d693a7dedb867024',
+  v3: 'b21378ae8b97cecb0c00e1948efab3bd0ff985825c88dbf085cd0ae0c8479c0c',
 };
 
 test.each(Object.entries(released))('postgres %s has its pinned digest', async (version, digest) => {

@@ -9,7 +9,9 @@ sorted_by_icu="i.indisvalid and c.relkind = 'i' and c.relpersistence <> 't' and 
 in_each_database() { # what to do there
   databases=$(query 'select datname from pg_database where datallowconn') || exit 1
   printf '%s\n' "$databases" | while IFS= read -r database; do
-    as_postgres env PGDATABASE="$database" PGOPTIONS='-c statement_timeout=0 -c lock_timeout=0 -c default_transaction_read_only=off' \
+    # A database's owner can set its search_path, and so replace a function that the superuser calls.
+    as_postgres env PGDATABASE="$database" \
+      PGOPTIONS='-c search_path=pg_catalog -c statement_timeout=0 -c lock_timeout=0 -c default_transaction_read_only=off' \
       psql -X -A -t -q -v ON_ERROR_STOP=1 -h "$run" -U postgres -c "$1" </dev/null || exit 1
   done
 }
@@ -23,7 +25,7 @@ megabytes_sorted_by_icu() {
 # rebuild-indexes rebuild them. https://www.postgresql.org/docs/current/sql-altercollation.html
 keep_collation_versions() {
   statements=$(in_each_database "select format('\connect %I', current_database())
-    union all select 'begin;'
+    union all select 'begin; set local search_path = pg_catalog;'
     union all select format('update pg_collation set collversion = %1\$L where collname = %2\$L and collprovider = %3\$L and collversion <> %1\$L;',
       collversion, collname, collprovider) from pg_collation where collprovider = 'i' and collnamespace = 'pg_catalog'::regnamespace
     union all select 'commit;'")

@@ -2,6 +2,7 @@ import { errorMessage } from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { openSsh } from '../backup/cluster-state.js';
 import { configuredChecks } from '../checks/runner-checks.js';
+import { isPlainObject } from '../definition/settings.js';
 import { currentRun, runUnderWay } from '../operations/current-run.js';
 import { readSettingsChange, recordSettingsEvent, replaySettings } from '../operations/settings-record.js';
 import { admitCommand } from '../operations/with-operation.js';
@@ -29,7 +30,20 @@ export async function applyClusterSettings(
   if (before !== 0 || service.provisioning?.clusterSettings === undefined) return before;
   if (clusterSettings === undefined && (await readSettingsChange(recordsOf(given))).length === 0)
     return before;
-  return continueChange(assignCommand(given, 'settings'), disruption);
+  const session = disruption === 'exempt' ? keepSlots(given) : given;
+  return continueChange(assignCommand(session, 'settings'), disruption);
+}
+
+/** Safety rule: a rollback or a restore drops no logical slot, although its definition may be one that has dropped an earlier slot of that name. */
+function keepSlots(session: ClusterSession): ClusterSession {
+  const { release } = session;
+  const slots = release.clusterSettings?.['logicalSlots'];
+  if (!isPlainObject(slots)) return session;
+  const logicalSlots = Object.fromEntries(Object.entries(slots).filter(([, slot]) => slot !== false));
+  return {
+    ...session,
+    release: { ...release, clusterSettings: { ...release.clusterSettings, logicalSlots } },
+  };
 }
 
 async function continueChange(session: ClusterSession, disruption: Disruption): Promise<ExitCode> {

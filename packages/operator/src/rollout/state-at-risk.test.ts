@@ -1,6 +1,7 @@
 import { S3SettingsJournal } from '@moult/aws';
 import type { Plan, StateAtRisk } from '@moult/rolling-upgrade';
 import { breakNode } from '@moult/rolling-upgrade/simulator';
+import type { ClusterSettingsSupport } from '@moult/service';
 import { expect, test, vi } from 'vitest';
 import * as connections from '../provisioned/engine/open-cluster.js';
 import { recordsOf } from '../provisioned/session/cluster-session.js';
@@ -150,6 +151,20 @@ test('the restarts of a rollback only warn', async () => {
     exitCode: 0,
     said: expect.stringContaining('The slot feed is lost.') as string,
   });
+});
+
+test('a rollback to a definition that has dropped a slot keeps its successor', async () => {
+  const operator = new SimulatedOperator();
+  for (const feed of [false as const, { database: 'shop' }]) {
+    operator.edit({ clusterSettings: { limit: 1 }, logicalSlots: { feed, audit: { database: 'shop' } } });
+    await operator.run('apply');
+  }
+  const findStep = vi.spyOn(
+    operator.service.definition.provisioning?.clusterSettings as ClusterSettingsSupport,
+    'findStep',
+  );
+  expect(await operator.run('rollback')).toMatchObject({ exitCode: 0 });
+  expect(findStep.mock.lastCall?.[1]).toEqual({ limit: 1, logicalSlots: { audit: { database: 'shop' } } });
 });
 
 test('an older Moult refuses the recorded definition while it has a logical slot', async () => {

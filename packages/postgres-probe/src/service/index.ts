@@ -3,13 +3,7 @@ import { tmpdir } from 'node:os';
 import { createCertificateSupport, etcdSecretNames, etcdService as etcd } from '@moult/etcd-probe';
 import type { ClientPort, ClientSupport, Provisioning, ServiceDefinition } from '@moult/service';
 import { withLocalEtcd } from '../adopted/local-etcd.js';
-import {
-  databaseAccess,
-  databasePort,
-  passwordNames,
-  patroniPort,
-  postgresMember,
-} from '../client/member.js';
+import { databasePort, passwordNames, patroniPort, postgresMember } from '../client/member.js';
 import { postgresDriver } from '../driver/driver.js';
 import { postgresRules } from '../driver/rules.js';
 import { clusterSettings } from '../settings/cluster-settings.js';
@@ -108,8 +102,11 @@ export const postgres: ServiceDefinition = {
     };
     if (connection.adopted !== undefined)
       return withLocalEtcd(postgresDriver({ ...options, adopted: true }), connection);
-    const copies = openSlotCopies((node) => databaseAccess(connection, node));
-    const slotKeeper = new SlotKeeper({ copies, now: connection.now, acceptsLoss });
+    const slotKeeper = new SlotKeeper({
+      copies: openSlotCopies(connection),
+      now: connection.now,
+      acceptsLoss,
+    });
     // The etcd driver only observes here and takes no snapshots, so nothing is written to its snapshot folder.
     return postgresDriver({ ...options, slotKeeper, vote: etcd.driver(etcd.rules(), connection, tmpdir()) });
   },

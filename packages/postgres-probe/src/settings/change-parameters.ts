@@ -1,6 +1,7 @@
 import { type ClusterConnection, poll } from '@moult/service';
 import { openPatroni } from '../client/member.js';
 import { changeSettings, reloadMember, restartMember } from '../client/patroni.js';
+import { ensureStopHook } from '../slots/stop-hook.js';
 import {
   type ClusterValues,
   listStoredParameters,
@@ -78,6 +79,7 @@ export async function restartWithSettings(
   before: ClusterValues,
   { node, values }: MemberValues,
 ): Promise<void> {
+  await ensureStopHook(connection, node);
   try {
     await restartMember(await openPatroni(connection, node), { deadlineMs: restartMs });
   } catch (cause) {

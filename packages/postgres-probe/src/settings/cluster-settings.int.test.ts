@@ -52,21 +52,21 @@ test.each<[ConfiguredSettings, string]>([
   [{ timezone: 'Middle/Earth' }, 'Middle/Earth'],
   [{ wrok_mem: '8MB' }, 'not a parameter of PostgreSQL 15'],
   [{ block_size: 4096 }, 'read-only'],
-  [{ shared_preload_libraries: 'auto_explain, missing' }, 'needs the library missing'],
-  [{ logicalSlots: { feed: { database: 'postgres', plugin: 'wal2json' } } }, 'needs the library wal2json'],
+  [{ logicalSlots: { feed: { database: 'postgres', plugin: 'wal2json' } } }, 'needs the plugin wal2json'],
   [{ ttl: 20, retry_timeout: 10 }, 'ttl must be at least 22'],
 ])('%j is refused before anything is stored', async (settings, message) => {
   await expect(plan(settings)).rejects.toThrow(message);
   await expect(clusterSettings.findStep(connectTo(cluster), settings)).rejects.toThrow(message);
 });
 
-test('a parameter that ALTER SYSTEM overrides on one standby is refused', async () => {
-  const [standby] = await cluster.followers();
-  await standby.query("alter system set maintenance_work_mem = '32MB'");
-  await expect(plan({ maintenance_work_mem: '128MB' })).rejects.toThrow(
-    `ALTER SYSTEM on ${standby.spec.node}:`,
-  );
-});
+test.each(['maintenance_work_mem', 'wal_keep_size'])(
+  '%s is refused while ALTER SYSTEM overrides it on a standby',
+  async (name) => {
+    const [standby] = await cluster.followers();
+    await standby.query(`alter system set ${name} = '32MB'`);
+    await expect(plan({ [name]: '128MB' })).rejects.toThrow(`ALTER SYSTEM on ${standby.spec.node}:`);
+  },
+);
 
 test('a parameter that the image overrides is refused, once no change of the image can follow', async () => {
   const [standby] = await cluster.followers();

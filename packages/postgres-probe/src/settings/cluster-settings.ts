@@ -10,7 +10,7 @@ import { describeSettings, listChangedValues } from './describe-settings.js';
 import { type ClusterValues, type ParameterState, readSettings } from './read-settings.js';
 import { chooseRestart } from './restart-order.js';
 import { compareSlots, findDroppedSlots, findUnnamedSlots, type NamedSlot } from './slot-changes.js';
-import { listLibraries, tryLibrary, tryParameters } from './try-settings.js';
+import { tryParameters, tryPlugin } from './try-settings.js';
 import { findUnfitSettings } from './unfit-settings.js';
 import { findSettingProblems, isControlled, parseSettings, type WantedSettings } from './wanted-settings.js';
 
@@ -52,7 +52,7 @@ async function readChecked(
   return cluster;
 }
 
-/** Tries the values and the libraries that Patroni has not stored yet. Returns a sentence for each that fails. */
+/** Tries the values and the plugins that Patroni has not stored yet. Returns a sentence for each that fails. */
 async function tryOnPrimary(
   connection: ClusterConnection,
   cluster: ClusterValues,
@@ -63,19 +63,9 @@ async function tryOnPrimary(
   const untried = Object.fromEntries(
     Object.entries(wanted.parameters).filter(([name]) => unstored.includes(name)),
   );
-  const libraries = [
-    ...listLibraries(untried['shared_preload_libraries']).map((library) => ({
-      key: 'clusterSettings.shared_preload_libraries',
-      library,
-    })),
-    ...compareSlots(cluster, wanted.slots).created.map(({ name, plugin }) => ({
-      key: `logicalSlots.${name}`,
-      library: plugin,
-    })),
-  ];
   const refusals = await Promise.all([
     tryParameters(connection, primary, untried),
-    ...libraries.map((one) => tryLibrary(connection, primary.node, one)),
+    ...compareSlots(cluster, wanted.slots).created.map((slot) => tryPlugin(connection, primary.node, slot)),
   ]);
   return refusals.flat();
 }

@@ -156,12 +156,10 @@ function chooseEffectiveValue(
 }
 
 function toState({ name, context, unapplied, isAltered, isOfImage }: ParameterRow): ParameterState {
-  const source = isOfImage ? 'the image' : null;
-  return {
-    context,
-    unapplied,
-    overriddenBy: isControlled(name) ? null : isAltered ? 'ALTER SYSTEM' : source,
-  };
+  // Patroni passes the parameters that it controls on the command line, which no file overrides. The exception can be reloaded.
+  const isOnCommandLine = isControlled(name) && name !== 'wal_keep_size';
+  if (isAltered && !isOnCommandLine) return { context, unapplied, overriddenBy: 'ALTER SYSTEM' };
+  return { context, unapplied, overriddenBy: isOfImage && !isControlled(name) ? 'the image' : null };
 }
 
 /** The parameters in Patroni's dynamic configuration, under the names that they were stored with. Pure. */

@@ -30,18 +30,14 @@ const refusals: readonly Refusal[] = [
     message: 'is set by Moult, which keeps the data durable on the data volume: remove it',
   },
   {
-    names: [
-      'ssl',
-      'ssl_cert_file',
-      'ssl_key_file',
-      'ssl_ca_file',
-      'ssl_crl_*',
-      'ssl_dh_params_file',
-      'hba_file',
-      'ident_file',
-      'password_encryption',
-    ],
+    names: ['ssl', 'ssl_cert_file', 'ssl_key_file', 'hba_file', 'ident_file', 'password_encryption'],
     message: 'is set by Moult, which manages the certificates and the authentication methods: remove it',
+  },
+  {
+    // A reload reports such a value as applied even if the next start fails on it.
+    names: ['ssl_*', 'log_directory'],
+    message:
+      'is checked only when PostgreSQL starts: move it to service.settings, which the image test starts with',
   },
   {
     names: [
@@ -78,12 +74,27 @@ const refusals: readonly Refusal[] = [
   },
 ];
 
+/** PostgreSQL's own libraries, which every image has. A later image could lack any other, and then not start. */
+const ownLibraries: readonly string[] = [
+  'auth_delay',
+  'auto_explain',
+  'passwordcheck',
+  'pg_prewarm',
+  'pg_stat_statements',
+];
+
+function hasOtherLibrary(list: string): boolean {
+  return (list.match(/[^\s,"]+/g) ?? []).some((library) => !ownLibraries.includes(library));
+}
+
 /** Why `clusterSettings` does not take a parameter with this value, or null if it does. Pure. */
 export function findRefusal(name: string, value: string): string | null {
   if (!/^[a-z_][\w$]*(\.[a-z_][\w$]*)*$/.test(name)) return 'is not the name of a parameter';
   if (/\p{Cc}/u.test(value)) return 'must be one line of text';
   if (name === 'default_transaction_isolation' && /serializable/i.test(value))
     return 'cannot be serializable, which a standby refuses for every query: set it with ALTER ROLE';
+  if (name === 'shared_preload_libraries' && hasOtherLibrary(value))
+    return `takes only ${ownLibraries.join(', ')}: for other libraries, move it to service.settings`;
   const matches = (pattern: string): boolean =>
     pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
   return refusals.find(({ names }) => names.some(matches))?.message ?? null;

@@ -3,6 +3,7 @@ import type { ClusterConnection } from '@moult/service';
 import { escapeLiteral } from 'pg';
 import { PostgresRefused } from '../client/refusal.js';
 import { inNewSession, type MemberValues } from './read-settings.js';
+import type { NamedSlot } from './slot-changes.js';
 import type { Values } from './wanted-settings.js';
 
 /** The SQLSTATE of a missing file. */
@@ -35,29 +36,19 @@ export async function tryParameters(
   throw new Error(`${node} could not check the parameters: ${output.slice(0, 500)}`);
 }
 
-/** Loads a library in a session of its own. Returns a sentence about the definition's `key` if the member lacks it. */
-export async function tryLibrary(
+/** Loads the output plugin of a new slot in a session of its own. Returns a sentence if the member lacks it. */
+export async function tryPlugin(
   connection: ClusterConnection,
   node: string,
-  { key, library }: { readonly key: string; readonly library: string },
+  { name, plugin }: NamedSlot,
 ): Promise<readonly string[]> {
   try {
-    await inNewSession(connection, node, ({ query }) => query(`load ${escapeLiteral(library)}`));
+    await inNewSession(connection, node, ({ query }) => query(`load ${escapeLiteral(plugin)}`));
     return [];
   } catch (error) {
-    if (!(error instanceof PostgresRefused)) throw error;
-    // A library that must be preloaded may refuse to be loaded this way.
-    if (error.code !== undefinedFile) return [];
+    if (!(error instanceof PostgresRefused && error.code === undefinedFile)) throw error;
     return [
-      `${key} needs the library ${library}, which ${node} lacks. Add it to the image, and apply that first.`,
+      `logicalSlots.${name} needs the plugin ${plugin}, which ${node} lacks. Add it to the image, and apply that first.`,
     ];
   }
-}
-
-/** The libraries in a value of `shared_preload_libraries`. Pure. */
-export function listLibraries(value = ''): readonly string[] {
-  return value
-    .split(',')
-    .map((one) => one.trim().replace(/^"(.*)"$/, '$1'))
-    .filter((one) => one !== '');
 }

@@ -42,6 +42,8 @@ test.each(
     shared_buffers: '1GB',
     synchronous_commit: 'off',
     archive_command: 'true',
+    ssl_ciphers: 'TLS_AES_256_GCM_SHA384',
+    shared_preload_libraries: 'auto_explain, pg_cron',
     session_preload_libraries: 'auto_explain',
     default_transaction_isolation: 'Serializable',
     log_line_prefix: "%m'\nfsync = off",

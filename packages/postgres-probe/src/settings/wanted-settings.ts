@@ -73,7 +73,7 @@ const slotsSchema = z.record(
   'must be named with 1 to 63 lower-case letters, digits and underscores',
 );
 
-/** Whether Patroni passes a parameter on PostgreSQL's command line, where no file can override it. Pure. */
+/** Whether Patroni takes a parameter only from its dynamic configuration, because all members need the same value. Pure. */
 export function isControlled(name: string): boolean {
   return controlled.has(name);
 }

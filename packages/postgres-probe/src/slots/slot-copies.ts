@@ -1,11 +1,14 @@
 import type { CallOptions } from '@moult/member-probe';
+import type { ClusterConnection } from '@moult/service';
 import { z } from 'zod';
 import { readLogicalSlots } from '../client/logical-slots.js';
+import { databaseAccess } from '../client/member.js';
 import { PostgresRefused } from '../client/refusal.js';
-import { type DatabaseAccess, inSession, type Session } from '../client/session.js';
+import { inSession, type Session } from '../client/session.js';
 import { slotName } from '../health/judge-member.js';
 import type { DecodingFiles } from './judge-copy.js';
 import type { SlotCopies } from './slot-keeper.js';
+import { ensureStopHook } from './stop-hook.js';
 
 /** The deadline of a query (ms), unless the call has its own. */
 const queryMs = 10_000;
@@ -30,16 +33,20 @@ const filesSchema = z.object({
 const onStandby = 'from pg_replication_slots where slot_name = $1 and pg_is_in_recovery()';
 
 /** Reaches the copies of logical slots as the superuser. */
-export function openSlotCopies(openAccess: (node: string) => Promise<DatabaseAccess>): SlotCopies {
+export function openSlotCopies(connection: ClusterConnection): SlotCopies {
   const inMember = async <Value>(
     { node, database }: { readonly node: string; readonly database?: string },
     limits: CallOptions,
     work: (session: Session) => Promise<Value>,
   ): Promise<Value> => {
-    const access = await openAccess(node);
+    const access = await databaseAccess(connection, node);
     const asked = { member: node, question: 'PostgreSQL, logical slots' };
     const options = { deadlineMs: queryMs, ...limits, asked };
-    return inSession({ ...access, database: database ?? access.database }, options, work);
+    return inSession({ ...access, database: database ?? access.database }, options, async (session) => {
+      // Safety rule: a database's owner can set its `search_path`, and so replace a function that the superuser calls.
+      await session.query('set search_path = pg_catalog');
+      return work(session);
+    });
   };
   const changeCopy =
     (call: string): SlotCopies['drop'] =>
@@ -51,6 +58,7 @@ export function openSlotCopies(openAccess: (node: string) => Promise<DatabaseAcc
       });
     };
   return {
+    prepareStop: (node, limits) => ensureStopHook(connection, node, limits),
     read: async ({ from, to }, limits) => {
       const { protectedXmin, ...primary } = await inMember({ node: from }, limits, (one) =>
         readFiles(one, to),

@@ -13,6 +13,7 @@ const handover = { from: 'pg-1', to: 'pg-2' };
 function createKeeper(now: SuccessionChanges, accepted: readonly string[] = []) {
   const state = { now, decoded: now, ms: 0, calls: new Array<string>() };
   const copies = {
+    prepareStop: vi.fn(() => Promise.resolve()),
     read: () => Promise.resolve(createSuccession(state.now)),
     decode: (node: string) => {
       state.now = state.decoded;
@@ -43,6 +44,12 @@ test('an undeclared or invalid slot delays no switchover', async () => {
   expect(await createKeeper(uncopied).prepare({})).toBeNull();
   const invalid = { ...uncopied, primary: { slots: [{ ...feed, isInvalid: true }] } };
   expect(await createKeeper(invalid).prepare()).toBeNull();
+});
+
+test('consumers cannot keep the old primary from stopping, whether or not their slots are declared', async () => {
+  const { copies, prepare } = createKeeper({});
+  await prepare({});
+  expect(copies.prepareStop).toHaveBeenCalledWith('pg-1', {});
 });
 
 test('an accepted loss happens only after a minute without progress', async () => {

@@ -13,6 +13,8 @@ export interface Handover {
 
 /** Reads and changes the copies of logical slots. */
 export interface SlotCopies {
+  /** Makes sure that no consumer can keep the primary from stopping. */
+  prepareStop(node: string, limits: CallOptions): Promise<void>;
   read(handover: Handover, limits: CallOptions): Promise<Succession>;
   /** Decodes a standby's copy up to the position that it has already confirmed, which updates what it needs. */
   decode(node: string, slot: LogicalSlot, limits: CallOptions): Promise<void>;
@@ -44,6 +46,7 @@ export class SlotKeeper {
 
   /** Returns null if the switchover may begin, or else why it must be tried again. `settings` is Patroni's dynamic configuration. */
   async prepare(handover: Handover, settings: ClusterSettings, limits: CallOptions): Promise<Delay | null> {
+    await this.#options.copies.prepareStop(handover.from, limits);
     const declared = readDeclaredSlots(settings);
     if (declared.size === 0) return null;
     const succession = await this.#options.copies.read(handover, limits);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { until } from '@moult/member-fixture';
 import { Client } from 'pg';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { databaseAccess, openPatroni, postgresMember } from '../client/member.js';
+import { openPatroni, postgresMember } from '../client/member.js';
 import { postgresDriver } from '../driver/driver.js';
 import { postgresRules } from '../driver/rules.js';
 import { clusterSettings } from '../settings/cluster-settings.js';
@@ -27,7 +27,7 @@ afterAll(() => cluster[Symbol.asyncDispose]());
 
 function createDriver() {
   const connection = connectTo(cluster);
-  const copies = openSlotCopies((node) => databaseAccess(connection, node));
+  const copies = openSlotCopies(connection);
   return postgresDriver({
     rules: postgresRules,
     nodes: connection.nodes,
@@ -135,6 +135,48 @@ test('a rebuilt member leads only once it has the WAL and the snapshot that the 
   await switchOver(rebuilt);
   expect(await consume()).toEqual([6, 7]);
 }, 400_000);
+
+/** Connects a consumer that receives a change and never confirms it, as one does whose own output is down. */
+async function connectStalledConsumer(id: number) {
+  const primary = await cluster.leader();
+  const options = { ...primary.access, ssl: primary.tls, replication: 'database' };
+  const client = new Client(options).on('error', () => undefined);
+  await client.connect();
+  client.query('START_REPLICATION SLOT feed LOGICAL 0/0').catch(() => undefined);
+  await primary.query(`insert into events values (${String(id)})`);
+  await expect
+    .poll(() => primary.query("select from pg_replication_slots where slot_name = 'feed' and active"))
+    .toHaveLength(1);
+  await primary.client.changeSettings({ postgresql: { before_stop: null } });
+  await expect
+    .poll(async () => JSON.stringify(await primary.client.settings()), { timeout: 10_000 })
+    .not.toContain('before_stop');
+}
+
+test('a consumer that confirms nothing blocks neither a switchover nor a restart, and misses nothing', async () => {
+  // Without this, the server would end the silent consumer after a minute, unlike one that answers keepalives.
+  await applySettings(cluster, { wal_sender_timeout: 0 });
+  await connectStalledConsumer(8);
+  await switchOver((await cluster.followers())[0]);
+  await connectStalledConsumer(9);
+  await applySettings(cluster, { max_connections: 60 });
+  expect(await consume()).toEqual(expect.arrayContaining([8, 9]));
+}, 240_000);
+
+test('the owner of a slot’s database cannot replace the functions that Moult calls there', async () => {
+  const [primary, [standby]] = [await cluster.leader(), await cluster.followers()];
+  await primary.query(`create view public.pg_replication_slots as select 1 as planted;
+    alter database postgres set search_path = public, pg_catalog`);
+  await expect.poll(() => standby.query('select planted from pg_replication_slots')).toHaveLength(1);
+  const decoding = openSlotCopies(connectTo(cluster)).decode(
+    standby.spec.node,
+    { ...feed, name: 'feed' } as never,
+    {},
+  );
+  await expect(
+    decoding.finally(() => primary.query('alter database postgres reset search_path')),
+  ).resolves.toBeUndefined();
+});
 
 test('slots are created once their database exists, are dropped by false, and others are left alone', async () => {
   const logicalSlots = { orders: { database: 'My "Shop"' } };

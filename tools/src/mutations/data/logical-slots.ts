@@ -82,6 +82,12 @@ export const logicalSlotInvariants: readonly DataInvariant[] = [
       ),
     ],
     callSites: [
+      inKeeper('slots/slot-keeper')(
+        'consumers are disconnected',
+        'await this.#options.copies.prepareStop(handover.from, limits);',
+        '',
+        'keep the old primary',
+      ),
       inKeeper('driver/driver')(
         'a switchover waits',
         'if (delay != null) return delay;',
@@ -137,6 +143,12 @@ export const logicalSlotInvariants: readonly DataInvariant[] = [
       ),
     ],
     callSites: [
+      inOperator('defined/settings-change')(
+        'a rollback drops no slot',
+        'keepSlots(given) : given',
+        'given : given',
+        'keeps its successor',
+      ),
       inObserver('driver/look')(
         'an observation has the slots at risk',
         '...slots, cautions:',

@@ -44,10 +44,10 @@ function createUndoingMember(config: object): Member {
 }
 
 test('an undo outwaits the key of a lost member under a long ttl', () => {
-  using member = createUndoingMember({ ttl: '60', retry_timeout: 10, loop_wait: 5 });
-  // Each sleep lasts 0.2 s, so the key expires after 62 s.
+  using member = createUndoingMember({ ttl: '75', retry_timeout: 10, loop_wait: 5 });
+  // Each sleep lasts 0.2 s, so the key expires after 75 s.
   const [sleeps, key] = [member.path('sleeps'), member.path('../../etcd/service/orders-17/members/pg-2')];
-  member.replaceProgram('sleep', `echo >>${sleeps}; [ "$(wc -l <${sleeps})" -lt 310 ] || rm ${key}`);
+  member.replaceProgram('sleep', `echo >>${sleeps}; [ "$(wc -l <${sleeps})" -lt 375 ] || rm ${key}`);
   expect(member.run('convert-data', 'undo')).toEqual({ status: 0, said: '' });
   expect(member.read('major')).toBe('15');
 });

@@ -93,7 +93,7 @@ export const initScriptInvariants: readonly DataInvariant[] = [
         file: 'packages/postgres-probe/src/service/node-files.ts',
         find: '${asPostgres} sh -euc',
         put: 'sh -euc',
-        test: [servicesTest, 'copies no file of root'],
+        test: [servicesTest, 'a resize of PostgreSQL changes'],
       },
       {
         rule: 'the major version of a position is validated',

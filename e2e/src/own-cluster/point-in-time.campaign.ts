@@ -158,7 +158,7 @@ test('a major upgrade starts a new history by itself', { timeout }, async () => 
 test('a copy has its own archive, and that of its source outlives the cluster', { timeout }, async () => {
   await lab.root('postgres-1', `${patronictl} edit-config --force -s slots.reader.type=physical`);
   await moult('backup dev');
-  await insert('h');
+  const late = await insert('h');
   await lab.root(await findPrimary(), 'cd /; runuser -u postgres -- /usr/lib/moult/archive flush');
   await moult('destroy dev --delete-data --yes');
   const [source, end] = [await listArchive('dev'), new Date().toISOString()];
@@ -166,9 +166,12 @@ test('a copy has its own archive, and that of its source outlives the cluster', 
   await expect
     .poll(async () => (await listArchive('copy')).join(' '), slowly)
     .toMatch(/-restore-\S+backup\.manifest/);
-  expect(await listArchive('dev')).toEqual(source);
   const [instance = ''] = await lab.instances('copy');
   expect(await lab.rootOn(instance, `${patronictl} show-config`)).not.toContain('reader');
+  await moult(`restore copy --from dev --to ${late} --yes`);
+  const count = `cd /; runuser -u postgres -- psql -XAtq -h /run/postgres -c "select count(*) from orders"`;
+  expect(await lab.rootOn(instance, count)).toBe('3000');
+  expect(await listArchive('dev')).toEqual(source);
   await moult('destroy copy --delete-data --yes');
 
   const [, last = ''] =

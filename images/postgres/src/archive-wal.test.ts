@@ -79,9 +79,9 @@ test('a recovery stops at the last wanted commit, however long the quiet period 
     ...quiet,
     [1, 7, 500, 'COMMIT 450'],
   ];
-  expect(findTarget(440, segments)).toBe(`1 recovery_target_lsn=0/2000200 ${formatTime(30)}`);
-  expect(findTarget(20, segments)).toBe(`1 recovery_target_lsn=0/2000100 ${formatTime(20)}`);
-  expect(findTarget(15, segments)).toBe('1 recovery_target=immediate');
+  expect(findTarget(440, segments)).toBe(`current recovery_target_lsn=0/2000200 ${formatTime(30)}`);
+  expect(findTarget(20, segments)).toBe(`current recovery_target_lsn=0/2000100 ${formatTime(20)}`);
+  expect(findTarget(15, segments)).toBe('current recovery_target=immediate');
 });
 
 test.each(['PREPARE gid a: b: 30', 'COMMIT_PREPARED 9: 30', 'ABORT_PREPARED 9: 30'])(
@@ -99,6 +99,12 @@ test('an archive that ends early is accepted only at its last commit', () => {
   expect(findTarget(21, segments)).toMatch(new RegExp(`^the archive ends .* --to ${formatTime(20)}$`));
   expect(findTarget(20, segments)).toContain('recovery_target_lsn=0/2000100');
   expect(findTarget(21, [])).toContain('no commit after the base backup');
+});
+
+test('the time that a refusal suggests includes every commit, also if they are out of order', () => {
+  const segments: Segment[] = [[1, 2, 60, 'COMMIT 20', 'COMMIT 22', 'COMMIT 21']];
+  expect(findTarget(30, segments)).toContain(`--to ${formatTime(22)}`);
+  expect(findTarget(22, segments)).toContain('recovery_target_lsn=0/2000300');
 });
 
 test('a segment that cannot be read is not taken for one without commits', () => {
@@ -119,7 +125,7 @@ test('the commits that a failover has discarded are not recovered', () => {
 });
 
 function listRanges(backups: readonly object[], segments: readonly Segment[]) {
-  const { ranges, hole } = JSON.parse(run(['ranges'], backups, segments, 4)) as {
+  const { ranges, hole } = JSON.parse(run(['ranges', 'own', 'data', './waldump'], backups, segments, 4)) as {
     ranges: { from: number; to: number }[];
     hole: { file: string } | null;
   };
@@ -132,7 +138,7 @@ function listRanges(backups: readonly object[], segments: readonly Segment[]) {
 test('a missing segment is a gap until the next base backup, or until it arrives', () => {
   const segments: Segment[] = [
     [1, 1, 9],
-    [1, 2, 60],
+    [1, 2, 60, 'COMMIT 60'],
     [2, 4, 200],
     [2, 5, 299],
     [2, 6, 400],
@@ -144,10 +150,22 @@ test('a missing segment is a gap until the next base backup, or until it arrives
   expect(listRanges([], segments)).toEqual(['open']);
 });
 
+test('a gap begins at the last archived commit, however late that was uploaded', () => {
+  const segments: Segment[] = [
+    [1, 1, 9],
+    [1, 2, 5_000, 'COMMIT 60'],
+    [2, 4, 5_100],
+    [2, 5, 5_299],
+  ];
+  const [first, second] = [describeBackup(10, 1), describeBackup(5_300, 5, 2)];
+  expect(listRanges([first], segments)).toEqual(['10-60', nameSegment(1, 3)]);
+  expect(listRanges([first, second], segments)).toEqual(['10-60', '5300-5300', 'open']);
+});
+
 test('there is a gap between two histories, and no range for a backup without its WAL', () => {
   const segments: Segment[] = [
     [1, 1, 9],
-    [1, 2, 60],
+    [1, 2, 60, 'COMMIT 60'],
     [2, 5, 299],
   ];
   const backups = [describeBackup(10, 1), describeBackup(100, 3), describeBackup(300, 5, 2, 'next')];

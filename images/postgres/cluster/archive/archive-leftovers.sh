@@ -15,8 +15,12 @@ keep_segment() { # absolute path
     return
   fi
   # Safety rule: the copies never fill the volume. After a failed upload the other segments fail at once, or each would delay the rejoin.
-  [ -z "$(find "$run/work" -name upload-failed -mmin -5)" ] || return 1
-  upload_segment "$owner" "$1" || { touch "$run/work/upload-failed"; return 1; }
+  if [ -z "$(find "$run/work" -name upload-failed -mmin -5)" ]; then
+    upload_segment "$owner" "$1" && return
+    touch "$run/work/upload-failed"
+  fi
+  echo "archive: ${1##*/} is not archived, and the volume has no room to keep it" >&2
+  return 1
 }
 
 copy_segment() { # path, folder

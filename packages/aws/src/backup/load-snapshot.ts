@@ -28,6 +28,8 @@ export interface ScriptTarget {
   /** The deadline of each command (ms). */
   readonly deadlineMs: number;
   readonly signal?: AbortSignal;
+  /** False for scripts that change no member, which must neither wait for a restore nor delay one. Default: true. */
+  readonly isLocked?: boolean;
 }
 
 /** The service's snapshot, in memory or as a repeatable stream. */
@@ -156,12 +158,13 @@ ${script}`;
 
 /** Runs a script of a restore, and returns its output. Rejects if it fails. */
 export async function runAsRoot(
-  { node, open, deadlineMs, signal }: ScriptTarget,
+  { node, open, deadlineMs, signal, isLocked = true }: ScriptTarget,
   script: string,
   input: Uint8Array = new Uint8Array(),
 ): Promise<string> {
   // `flock` makes this command wait for any command that a killed restore has left running on the instance.
-  const command = `sudo -n flock /run/moult-restore.lock sh -euc ${quoted(`umask 077\ncd /\n${script}`)}`;
+  const lock = isLocked ? 'flock /run/moult-restore.lock ' : '';
+  const command = `sudo -n ${lock}sh -euc ${quoted(`umask 077\ncd /\n${script}`)}`;
   const { ended, stdout, stderr } = await (await open()).exec(command, { input, deadlineMs, signal });
   signal?.throwIfAborted();
   if (ended.kind === 'exited' && ended.code === 0) return stdout;

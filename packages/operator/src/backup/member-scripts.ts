@@ -25,6 +25,7 @@ export async function withMemberScripts<Value>(
     open: () => sshPools.to(target).open(instance, callMs),
     deadlineMs,
     signal,
+    isLocked: false,
   }));
   try {
     return await work(targets);

@@ -46,6 +46,12 @@ test("status has the leader's ranges, gaps, backlog and base backup, and misses 
   expect(said).not.toMatch(/warning|there is no backup/);
 });
 
+test('status does not take the lock of a restore, which a hanging query would keep', async () => {
+  const account = await ArchiveAccount.create();
+  Object.assign(account, { isLocked: true, monitors: { 'i-2': JSON.stringify(working) } });
+  expect((await readMonitoring(account.session, '26h')).archive?.problems).toEqual([]);
+});
+
 test('an archive that no member reports is unknown, and does not count as a backup', async () => {
   const { archive, backup } = await readStatus(null);
   expect(archive).toMatchObject({ ranges: null, backlog: null, problems: [{ kind: 'unknown' }] });

@@ -23,6 +23,8 @@ export class ArchiveAccount extends BackupAccount {
   check = 'done intact';
   /** The output of the monitor's script by instance. */
   monitors: Readonly<Record<string, string>> = {};
+  /** Whether a restore's script holds the nodes' lock, for which other scripts wait in vain. */
+  isLocked = false;
   isOldImage = false;
   follower = 'i-1';
   /** The instance that has begun the recovery. */
@@ -39,6 +41,7 @@ export class ArchiveAccount extends BackupAccount {
   }
 
   protected override runScript(instance: string, text: string, step: string | undefined): object | string {
+    if (this.isLocked && text.includes('moult-restore.lock')) throw new Error('the script has timed out');
     if (text.includes('#recover 2026-01-31T14:05:00Z')) return this.#recover(instance);
     if (text.includes('#check')) return this.#record(this.check);
     if (text.includes('#follower')) return this.#findPlace(instance);

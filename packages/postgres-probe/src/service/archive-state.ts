@@ -20,7 +20,7 @@ const stateQuery = `select json_build_object(
 from pg_stat_archiver where not pg_is_in_recovery()`;
 
 /** Prints three lines: the primary's state, the base backups, and the ranges. A line is empty if S3 has failed, or the image is too old. */
-const script = `state=$(psql -XAtq -h /run/postgres -d postgres -c ${quoteForShell(stateQuery)})
+const script = `state=$(timeout 10 psql -XAtq -h /run/postgres -d postgres -c ${quoteForShell(stateQuery)})
 [ -n "$state" ] || exit 0
 printf '%s\\n' "$state"
 archive=/usr/lib/moult/archive

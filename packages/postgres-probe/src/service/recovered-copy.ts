@@ -29,17 +29,18 @@ const toLine = (sql: string): string => quoteForShell(sql.replaceAll(/\s+/g, ' '
 const listDatabases = `copy (select datconnlimit = -2, translate(encode(convert_to(datname, getdatabaseencoding()), 'base64'), chr(10), '')
   from pg_database) to program 'cat >../databases'`;
 
-const checkFiles = `do $$ declare lost text; begin
+/** A database may lack PL/pgSQL. */
+const checkFiles = `begin; create extension if not exists plpgsql; do $$ declare lost text; begin
   select oid::regclass into lost from pg_class where relpersistence = 'p' and pg_relation_filepath(oid) is not null
     and (pg_stat_file(pg_relation_filepath(oid), true)).size is null limit 1;
   if found then raise 'the file of % is missing', lost; end if;
-end $$`;
+end $$; rollback`;
 
 /**
  * Safety rule: a copy does not consume or drop its source's replication slots, and runs none of its jobs a second time. A subscription
  * loses its slot name too, or DROP SUBSCRIPTION on the copy would drop the slot at the publisher. TimescaleDB has moved its table of jobs.
  */
-const disableAutomation = `do $$ declare jobs record; begin
+const disableAutomation = `create extension if not exists plpgsql; do $$ declare jobs record; begin
   set local session_replication_role = replica;
   update pg_subscription set subenabled = false, subslotname = null where subenabled or subslotname is not null;
   for jobs in select member.oid::regclass as name, known.change

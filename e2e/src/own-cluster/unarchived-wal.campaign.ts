@@ -17,9 +17,9 @@ let primary: string;
 
 beforeAll(async () => {
   cluster = await ArchivingCluster.open();
+  application = new Application(cluster.lab, writeToPostgres);
   await cluster.create();
   primary = await cluster.findPrimary('dev');
-  application = new Application(cluster.lab, writeToPostgres);
   application.begin('key/');
 }, timeout);
 afterAll(async () => {

@@ -1,5 +1,10 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { GetParameterCommand } from '@aws-sdk/client-ssm';
 import { askPostgres, ClientMachine, type Laboratory, leaderOfPostgres } from '@moult/laboratory';
+import { expect } from 'vitest';
+
+/** Patroni's `loop_wait` on the images (ms). */
+const loopMs = 5_000;
 
 /** A consumer of the logical slot `feed`. It runs `pg_recvlogical` on a machine of its own, with the published connection string. */
 export class LogicalConsumer implements AsyncDisposable {
@@ -27,7 +32,12 @@ export class LogicalConsumer implements AsyncDisposable {
 
   /** Creates the slot, as a consumer does that has not heard of Moult. */
   async createSlot(): Promise<void> {
+    // In its first loop after a restart, Patroni drops the slots that it does not know.
+    await sleep(2 * loopMs);
     await this.#receive('--create-slot --plugin test_decoding');
+    await sleep(2 * loopMs);
+    const listing = "select slot_name from pg_replication_slots where slot_type = 'logical'";
+    expect(await askPostgres(this.#lab, await leaderOfPostgres(this.#lab), listing)).toBe('feed');
   }
 
   /** Reads and confirms every change up to now, and stops. Returns all keys of `moult.keys` that it has ever read. */

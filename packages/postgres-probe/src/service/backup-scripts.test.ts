@@ -62,7 +62,7 @@ test('every database of a recovered copy is opened as postgres, whatever its nam
   const name = `-a "b" $(id) 'c'\\`;
   const { said, sessions } = check(['template0', name]);
   expect(said).toMatch(/^done /);
-  expect(sessions.match(/^.* as \w+(?=: do)/gm)).toEqual(['template0 as postgres', `${name} as postgres`]);
+  expect(sessions.match(/^.* as \w+(?=: begin)/gm)).toEqual(['template0 as postgres', `${name} as postgres`]);
   expect(check(['shop', 'broken']).said).toMatch(/^failed the database broken .* no such file/);
 });
 

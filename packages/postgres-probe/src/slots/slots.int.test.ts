@@ -74,6 +74,14 @@ async function reinitialize(member: Member) {
   });
 }
 
+/** Runs the image's program, which the containers lack until then, as older images do. */
+async function startFetcher(member: Member) {
+  const source = join(import.meta.dirname, '../../../../images/postgres/cluster/slots/fetch-slot-files');
+  await member.started.copyContentToContainer([{ content: await readFile(source, 'utf8'), target: fetcher }]);
+  const start = `/usr/bin/python3.11 ${fetcher} /run/node/patroni.json >/tmp/fetcher.log 2>&1 &`;
+  await member.started.exec(['/bin/sh', '-c', start], { user: 'postgres' });
+}
+
 test('an existing slot is at risk until it is declared, and then keeps its position through restarts', async () => {
   await onPrimary("select pg_create_logical_replication_slot('feed', 'test_decoding')");
   await onPrimary('insert into events values (1)');
@@ -126,12 +134,7 @@ test('a rebuilt member leads only once it has the WAL and the snapshot that the 
     .poll(() => requestSwitchover(rebuilt), { timeout: 60_000, interval: 1_000 })
     .toMatchObject({ kind: 'again', because: expect.stringContaining('this image cannot fetch') as string });
 
-  const source = join(import.meta.dirname, '../../../../images/postgres/cluster/slots/fetch-slot-files');
-  await rebuilt.started.copyContentToContainer([
-    { content: await readFile(source, 'utf8'), target: fetcher },
-  ]);
-  const start = `/usr/bin/python3.11 ${fetcher} /run/node/patroni.json >/tmp/fetcher.log 2>&1 &`;
-  await rebuilt.started.exec(['/bin/sh', '-c', start], { user: 'postgres' });
+  for (const member of cluster.members) await startFetcher(member);
   await switchOver(rebuilt);
   expect(await consume()).toEqual([6, 7]);
 }, 400_000);

@@ -73,6 +73,26 @@ const edit = (...settings: readonly string[]): Promise<string> =>
 const answers = (statement: string, expected: string): Promise<unknown> =>
   expect.poll(() => askPostgres(lab, leader, statement).catch(String), { timeout: 60_000 }).toBe(expected);
 
+test('links that postgres plants lead no start and no rotation to a file of root', async () => {
+  const [standby = ''] = (await lab.describe()).nodes.flatMap(({ name }) => (name === leader ? [] : [name]));
+  const victim = 'stat -c %U:%G:%a /root/victim; cat /root/victim';
+  await lab.root(
+    standby,
+    `echo intact >/root/victim; chmod 600 /root/victim; systemctl stop postgres.service; cd /
+sudo -u postgres sh -euc 'for path in /run/postgres/patroni.json /run/postgres/patroni.json.new /var/lib/moult/data/postgres/major.new; do
+  ln -sf /root/victim $path; done; rm /var/lib/moult/data/postgres/major'
+systemctl start postgres.service`,
+  );
+  await expectUnharmed();
+  const env = { MOULT_SETTINGS: postgresSettings };
+  const rotated = await lab.type([scripts.postgres.v3, 'renew-certificates', '--passwords', '--yes'], {
+    env,
+  });
+  expect(rotated.code, rotated.said).toBe(0);
+  expect(await lab.root(standby, victim)).toBe('root:root:600\nintact');
+  await expectUnharmed();
+});
+
 test('data that would be lost is refused, and nothing is stopped', async () => {
   const started = await askPostgres(lab, leader, 'select pg_postmaster_start_time()');
   const elsewhere = '/var/lib/moult/data/postgres/elsewhere';
@@ -179,14 +199,15 @@ test('possible writes of PostgreSQL 17 are discarded only on request, and it nev
   expect(await convertData(lab, before, ['convert', to])).toBe('done');
   await lab.root(before, 'systemctl stop postgres.service');
   const standbys = (await lab.describe()).nodes.flatMap(({ name }) => (name === before ? [] : [name]));
-  const undo = (node: string, version: string): Promise<string> =>
-    lab.root(node, `/usr/lib/moult/convert-data undo ${version} 2>&1 || :`);
+  const undo = (node: string): Promise<string> =>
+    lab.root(node, '/usr/lib/moult/convert-data undo 2>&1 || :');
   // Poll, because one standby copied its data from the leader again in the previous test.
   for (const standby of standbys)
     await expect
-      .poll(() => undo(standby, ''), { timeout: 60_000 })
+      .poll(() => undo(standby), { timeout: 60_000 })
       .toContain('sudo /usr/lib/moult/convert-data undo 17');
-  await undo(standbys[0] ?? '', '17');
+  // It runs as a unit, because it waits a whole ttl for the stopped member's key to expire.
+  expect(await convertData(lab, standbys[0] ?? '', ['undo', '17'])).toBe('done');
   await lab.root(before, 'systemctl start postgres.service');
   await expectUnharmed();
   expect(leader).not.toBe(before);

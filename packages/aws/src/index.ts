@@ -196,6 +196,7 @@ export {
   type AdoptedObserverOptions,
   type RootSessionSource,
 } from './adopted/adopted-observer.js';
+export { type ArchiveDigests, S3ArchiveDigests } from './adopted/archive-digests.js';
 export { AdoptedGuests } from './adopted/guests.js';
 export { Ec2Roots, listRootTasks } from './adopted/roots.js';
 export { RootSshPool } from './adopted/root-ssh-pool.js';

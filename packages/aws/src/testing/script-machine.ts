@@ -4,9 +4,11 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { EC2Client } from '@aws-sdk/client-ec2';
 import { AdoptedObserver, type AdoptedObserverOptions } from '../adopted/adopted-observer.js';
+import { S3ArchiveDigests } from '../adopted/archive-digests.js';
 import { AdoptedGuests } from '../adopted/guests.js';
 import type { AdoptedNode } from '../adopted/site.js';
 import type { SshSession } from '../ssh/session.js';
+import { MemoryS3 } from './memory-s3.js';
 
 /**
  * A directory that simulates an instance of an adopted cluster with the unit `kv`, on which the real adapters run their real scripts.
@@ -17,6 +19,8 @@ export class ScriptMachine implements Disposable {
   /** The id of the current root volume. */
   root = 'vol-old';
   node: AdoptedNode;
+  /** The state bucket. */
+  readonly bucket: MemoryS3 = new MemoryS3();
 
   constructor() {
     const mount = { at: this.path('disk'), uuid: 'u', type: 'ext4', options: 'nofail' };
@@ -74,7 +78,8 @@ esac`,
   /** Performs one of the engine's effects. */
   act(effect: 'mount' | 'startService' | 'stopService'): Promise<unknown> {
     const request = { instance: 'i-1', root: this.root, format: 'never', mode: 'rejoin' };
-    return new AdoptedGuests(this.parts)[effect](request as never, { notAfter: Infinity } as never);
+    const digests = new S3ArchiveDigests(this.bucket.client(), { bucket: 'state', prefix: 'carried-files/' });
+    return new AdoptedGuests(this.parts, digests)[effect](request as never, { notAfter: Infinity } as never);
   }
 
   /** The instance's status, as the engine observes it. */

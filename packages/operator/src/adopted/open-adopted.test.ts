@@ -2,6 +2,7 @@ import { etcd } from '@moult/etcd-probe/service';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { noMembersSeen } from '../rollout/members.js';
 import { adoptedAccount } from '../testing/adopted-account.js';
+import { MemoryObjects } from '../testing/memory-objects.js';
 import type { AdoptedCluster } from './cluster/record.js';
 import { openAdopted } from './open-adopted.js';
 
@@ -20,4 +21,19 @@ test("a raised memberMs reaches the connection of a run's driver", async () => {
   expect(connection?.memberMs).toBe(3_000);
   ports.setMemberMs?.(8_000);
   expect(connection?.memberMs).toBe(8_000);
+});
+
+test("a run reads the digest of a node's files from the state bucket", async () => {
+  const store = new MemoryObjects();
+  store.objects.set('moult/_adopted/kv/carried-files/i-1.json', JSON.stringify({ version: 2 }));
+  const node = { name: 'kv-1', instance: 'i-1', address: '127.0.0.1', files: ['/etc/kv'], mount: {} };
+  const cluster = { name: 'kv', service: 'etcd', login: { user: 'admin' }, nodes: [node] };
+  await using opened = await openAdopted(adoptedAccount(store), cluster as unknown as AdoptedCluster);
+  const { guests } = opened.ports('run-a', etcd.rules(noMembersSeen, '3.5.30'));
+  expect(await guests.mount({ instance: 'i-1', format: 'never' } as never, { notAfter: 0 } as never)).toEqual(
+    {
+      kind: 'again',
+      because: expect.stringMatching(/Update Moult: .*carried-files\/i-1.json/) as string,
+    },
+  );
 });

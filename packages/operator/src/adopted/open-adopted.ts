@@ -6,6 +6,7 @@ import {
   Ec2Roots,
   type RootSshPool,
   runScript,
+  S3ArchiveDigests,
   S3Pins,
   siteOf,
   type SshSession,
@@ -79,6 +80,7 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
   const now = (): number => clock.now();
   const site = { name, unit, nodes, leaveCommand: adoption.leaveCommand ?? [] };
   const pins = new S3Pins(s3, { ...place, prefix: `${place.prefix}pins/` });
+  const digests = new S3ArchiveDigests(s3, { ...place, prefix: `${place.prefix}carried-files/` });
   const [sshPool, access] = await Promise.all([
     machineSessions(account, cluster, pins),
     memberAccess(adoption, account),
@@ -118,7 +120,7 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
       roots,
       machines,
       belongings: new Ec2Attachments({ ...parts, site: siteOf(site) }, { keepSnapshotsMs, per: 'attempt' }),
-      guests: new AdoptedGuests(inside),
+      guests: new AdoptedGuests(inside, digests),
       ...createDriverPorts(service, { connection: { ...connection, memberMs }, rules, snapshots }),
       journal: journalOf({ s3, place }, run),
       lease: openLease({ s3, place }, now),

@@ -44,6 +44,7 @@ export const clusterRecords: readonly ClusterRecord[] = [
   { name: 'held-groups.json', ...deleted },
   { name: 'check-image.json', ...deleted },
   { name: 'images/', ...deleted },
+  { name: 'carried-files/', ...deleted },
   // A cluster that is adopted again can still be rolled back.
   { name: 'roots.json', ...deleted, onRelease: 'kept' },
 ];

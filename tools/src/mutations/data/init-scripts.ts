@@ -1,4 +1,5 @@
 import type { DataInvariant } from '../mutation.js';
+import { plantedArchive } from './planted-archive.js';
 
 const scripts = 'packages/aws/src/adopted/scripts';
 const initTest = `${scripts}/init-script.test.ts`;
@@ -74,6 +75,7 @@ export const initScriptInvariants: readonly DataInvariant[] = [
   {
     id: 'planted-links',
     rules: [
+      ...plantedArchive.rules,
       {
         rule: "another user's link leads only to that user's files",
         file: `${scripts}/resolve-path.ts`,
@@ -125,6 +127,14 @@ export const initScriptInvariants: readonly DataInvariant[] = [
       },
     ],
     callSites: [
+      ...plantedArchive.callSites,
+      {
+        rule: 'links are checked before data changes its owner',
+        file: `${scripts}/preamble.ts`,
+        find: 'enter_directory "$(dirname "$data")"',
+        put: 'cd "$(dirname "$data")"',
+        test: [adoptedTest, 'to the service through its link'],
+      },
       {
         rule: 'links are checked before the stop',
         file: `${scripts}/node-files.ts`,

@@ -30,7 +30,7 @@ test('a companion gets the dependency on the mount, and its data is given to its
   machine.write('state/store', 'inactive');
   expect(await machine.observe()).toMatchObject({ dataOn: 'vol-1, owned by another user' });
   expect(await machine.act('mount')).toMatchObject({ kind: 'done' });
-  expect(machine.read('chowns')).toMatch(/^-R nobody:\w+ \S+\/disk\/store\n$/);
+  expect(machine.read('chowns')).toMatch(/^-R nobody:\w+ \.\/store\n$/);
   expect(machine.read('etc/systemd/system/store.service.d/moult-data-volume.conf')).toContain(
     'RequiresMountsFor',
   );

@@ -27,7 +27,6 @@ case $(property ActiveState ${job}.service) in
     ;;
 esac
 refuse_leave
-${resolvePath}
 for path in "$data" "$data.before-move"; do
   [ -e "$path" ] || [ -L "$path" ] || continue
   words=$(enter_directory "$path" 2>&1) || answer refused "its data cannot be moved: $words"

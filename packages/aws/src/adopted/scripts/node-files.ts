@@ -1,5 +1,3 @@
-import { resolvePath } from './resolve-path.js';
-
 /**
  * The name of the archive, at the top of the data volume, that takes a node's own files to its next root volume. It exists from the stop of
  * the member until the files are restored.
@@ -12,7 +10,10 @@ export const savedFilesName = '.moult-files';
  */
 export const carryLimits = { files: 200, mebibytes: 2 } as const;
 
-/** A marker file on a root volume to which the node's saved files have already been restored. User data does not run again on such a volume. */
+/** The size limit of an archive (bytes), far above `carryLimits`. It keeps a planted file from filling the root volume. */
+const archiveBytes = 32 * 2 ** 20;
+
+/** A marker file on a root volume to which the node's saved files have already been restored. Only released versions read it. */
 const marker = '/var/lib/moult/has-node-files';
 
 /**
@@ -21,7 +22,7 @@ const marker = '/var/lib/moult/has-node-files';
  * `pack_files` prints one line per file, link, directory or parent directory: `TYPE:USER:GROUP:MODE:BASE64:PATH`. `tar` is avoided because
  * minimal images lack it, and it would restore a file of an unknown user by numeric id, which may be another user's.
  */
-export const readNodeFiles: string = `${resolvePath}is_program() { # or a unit
+export const readNodeFiles: string = `is_program() { # or a unit
   case $1 in
     */systemd/system/* | */systemd/user/* | */init.d/* | */bin/* | */sbin/* | *.service | *.socket | *.timer | *.mount | *.jar) return 0 ;;
   esac
@@ -89,6 +90,7 @@ pack_files() {
 /**
  * Shell functions that save a node's files on its data volume and restore them on its next root volume. Include them after `preamble`; they
  * take the mount point. `$root_volume` is the id of the current root volume; the archive's first line names the one that it was written on.
+ * `save_files` sets `$saved_digest` if it wrote an archive. `$recorded_digest` is that of the node's last archive, if Moult has recorded one.
  */
 export const nodeFiles: string =
   `${readNodeFiles}unpack_files() ( # from standard input; a subshell, for the umask
@@ -112,12 +114,28 @@ set_owner() { chown "$user:$group" "$1" && chmod "$mode" "$1"; }
 # Safety rule: cp creates a new file and changes it only through its descriptor, so a link in its place is never followed.
 place_file() { cp -T --remove-destination --preserve=mode,ownership "$1" "$2" && rm "$1"; }
 awaits_files() { [ -n "$carried" ] && [ -e "$1/${savedFilesName}" ]; }
-saved_here() { [ -n "$root_volume" ] && [ "$(head -n 1 "$1/${savedFilesName}")" = "$root_volume" ]; }
+saved_here() { [ -n "$root_volume" ] && [ -f "$1/${savedFilesName}" ] && [ "$(head -n 1 "$1/${savedFilesName}")" = "$root_volume" ]; }
 mark_root() { mkdir -p "$(dirname ${marker})" && : >${marker}; }
-# The service's user may own the directory, so it could replace the archive that root unpacks. Accept only root's own.
-require_own_archive() {
-  [ -O "$1/${savedFilesName}" ] && [ ! -L "$1/${savedFilesName}" ] ||
-    answer refused "$1/${savedFilesName} does not belong to root: chown it if Moult wrote it, or else delete it"
+create_private_file() { private=$(mktemp) && trap 'rm -f "$private"' EXIT || answer again 'cannot create a temporary file'; }
+digest_private_file() { sha256sum <"$private" | cut -d ' ' -f 1; }
+# Copies the archive on descriptor 3, so that its owner and its content belong together.
+copy_opened_archive() {
+  [ "$(readlink /proc/self/fd/3)" = "$(realpath "$1")/${savedFilesName}" ] || return 1
+  [ "$(stat -L -c %s /proc/self/fd/3)" -le ${String(archiveBytes)} ] || return 1
+  access=$(stat -L -c %u:%a /proc/self/fd/3)
+  head -c ${String(archiveBytes)} <&3 >"$private" || answer again "$1/${savedFilesName} could not be copied to $private"
+}
+# Safety rule: the service's user may own the directory and replace the archive, so root uses only a private copy that it has checked.
+# User data may have run chown -R, and then only the digest identifies the archive. The mode excludes other files of root, such as a log.
+copy_own_archive() {
+  create_private_file
+  if [ -f "$1/${savedFilesName}" ] && copy_opened_archive "$1" 3<"$1/${savedFilesName}"; then
+    [ "$access" != "$(id -u):600" ] || return 0
+    [ -z "$recorded_digest" ] || [ "$(digest_private_file)" != "$recorded_digest" ] || return 0
+  fi
+  answer refused "$1/${savedFilesName} is not a private file of root, and Moult has no record of its content. Replace it with the one in \
+the upgrade's snapshot of the data volume, or check every file that it lists; then run chown root and chmod 600 on it, and resume. \
+If this root volume already has the node's files, delete it instead"
 }
 require_files_fit() {
   [ -n "$carried" ] || return 0
@@ -128,23 +146,23 @@ require_files_fit() {
 save_files() {
   [ -n "$carried" ] || return 0
   # The node's files were never restored to this root volume. Keep the archive, because the files here are only the image's.
-  if awaits_files "$1" && ! saved_here "$1"; then require_own_archive "$1"; return; fi
+  if awaits_files "$1" && ! saved_here "$1"; then copy_own_archive "$1"; return; fi
   rm -f "$1/${savedFilesName}".*
-  failure=$({
-    draft=$(mktemp) && trap 'rm -f "$draft"' EXIT && { printf '%s\\n' "$root_volume" && pack_files; } >"$draft" &&
-      place_file "$draft" "$1/${savedFilesName}.new" && mark_root && mv -T "$1/${savedFilesName}.new" "$1/${savedFilesName}"
-  } 2>&1) || answer refused "the node's files could not be saved in $1: $failure"
+  create_private_file
+  failure=$({ printf '%s\\n' "$root_volume" && pack_files; } 2>&1 >"$private") && saved_digest=$(digest_private_file) &&
+    failure=$({ place_file "$private" "$1/${savedFilesName}.new" && mv -T "$1/${savedFilesName}.new" "$1/${savedFilesName}"; } 2>&1) ||
+    answer refused "the node's files could not be saved in $1: $failure"
+  mark_root
 }
 restore_files() {
   awaits_files "$1" || return 0
   # Skip the restore on the root volume that wrote the archive: its files are the same, or the operator has corrected them.
   if ! saved_here "$1"; then
-    # Check the archive's owner except on a new root volume, where user data may have run chown -R. The stop script checked it.
-    [ ! -e ${marker} ] || require_own_archive "$1"
+    copy_own_archive "$1"
     is_stopped || refuse_leave
     stop_unit 5
     each_companion stop_unit 3
-    failure=$(tail -n +2 "$1/${savedFilesName}" | unpack_files 2>&1) || answer refused "the node's files could not be restored: $failure"
+    failure=$(tail -n +2 "$private" | unpack_files 2>&1) || answer refused "the node's files could not be restored: $failure"
   fi
   mark_root
   # The files must be on the disk before their only other copy on this machine is deleted.

@@ -92,3 +92,31 @@ test("data is not moved if the service has linked the folder for the old copy to
   expect(JSON.parse(stdout)).toMatchObject(refusal);
   expect(readdirSync(machine.path('etc/private'))).toEqual(['key']);
 });
+
+/** A fake instance with a stopped companion, whose data `key` belongs to another user and is reached through this link. */
+function createLinkedData(name: string, target: string): ScriptMachine {
+  const machine = createMachine('etc/kv');
+  machine.node = { ...machine.node, companions: [{ unit: 'store', data: machine.path(`${name}/key`) }] };
+  machine.write('user/store', 'nobody');
+  machine.write('tools/chown', `#!/bin/sh\nrealpath "$3" >>${machine.path('chowns')}\n`, 0o755);
+  plantLink(machine, name, target);
+  return machine;
+}
+
+test.each(['mount', 'startService'] as const)(
+  "%s does not give root's files to the service through its link",
+  async (effect) => {
+    using machine = createLinkedData('disk/store', 'etc/private');
+    expect(await machine.act(effect)).toMatchObject(refusal);
+    expect(machine.read('chowns')).toBeNull();
+  },
+);
+
+test.each([
+  ["root's link", 'etc/current', 'etc/private'],
+  ["the service's link to its own folder", 'disk/store', 'etc/kv/tls'],
+])('data is given to the service through %s', async (_, name, target) => {
+  using machine = createLinkedData(name, target);
+  expect(await machine.act('mount')).toMatchObject({ kind: 'done' });
+  expect(machine.read('chowns')).toBe(`${machine.path(target)}/key\n`);
+});

@@ -1,5 +1,6 @@
 import { dropFrames } from '../../guest/scripts/preamble.js';
 import { savedFilesName } from './node-files.js';
+import { resolvePath } from './resolve-path.js';
 
 /**
  * Shell functions shared by all scripts for adopted instances: JSON output, and queries about the unit and its data. They need only a POSIX
@@ -9,8 +10,8 @@ export const preamble: string = `set -u
 unit=$1
 data=$2
 volume=$3
-# Defaults for the variables that withNodeVariables sets.
-: "\${companions:=}" "\${carried:=}" "\${root_volume:=}" "\${process_user:=-}"
+# Defaults for the variables that withNodeVariables and AdoptedGuests set.
+: "\${companions:=}" "\${carried:=}" "\${root_volume:=}" "\${process_user:=-}" "\${recorded_digest:=}"
 text() { printf '%s' "$1" | tr -s '\\n\\t' '  ' | tr -d '\\000-\\037' | head -c 1500 | sed 's/[\\\\"]/\\\\&/g'; }
 lines() { # as a JSON array; each line as a string
   awk 'BEGIN { printf "[" } { gsub(/[\\\\"]/, "\\\\\\\\&"); gsub(/[[:cntrl:]]/, ""); printf "%s\\"%s\\"", (NR > 1 ? "," : ""), substr($0, 1, 1000) } END { printf "]" }'
@@ -126,12 +127,21 @@ is_given() {
   [ -n "$data" ] && [ -n "$user" ] && id "$user" >/dev/null 2>&1 || return 0
   [ -z "$(find "$data" ! -user "$user" ! -name lost+found ! -name '${savedFilesName}*' -print -quit)" ]
 }
-give_data() {
+${resolvePath}give_data() {
   if is_steady || is_given; then return; fi
   is_stopped || refuse_leave
   timeout 8 systemctl stop "$unit.service" 2>/dev/null || :
   is_stopped || answer again "$unit is still $(state_of), on data that is not its own"
   group=$(property Group)
-  chown -R "$user:\${group:-$(id -gn "$user")}" "$data" || answer again "the data of $unit could not be given to $user"
+  # chown -R follows no link in the last component of its path or below it, so only the parent directories need the check.
+  failure=$({
+    enter_directory "$(dirname "$data")" || exit 2
+    chown -R "$user:\${group:-$(id -gn "$user")}" "./$(basename "$data")"
+  } 2>&1)
+  case $? in
+    0) ;;
+    2) answer refused "the data of $unit cannot be given to $user: $failure" ;;
+    *) answer again "the data of $unit could not be given to $user" ;;
+  esac
 }
 `.trimStart();

@@ -110,6 +110,8 @@ grep -q unconfigured /etc/etcd.env
 [ "$(stat -c %U:%a /var/lib/etcd/.moult-files)" = root:600 ]
 [ "$(systemctl show -p ExecMainStartTimestampMonotonic --value etcd)" = 0 ]`;
   await owner.onNodes(waits, [firstNode]);
+  // User data may change the owner of the whole volume. The next run must then accept the archive by its digest.
+  await owner.onNodes('chown etcd /var/lib/etcd/.moult-files', [firstNode]);
 });
 
 test('the run is resumed for one node, and rolled back after a file has changed on the new root', async () => {

@@ -104,7 +104,9 @@ test('it issues access, and reloads a parameter and the timeouts', { timeout }, 
 test('a recovery into another environment is refused before any change', { timeout }, async () => {
   const changes = lab.changes();
   const time = (await onPrimary('select now()')).replace(' ', 'T');
-  expect(await moult(`restore scratch --from dev --to ${time} --yes`, 4)).toContain('build --refresh');
+  expect(await moult(`restore scratch --from dev --to ${time} --yes`, 4)).toMatch(
+    /build scratch .*--refresh/,
+  );
   expect(lab.changes()).toEqual(changes);
 });
 

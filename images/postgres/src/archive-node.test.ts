@@ -122,3 +122,12 @@ test("archiving is turned on without following a link in place of Patroni's conf
   expect(node.run('$archive configure')).toEqual({ status: 0, said: '' });
   expect(node.read(config)).toContain('"archive_mode": "on"');
 });
+
+test('a base backup is exempt from the timeouts of the cluster’s sessions', () => {
+  using node = new ArchiveNode();
+  const { said } = node.run(`. ${node.path('lib/archive-schedule.sh')}
+    major_here() { echo 17; }
+    run_in_stanza() { env | grep PGOPTIONS; }
+    run_on_primary backup`);
+  expect(said).toContain('-c statement_timeout=0 -c idle_session_timeout=0');
+});

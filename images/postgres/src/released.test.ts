@@ -8,9 +8,9 @@ import { expect, test } from 'vitest';
  * shared files.
  */
 const released: Readonly<Record<string, string>> = {
-  v1: '204d94dcbeb7e73cf983c86b6c573a89166971b9ad3f032257eb0f360807f5c5',
-  v2: '84ea9ae31cf4b5493e855871ba26446431f098e2789b72d3d693a7dedb867024',
-  v3: 'b21378ae8b97cecb0c00e1948efab3bd0ff985825c88dbf085cd0ae0c8479c0c',
+  v1: '9052be8d78449779b38cb7c56c4e457f63696d7817b91e62625d5cb8618d1259',
+  v2: 'd755b1a7f94be00e5c87d94f59a9e62addbe0d2f9bb9d3676b8fcc79a4c8c078',
+  v3: '82d4c26807a744aaaac6768e58f8303b66231714aad4a29839e0f5df76071ec6',
 };
 
 test.each(Object.entries(released))('postgres %s has its pinned digest', async (version, digest) => {

@@ -7,7 +7,11 @@ read_timeline() { query 'select left(pg_walfile_name(pg_current_wal_lsn()), 8) w
 
 is_standby() { [ "$(query 'select pg_is_in_recovery()' 2>/dev/null)" = t ]; }
 
-run_on_primary() { run_in_stanza "$data/$(major_here)" --pg1-socket-path=/run/postgres "$@"; }
+# A base backup waits for a checkpoint and then idles in its session, either of which can outlast the cluster's timeouts.
+run_on_primary() (
+  export PGOPTIONS='-c statement_timeout=0 -c idle_session_timeout=0'
+  run_in_stanza "$data/$(major_here)" --pg1-socket-path=/run/postgres "$@"
+)
 
 # The base backups of all histories as JSON, oldest first. pgBackRest truncates times to seconds, so `at` is rounded up.
 # Safety rule: an unreadable archive is not an empty one, although `info` succeeds and only reports the status 99.

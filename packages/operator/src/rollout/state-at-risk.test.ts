@@ -7,7 +7,7 @@ import * as connections from '../provisioned/engine/open-cluster.js';
 import { recordsOf } from '../provisioned/session/cluster-session.js';
 import { SimulatedOperator } from '../testing/simulated-operator.js';
 import { createUpgradedCluster } from '../testing/unfinished-operations.js';
-import { selectLost } from './state-at-risk.js';
+import { refuseLoss, selectLost } from './state-at-risk.js';
 
 const slots: readonly StateAtRisk[] = [
   { name: 'feed', says: 'The slot feed is lost.' },
@@ -104,6 +104,10 @@ test('only a conversion loses the state that survives other changes', () => {
   const plan = { intent: 'upgrade', forms: 'no', moves: [], skipped: [] } as unknown as Plan;
   expect(selectLost(slots, plan)).toEqual([]);
   expect(selectLost(slots, { ...plan, conversion: { way: 'forth', from: '1' } })).toEqual(slots);
+});
+
+test('a conversion is refused even if its loss is accepted, because it would halt half-way', () => {
+  expect(() => refuseLoss(slots, ['feed', 'audit', 'declared'])).toThrow(/^A conversion loses it\.$/);
 });
 
 test('a switchover is refused until the loss is accepted, which the journal records', async () => {

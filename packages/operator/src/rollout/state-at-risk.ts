@@ -17,6 +17,9 @@ export function selectLost(atRisk: readonly StateAtRisk[], plan: Plan | null): r
  * @throws {CommandFailed} (4) if it would lose any other.
  */
 export function refuseLoss(lost: readonly StateAtRisk[], accepted: readonly string[] = []): void {
+  // A conversion does not drop such state, but halts at it, after every node has been replaced.
+  const blocking = lost.filter(({ lostBy }) => lostBy === 'conversion').map(({ says }) => says);
+  if (blocking.length > 0) throw CommandFailed.of('state-at-risk', 4, blocking);
   const open = lost.filter(({ name }) => !accepted.includes(name));
   if (open.length === 0) return;
   throw CommandFailed.of('state-at-risk', 4, [

@@ -29,7 +29,7 @@ export const prepareMarkers: string = [
 
 /**
  * Evaluates `check` and then marks the index, in one statement that the server completes even if Moult is killed. The next process waits at
- * the lock and finds the marker, so not even the running index is read twice.
+ * the lock and finds the marker, so not even the running index is read twice. `check` may change `search_path` for its own duration.
  */
 export async function checkAndMark({ query }: Session, index: number, check: string): Promise<void> {
   const oid = `${String(index)}::oid`;
@@ -37,6 +37,7 @@ export async function checkAndMark({ query }: Session, index: number, check: str
     perform pg_advisory_xact_lock(${String(lockClass)}, ${oid}::int);
     if ${isMarked(oid)} then return; end if;
     perform ${check};
+    set local search_path = pg_catalog;
     execute pg_catalog.format('copy (select where false) to %L', ${markerOf(oid)});
   end`;
   await query(`do ${escapeLiteral(block)}`);

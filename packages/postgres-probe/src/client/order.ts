@@ -132,6 +132,13 @@ function restrictSearchPath(withSession: WithSession): WithSession {
     });
 }
 
+/**
+ * Gives the check the database's own `search_path`, which the functions of an index may rely on. That is safe, because the statement is
+ * already parsed, and amcheck runs those functions as the table's owner.
+ */
+const fromOwnSearchPath = `from (select set_config('search_path', reset_val, true)
+  from pg_settings where name = 'search_path' offset 0) own_path`;
+
 async function readIndex(
   session: Session,
   check: string,
@@ -139,8 +146,9 @@ async function readIndex(
   marks: boolean,
 ): Promise<IndexOrder> {
   try {
-    if (marks) await checkAndMark(session, id, `${check}(${String(id)}::oid::regclass, true)`);
-    else await session.query(`select ${check}($1::oid::regclass, true)`, [id]);
+    if (marks)
+      await checkAndMark(session, id, `${check}(${String(id)}::oid::regclass, true) ${fromOwnSearchPath}`);
+    else await session.query(`select ${check}($1::oid::regclass, true) ${fromOwnSearchPath}`, [id]);
     return { kind: 'right' };
   } catch (error) {
     if (!(error instanceof PostgresRefused) || error.code !== corrupted) throw error;

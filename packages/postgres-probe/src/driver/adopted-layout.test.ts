@@ -56,6 +56,9 @@ test('the plan warns of asynchronous replication, and of slots that a switchover
     expect.stringContaining('asynchronous'),
     expect.stringContaining('use_slots'),
     expect.stringContaining(': barman, debezium.'),
+    expect.stringContaining('A consumer of debezium, kept'),
   ]);
+  const hooked = { ...settings, postgresql: { before_stop: 'disconnect-consumers' } };
+  expect((await observe(primary, hooked)).cautions?.join()).not.toContain('A consumer');
   expect((await observe({}, { synchronous_mode: true, postgresql: {} })).cautions).toEqual([]);
 });

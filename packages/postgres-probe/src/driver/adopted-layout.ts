@@ -44,7 +44,7 @@ export function unsafeLayout(leader: MemberFacts | null, nodes: readonly string[
 /** The part of Patroni's dynamic configuration that concerns replication slots. */
 const slotSettings = z.object({
   slots: z.record(z.string(), z.unknown()).catch({}),
-  postgresql: z.object({ use_slots: z.unknown() }).catch({ use_slots: true }),
+  postgresql: z.object({ use_slots: z.unknown().optional(), before_stop: z.unknown().optional() }).catch({}),
 });
 
 /** Warnings about replication slots. https://patroni.readthedocs.io/en/latest/dynamic_configuration.html */
@@ -62,6 +62,10 @@ export function layoutCautions(leader: MemberFacts | null, nodes: readonly strin
   if (lost.length > 0)
     cautions.push(
       `Patroni does not move these replication slots to the new primary: ${lost.join(', ')}. To keep them, add them to "slots" with patronictl edit-config.`,
+    );
+  if (logicalSlots.length > 0 && postgresql.before_stop === undefined)
+    cautions.push(
+      `A consumer of ${logicalSlots.join(', ')} that stays connected without confirming changes keeps the primary from stopping, and writes wait for it. Check the consumers before a switchover, or disconnect them in Patroni's postgresql.before_stop.`,
     );
   return cautions;
 }

@@ -68,6 +68,24 @@ describe('after a new operating system the indexes of a cluster', () => {
   });
   afterAll(() => cluster[Symbol.asyncDispose]());
 
+  it('are checked although the function of one calls another without a schema', async () => {
+    await leader.query('create database functions');
+    await leader.query(
+      `create extension amcheck;
+      create function fold(text) returns text language sql immutable as 'select lower($1)';
+      create function sort_key(text) returns text language plpgsql immutable as 'begin return fold($1); end';
+      create table names (name text); insert into names values ('A'), ('b');
+      create index on names ((sort_key(name) collate "und-x-icu"))`,
+      'functions',
+    );
+    for (const marking of [{}, { onIndex: () => undefined }]) {
+      const passed = new Set<number>();
+      const order = await leader.client.order('functions', { deadlineMs: 10_000, passed, ...marking });
+      expect([order, passed.size]).toEqual([{ kind: 'right' }, 1]);
+    }
+    await leader.query('drop database functions with (force)');
+  });
+
   it('are left alone while a member is down or an upgrade runs, and are rebuilt afterwards', async () => {
     const before = await indexesOf(leader);
     const [away, other] = await cluster.followers();

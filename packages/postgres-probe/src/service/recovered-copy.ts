@@ -10,6 +10,7 @@ export const singleUserSettings: string = [
   'synchronous_commit=local',
   'default_transaction_read_only=off',
   'search_path=pg_catalog',
+  'statement_timeout=0',
   'log_statement=none',
   'log_min_error_statement=panic',
   'log_min_duration_statement=-1',

@@ -1,4 +1,4 @@
-/** Parameters that `clusterSettings` does not take, and why. A final `*` matches any text. */
+/** Parameters that `clusterSettings` does not take, and why. A `*` matches any text. */
 interface Refusal {
   readonly names: readonly string[];
   readonly message: string;
@@ -30,14 +30,14 @@ const refusals: readonly Refusal[] = [
     message: 'is set by Moult, which keeps the data durable on the data volume: remove it',
   },
   {
-    names: ['ssl', 'ssl_cert_file', 'ssl_key_file', 'hba_file', 'ident_file', 'password_encryption'],
+    names: ['ssl', 'ssl_*_file', 'hba_file', 'ident_file', 'password_encryption'],
     message: 'is set by Moult, which manages the certificates and the authentication methods: remove it',
   },
   {
     // A reload reports such a value as applied even if the next start fails on it.
     names: ['ssl_*', 'log_directory'],
     message:
-      'is checked only when PostgreSQL starts: move it to service.settings, which the image test starts with',
+      'is checked only when PostgreSQL starts: move it to service.settings, which reaches one node at a time',
   },
   {
     names: [
@@ -95,7 +95,6 @@ export function findRefusal(name: string, value: string): string | null {
     return 'cannot be serializable, which a standby refuses for every query: set it with ALTER ROLE';
   if (name === 'shared_preload_libraries' && hasOtherLibrary(value))
     return `takes only ${ownLibraries.join(', ')}: for other libraries, move it to service.settings`;
-  const matches = (pattern: string): boolean =>
-    pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
+  const matches = (pattern: string): boolean => new RegExp(`^${pattern.replace('*', '.*')}$`).test(name);
   return refusals.find(({ names }) => names.some(matches))?.message ?? null;
 }

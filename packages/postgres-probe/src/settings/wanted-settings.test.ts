@@ -53,6 +53,10 @@ test.each(
   expect(findSettingProblems({ [key]: value })).toMatchObject([{ key }]);
 });
 
+test('a TLS file is not advised to move to service.settings, which refuses it too', () => {
+  expect(findSettingProblems({ ssl_ca_file: '/etc/ca.pem' })[0]?.message).toMatch(/remove it$/);
+});
+
 test('a slot needs a valid name, and the WAL level logical', () => {
   const slot = { database: 'shop' };
   expect(findSettingProblems({ logicalSlots: { 'My-Feed': slot } })).toEqual([

@@ -52,7 +52,7 @@ test('a declared slot is at risk while a standby sends no feedback', async () =>
 
 test('an adopted cluster only gets a warning', async () => {
   const seen = await observe({ adopted: true });
-  expect([seen.atRisk, seen.cautions]).toEqual([undefined, [expect.stringContaining('feed')]]);
+  expect([seen.atRisk, seen.cautions?.[0]]).toEqual([undefined, expect.stringContaining('feed')]);
 });
 
 test.each<[string, (node: string) => Partial<MemberSlots>]>([

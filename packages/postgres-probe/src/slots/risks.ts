@@ -41,7 +41,7 @@ export function findSlotsAtRisk(members: readonly SlotHolder[], declared: Declar
 export function findUnconvertedSlots(declared: Declared): readonly StateAtRisk[] {
   return [...declared.keys()].map((name) => ({
     name,
-    says: `A major upgrade cannot keep the logical replication slot ${name}, and would halt at check-data until it is dropped. Let its consumer catch up, set it to false in logicalSlots, and apply that edit alone.`,
+    says: `A major upgrade cannot keep the logical replication slot ${name}. Let its consumer catch up, set it to false in logicalSlots, and apply that edit alone with --accept-loss ${name}.`,
     lostBy: 'conversion',
   }));
 }

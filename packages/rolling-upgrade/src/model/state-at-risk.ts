@@ -4,6 +4,6 @@ export interface StateAtRisk {
   readonly name: string;
   /** Whole sentences that say what would be lost, and how to keep it. */
   readonly says: string;
-  /** Present if only a conversion of the data loses it. */
+  /** Present if only a conversion of the data loses it. The operator must then remove it first, and cannot just accept the loss. */
   readonly lostBy?: 'conversion';
 }

@@ -56,8 +56,8 @@ refuse_obstacles() {
   [ -z "$found" ] || die "the tablespaces $found cannot be converted: move what is in them to pg_default, and drop them"
   # Safety rule: Patroni would create a declared slot again at the current position, and its consumer would silently miss changes.
   found=$(printf '%s' "$settings" | jq -r '.slots // {} | with_entries(select(.value | objects | .type == "logical" or (.database and .plugin))) | keys | join(", ")')
-  [ -z "$found" ] || die "the logical replication slots $found would lose their position: remove them from logicalSlots in the definition" \
-    "(or from slots, with patronictl edit-config), drop them, and declare them again after the upgrade"
+  [ -z "$found" ] || die "the logical replication slots $found would lose their position: remove them from slots with patronictl edit-config," \
+    "drop them, and declare them again after the upgrade"
   found=$(query "select string_agg(slot_name, ', ') from pg_replication_slots where slot_type = 'logical'")
   [ -z "$found" ] || die "the logical replication slots $found would be lost: drop them, and create them again afterwards"
   # https://www.postgresql.org/docs/17/logical-replication-upgrade.html

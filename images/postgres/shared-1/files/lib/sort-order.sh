@@ -33,8 +33,11 @@ keep_collation_versions() {
 }
 
 # Only what is out of order is built anew: to read an index takes less time than to sort it. Other indexes than btrees tell nothing of their order.
+# The functions of an index may rely on the schema public. PostgreSQL runs them as the table's owner.
 mend_order="do \$\$
-declare one record; amcheck name; begin
+declare one record; amcheck name;
+  with_public text := 'set local search_path = pg_catalog, public; %s; set local search_path = pg_catalog';
+begin
   select nspname into amcheck from pg_extension e join pg_namespace n on n.oid = e.extnamespace where extname = 'amcheck';
   for one in select c.oid, format('%I.%I', n.nspname, c.relname) as name, m.amname = 'btree' and amcheck is not null as tells
     from pg_index i join pg_class c on c.oid = i.indexrelid join pg_namespace n on n.oid = c.relnamespace join pg_am m on m.oid = c.relam
@@ -42,12 +45,12 @@ declare one record; amcheck name; begin
   loop
     if one.tells then
       begin
-        execute format('select %I.bt_index_parent_check(%s::regclass)', amcheck, one.oid);
+        execute format(with_public, format('select %I.bt_index_parent_check(%s::regclass)', amcheck, one.oid));
         continue;
       exception when index_corrupted then null;
       end;
     end if;
-    execute 'reindex index ' || one.name;
+    execute format(with_public, 'reindex index ' || one.name);
     raise notice 'rebuilt %', one.name;
   end loop;
 end \$\$"

@@ -237,7 +237,8 @@ function exchange(
         body: body === undefined ? null : JSON.stringify(body),
         signal,
       });
-      if (answer.status === 200 || (answer.status === 202 && path === '/reload')) return { asked, text: await textOf(answer, asked) };
+      if (answer.status === 200 || (answer.status === 202 && path === '/reload'))
+        return { asked, text: await textOf(answer, asked) };
       throw new PatroniRefused(
         asked,
         answer.status,

@@ -1,6 +1,11 @@
 export type { DescriptionFile } from './files.js';
 export type { Description } from './format/description.js';
-export { type LoadedDescription, loadDescription, parseDescription } from './format/load.js';
+export {
+  inlineDescription,
+  type LoadedDescription,
+  loadDescription,
+  parseDescription,
+} from './format/load.js';
 export { descriptionJsonSchema } from './format/schema.js';
 export { explainMember, explainUnusedRows } from './members/explain.js';
 export type { MemberTrace } from './members/query.js';

@@ -1,6 +1,7 @@
 import { reasonOf } from '@moult/member-probe';
 import type { ServiceSeen } from '@moult/rolling-upgrade';
 import type { AdoptionSupport, ClusterConnection, ClusterHealth, ServiceDefinition } from '@moult/service';
+import { buildCreationCapabilities } from './create/capabilities.js';
 import { describedDriver } from './driver.js';
 import { buildFinalization } from './finalization.js';
 import { type Description, isPlain } from './format/description.js';
@@ -44,6 +45,7 @@ export function describedService(
       finalization: buildFinalization(description.finalize, contextFor),
     }),
     ...probeOf(description, queryMsOf(description)),
+    ...buildCreationCapabilities(loaded),
     adoption: {
       ...discoveryOf(description),
       health: (connection) => healthOf(contextFor(connection), connection),

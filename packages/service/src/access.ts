@@ -43,6 +43,8 @@ export interface AccessIssued {
   readonly addresses: readonly string[];
   /** Warnings about further access that the credentials give, one sentence each. */
   readonly cautions?: readonly string[];
+  /** Set if all applications get the same credentials, which therefore cannot be revoked for one of them. */
+  readonly isShared?: true;
 }
 
 /** A remaining manual step, and the command for it. */

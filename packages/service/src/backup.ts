@@ -228,6 +228,8 @@ export type BackupSupport = (SnapshotMethod | VolumeMethod) & {
   readonly issuedSecrets?: readonly string[];
   /** A sentence that is printed after a restore: what the operator still has to do. */
   readonly afterRestore?: string;
+  /** Stores the secrets that restored members must read at their start. It must be idempotent. */
+  restoreSecrets?(context: RestoreContext): Promise<void>;
   /** Makes the restored members form this cluster and accept its credentials. It is retried until it resolves, and must be idempotent. */
   repairLogins(context: RestoreContext): Promise<void>;
 };

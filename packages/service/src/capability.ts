@@ -4,7 +4,15 @@ import type { ServiceDefinition } from './definition.js';
 /** The name of an optional property of `ServiceDefinition` that a command may require, such as `backup`. */
 export type Capability = Exclude<
   keyof ServiceDefinition,
-  'contractVersion' | 'driver' | 'markerWrites' | 'name' | 'observer' | 'lostSettings' | 'roleNames' | 'rules'
+  | 'contractVersion'
+  | 'driver'
+  | 'markerWrites'
+  | 'name'
+  | 'observer'
+  | 'lostSettings'
+  | 'roleNames'
+  | 'rules'
+  | 'whyMissing'
 >;
 
 const purposes: Readonly<Record<Capability, string>> = {
@@ -31,9 +39,6 @@ export function requireCapability<Name extends Capability>(
 ): NonNullable<ServiceDefinition[Name]> {
   const capability = service[name];
   if (capability !== undefined) return capability;
-  throw CommandFailed.of(
-    'not-supported',
-    1,
-    `The service ${service.name} lacks the capability "${name}", so Moult cannot ${purposes[name]}.`,
-  );
+  const why = service.whyMissing?.[name] ?? `The service ${service.name} lacks the capability "${name}"`;
+  throw CommandFailed.of('not-supported', 1, `${why}, so Moult cannot ${purposes[name]}.`);
 }

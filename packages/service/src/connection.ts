@@ -71,6 +71,8 @@ export interface ClusterConnection extends MemberTiming {
   readonly run?: (node: string, script: NodeScript) => Promise<ScriptResult>;
   /** Returns the secrets that the driver needs, as listed in `Provisioning.operatorSecrets`. They are read once; never log or store them. */
   secrets(): Promise<ReadonlyMap<string, string>>;
+  /** Makes `secrets` read them again, after a restore has changed them. */
+  readonly forgetSecrets?: () => void;
   /** The existing secrets among `Provisioning.operatorOnlySecrets`, read once. Absent if members need no authentication. */
   operatorOnly?(): Promise<ReadonlyMap<string, string>>;
   /** The members' endpoints and credentials, present only for an adopted cluster, which has no secrets in Moult's store. */

@@ -42,6 +42,8 @@ export interface ServiceDefinition {
 
   /** The service's terms for the leader and a follower in the output, such as `primary` and `standby`. */
   readonly roleNames?: { readonly leader: string; readonly follower: string };
+  /** Why the service lacks a capability, by its name: a sentence without a full stop, for the refusal. */
+  readonly whyMissing?: Readonly<Record<string, string>>;
   /** Observes members outside a run. Omit to use the driver's `look`. */
   observer?(connection: ClusterConnection): Pick<ServiceDriver, 'look'>;
   /** Lets Moult create clusters of the service. */

@@ -50,6 +50,8 @@ export type SecurityFeature = 'authentication' | 'rpc-tls';
 export interface Provisioning {
   /** How to find causes in the logs of a node's units. If omitted, the service's last error is quoted, but not classified. */
   readonly diagnostics?: readonly UnitDiagnostics[];
+  /** Sentences for every plan, about protections that the service's clusters lack. */
+  readonly warnings?: readonly string[];
   /** The SSH user of the images. */
   readonly loginUser: string;
   /** Ports that members use among themselves. Moult itself connects through SSH. */

@@ -19,7 +19,7 @@ export interface BundleRequest {
 }
 
 /** The pattern of the built-in service descriptions. Every bundle with the `moult` command needs them, because it reads them at start-up. */
-export const shippedDescriptions = 'packages/described-service/descriptions/*';
+export const shippedDescriptions = 'packages/described-service/descriptions/**/*';
 
 /** Optional native add-ons, which are not bundled because they are compiled per machine. `ssh2` and `pg` are only slower without them. */
 const native = ['cpu-features', 'pg-native', '*.node'];

@@ -1,10 +1,10 @@
-import { readFile } from 'node:fs/promises';
 import {
   describedService,
   type DescriptionFile,
   descriptionJsonSchema,
   explainMember,
   explainUnusedRows,
+  inlineDescription,
   loadDescription,
   type MemberTrace,
 } from '@moult/described-service';
@@ -75,7 +75,7 @@ export async function checkDescription(
 
 /** Runs `moult service print`. */
 export async function printDescription(wanted: Wanted): Promise<ExitCode> {
-  process.stdout.write(await readFile(fileOf(wanted).path));
+  process.stdout.write(await inlineDescription(fileOf(wanted)));
   return 0;
 }
 

@@ -1,7 +1,8 @@
-import { dirname } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { descriptionsIn, type DescriptionFile, shippedDescriptions } from '@moult/described-service/files';
 import type { ServiceEntry } from '@moult/operator';
-import type { ServiceDefinition } from '@moult/service';
+import type { ServiceImages } from '@moult/image-builder';
+import { CommandFailed, type ServiceDefinition } from '@moult/service';
 import { builtInServices } from '../built-in.js';
 
 /** Lists the service description files in a folder, plus the built-in ones that they do not override. */
@@ -27,10 +28,23 @@ export function listServices(
         const { describedService, loadDescription } = await import('@moult/described-service');
         return describedService(await loadDescription(file));
       },
+      images: () => loadDescribedImages(file, dirname(file.path) === folder),
     })),
     ...definitions.map((one) => ({ name: one.name, load: () => Promise.resolve(one) })),
   ];
   return all.filter((one) => one === all.findLast(({ name }) => name === one.name));
+}
+
+async function loadDescribedImages(file: DescriptionFile, isOwn: boolean): Promise<ServiceImages> {
+  const [{ loadDescription }, { describedImages }] = await Promise.all([
+    import('@moult/described-service'),
+    import('@moult/guest-files/described'),
+  ]);
+  const { create, server } = (await loadDescription(file)).description;
+  if (create !== undefined)
+    return describedImages({ name: file.name, create, openFile: server.openFile, isOwn });
+  const because = `${basename(file.path)} has no key "create", so clusters of ${file.name} can only be adopted.`;
+  throw CommandFailed.of('invalid-definition', 1, because);
 }
 
 /** Adds the descriptions in a project's folder, for a command in one of its subfolders. They replace services of the same name. */

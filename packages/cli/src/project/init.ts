@@ -64,10 +64,9 @@ async function newDefinition(
   given: string | undefined,
 ): Promise<ClusterDefinition> {
   const { name, serviceVersion }: InitOptions = invocation.options;
-  const offered = invocation.services.filter(({ images }) => images !== undefined);
-  const entry = offered.find((one) => one.name === given?.toLowerCase());
+  const entry = invocation.services.find((one) => one.name === given?.toLowerCase());
   if (entry?.images === undefined) {
-    const known = offered.map((one) => one.name).join(', ');
+    const known = (await listCreatable(invocation)).join(', ');
     throw CommandFailed.of('invalid-input', 1, `Name one of the services ${known}: moult init SERVICE.`);
   }
   const region = variable(invocation.environment, 'AWS_REGION');
@@ -84,6 +83,15 @@ async function newDefinition(
   });
   await definedCluster(invocation, definition, null);
   return definition;
+}
+
+/** The names of the services whose clusters Moult can create. A description that is invalid or has no recipe is left out. */
+async function listCreatable({ services }: DefinedInvocation): Promise<readonly string[]> {
+  const recipes = await Promise.allSettled(services.map(async ({ images }) => images?.()));
+  return services.flatMap(({ name }, index) => {
+    const recipe = recipes[index];
+    return recipe?.status === 'fulfilled' && recipe.value !== undefined ? [name] : [];
+  });
 }
 
 function installedPackage(folder: string): string {

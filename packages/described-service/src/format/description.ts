@@ -1,4 +1,5 @@
 import type { ServerPattern } from '@moult/service';
+import type { Creation } from './creation.js';
 
 /** A value that is compared with a field of a response. */
 export type Scalar = boolean | number | string;
@@ -54,9 +55,10 @@ export function isPlain({ shared, when }: Call): boolean {
   return shared !== true && when === undefined;
 }
 
-/** The leading arguments and the environment variables that several commands in a service description share. */
+/** The script, the leading arguments and the environment variables that several commands in a service description share. */
 interface Program {
-  readonly run: readonly Scalar[];
+  readonly run?: readonly Scalar[];
+  readonly script?: string;
   readonly env?: Readonly<Record<string, Scalar>>;
 }
 
@@ -113,4 +115,5 @@ export interface Description extends Readonly<
     readonly call: Change;
     readonly change: string;
   };
+  readonly create?: Creation;
 }

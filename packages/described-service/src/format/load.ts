@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
-import { basename } from 'node:path';
+import { createReadStream, readFileSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { errorMessage, savedText } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
@@ -20,11 +20,12 @@ import type { DescriptionFile } from '../files.js';
 import type { Description } from './description.js';
 import { type Problem, referenceProblems } from './references.js';
 import { descriptionSchema } from './schema.js';
+import { type FileReader, inlineScriptFiles } from './script-files.js';
 
 /** A YAML service description that has passed validation. */
 export interface LoadedDescription extends DescriptionFile {
   readonly description: Description;
-  /** The SHA-256 of the description's parsed values. Comments, layout and encoding do not change it. */
+  /** The SHA-256 of the description's parsed values, with the texts of its script files. Comments, layout and encoding do not change it. */
   readonly digest: string;
 }
 
@@ -32,18 +33,46 @@ const maxBytes = 64 * 1024;
 const maxDepth = 12;
 
 /**
- * Reads and validates a description.
+ * Reads and validates a description, with its script files.
  * @throws {CommandFailed} (1) with the line of each mistake.
  */
 export async function loadDescription(file: DescriptionFile): Promise<LoadedDescription> {
-  const bytes = await buffer(createReadStream(file.path, { end: maxBytes })).catch((error: unknown) => {
-    throw invalid([`${file.path} cannot be read: ${errorMessage(error)}`]);
-  });
-  return parseDescription(file, bytes);
+  return parseDescription(file, await readBytes(file), createFileReader(file));
 }
 
-/** Parses and validates a description's content, in UTF-8 or UTF-16. Pure. */
-export function parseDescription(file: DescriptionFile, bytes: Uint8Array): LoadedDescription {
+/** Returns a description as one YAML text, which contains its script files and has the same digest. */
+export async function inlineDescription(file: DescriptionFile): Promise<string> {
+  const { document } = parseYaml(file, await readBytes(file), createFileReader(file));
+  return document.toString({ lineWidth: 0, singleQuote: true });
+}
+
+function readBytes({ path }: DescriptionFile): Promise<Buffer> {
+  return buffer(createReadStream(path, { end: maxBytes })).catch((error: unknown) => {
+    throw invalid([`${path} cannot be read: ${errorMessage(error)}`]);
+  });
+}
+
+function createFileReader({ path }: DescriptionFile): FileReader {
+  return (relative) => {
+    const scriptPath = join(dirname(path), relative);
+    const found = statSync(scriptPath, { throwIfNoEntry: false });
+    if (found?.isFile() !== true) throw new Error('there is no such file beside the description');
+    if (found.size > maxBytes) throw new Error(`it is larger than ${String(maxBytes / 1024)} KiB`);
+    return readFileSync(scriptPath);
+  };
+}
+
+const readNoFile: FileReader = () => {
+  throw new Error('the description was not loaded from a folder');
+};
+
+/** A YAML document with the texts of its script files, and the function that creates the error for its mistakes. */
+interface ParsedYaml {
+  readonly document: Document;
+  readonly toError: (problems: readonly Problem[]) => CommandFailed;
+}
+
+function parseYaml(file: DescriptionFile, bytes: Uint8Array, readFile: FileReader): ParsedYaml {
   const name = basename(file.path);
   if (bytes.length > maxBytes) throw invalid([`${name} is larger than ${String(maxBytes / 1024)} KiB.`]);
   const lineCounter = new LineCounter();
@@ -54,14 +83,27 @@ export function parseDescription(file: DescriptionFile, bytes: Uint8Array): Load
   const syntax =
     error === undefined ? normalize(document) : { offset: error.pos[0], message: syntaxMessage(error) };
   if (syntax !== undefined) throw invalid([`${where(syntax.offset)}: ${syntax.message}`]);
-  const { data, error: mistakes } = descriptionSchema.safeParse(document.toJS(), { reportInput: true });
-  const problems = data === undefined ? mistakes.issues.flatMap(problemsOf) : referenceProblems(data);
-  if (data === undefined || problems.length > 0)
-    throw invalid(
+  const toError = (problems: readonly Problem[]): CommandFailed =>
+    invalid(
       problems.map(
         ({ at, message }) => `${where(offsetOf(document, at))}: ${at.join('.') || 'the file'}: ${message}`,
       ),
     );
+  const unread = inlineScriptFiles(document, readFile);
+  if (unread.length > 0) throw toError(unread);
+  return { document, toError };
+}
+
+/** Parses and validates a description's content, in UTF-8 or UTF-16. Only `readFile` does IO, for the script files. */
+export function parseDescription(
+  file: DescriptionFile,
+  bytes: Uint8Array,
+  readFile: FileReader = readNoFile,
+): LoadedDescription {
+  const { document, toError } = parseYaml(file, bytes, readFile);
+  const { data, error: mistakes } = descriptionSchema.safeParse(document.toJS(), { reportInput: true });
+  const problems = data === undefined ? mistakes.issues.flatMap(problemsOf) : referenceProblems(data);
+  if (data === undefined || problems.length > 0) throw toError(problems);
   return {
     ...file,
     description: data,

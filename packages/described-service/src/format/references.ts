@@ -1,8 +1,10 @@
 import { errorMessage } from '@moult/rolling-upgrade';
+import { creationProblems } from './creation-problems.js';
 import { type Call, changePoints, type Description, isPlain, proofs, sections } from './description.js';
 import { checkExpression } from './expression.js';
 import { isPath } from './path.js';
 import { placeholdersIn, stringsIn } from './placeholders.js';
+import { isScriptPlace } from './script-files.js';
 
 /** A mistake in a YAML service description, and the path of the key where it is. */
 export interface Problem {
@@ -33,7 +35,10 @@ export function referenceProblems(description: Description): readonly Problem[] 
         ),
       ),
     ),
-    ...stringsIn(description).flatMap(([at, text]) => problemsAt(at, textProblems(at, text, description))),
+    ...stringsIn(description)
+      .filter(([at]) => at[0] !== 'create' && !isScriptPlace(at))
+      .flatMap(([at, text]) => problemsAt(at, textProblems(at, text, description))),
+    ...creationProblems(description),
     ...changeProblems(description),
     ...proofProblems(description),
   ];
@@ -118,7 +123,12 @@ function variablesAt([key = '']: readonly string[], description: Description): r
   const section = sections.find((one) => one === key);
   const calls = Object.entries({ ...description.ask, ...(section && description[section]?.ask) });
   const names = calls.flatMap(([name, call]) => (key !== 'when' || isPlain(call) ? name : []));
-  return [...names, 'address', ...(['when', 'version'].includes(key) ? [] : ['version', 'series'])];
+  return [
+    ...names,
+    'address',
+    'created',
+    ...(['when', 'version'].includes(key) ? [] : ['version', 'series']),
+  ];
 }
 
 function valueProblems(source: string, variables: readonly string[]): readonly string[] {

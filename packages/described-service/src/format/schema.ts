@@ -1,21 +1,15 @@
-import { goDurationMs } from '@moult/member-probe';
 import { z } from 'zod';
+import { creationSchema } from './creation.js';
 import { type Description, proofs } from './description.js';
+import { duration, durationUpTo, name, port, script } from './values.js';
 
 /** The maximum number of status calls in a description. They run in parallel, and OpenSSH allows only ten sessions per connection. */
 const maxCalls = 8;
 
 const scalar = z.union([z.string(), z.number(), z.boolean()], 'must be a text, a number, true or false');
-const name = z.string().regex(/^[A-Za-z][\w-]*$/, 'must be a name of letters, digits and dashes');
 const variable = z.string().regex(/^[A-Za-z_]\w*$/, 'must be the name of an environment variable');
 const path = z.string('must be a path or an expression').min(1);
 const condition = z.string('must be an expression').min(1);
-const port = z.int().min(1).max(65_535);
-const duration = z
-  .string('must be a duration such as 5s')
-  .regex(/^[1-9]\d{0,5}(ms|s|m|h)$/, 'must be a duration such as 5s');
-const durationUpTo = (most: string): z.ZodString =>
-  duration.refine((text) => (goDurationMs(text) ?? 0) <= (goDurationMs(most) ?? 0), `may be at most ${most}`);
 const url = z.string().regex(/^\/[!-~]*$/, 'must be a URL path that begins with / and has no spaces');
 const words = z
   .array(scalar, 'must be a list of arguments, such as [valkey-cli, INFO]; shell text is not run')
@@ -71,6 +65,14 @@ const query = z.strictObject({
     .describe('A regular expression with named groups. The answer is the list of its matches.'),
   input: z.string().exactOptional().describe("The command's standard input."),
 });
+
+const program = z
+  .strictObject({
+    run: words.exactOptional().describe('The first arguments.'),
+    script: script.exactOptional().describe("A script that gets the call's arguments."),
+    env: z.record(variable, scalar).exactOptional().describe('Environment variables.'),
+  })
+  .refine(({ run, script }) => (run ?? script) !== undefined, 'needs run or script');
 
 const change = query.extend({ put: url.exactOptional().describe('Sends PUT to this path of the API.') });
 
@@ -152,9 +154,9 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
     .exactOptional()
     .describe('Settings of all HTTP calls.'),
   programs: z
-    .record(name, z.strictObject({ run: words, env: z.record(variable, scalar).exactOptional() }))
+    .record(name, program)
     .exactOptional()
-    .describe('First arguments and environment variables that commands share.'),
+    .describe('Scripts, first arguments and environment variables that commands share.'),
   ask: queries.describe('Read-only calls, sent to every member. Paths begin with their names.'),
   version: path.describe('The version, such as 1.21.4.'),
   leader: path.exactOptional().describe("The leader's address, host name or URL."),
@@ -242,9 +244,21 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
     })
     .exactOptional()
     .describe('The change that `finalize` makes, which rules out a rollback.'),
+  create: creationSchema.exactOptional().describe('How to build its image and create its clusters.'),
 });
 
 /** The JSON Schema of description files, for editors. */
 export function descriptionJsonSchema(): object {
-  return { title: 'Moult service description', ...z.toJSONSchema(descriptionSchema, { target: 'draft-7' }) };
+  const schema = z.toJSONSchema(descriptionSchema, {
+    target: 'draft-7',
+    override: ({ zodSchema, jsonSchema }) => {
+      if (zodSchema !== script) return;
+      delete jsonSchema.type;
+      jsonSchema.anyOf = [
+        { type: 'string' },
+        { type: 'object', properties: { file: { type: 'string' } }, required: ['file'] },
+      ];
+    },
+  });
+  return { title: 'Moult service description', ...schema };
 }

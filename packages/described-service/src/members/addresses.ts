@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import type { ClusterConnection } from '@moult/service';
+import { listAddresses } from './endpoint.js';
 import type { CallInput, DescribedMember } from './member.js';
 
 /** The name of the node with this private address: `ip-10-0-1-5`. */
@@ -21,8 +22,8 @@ export class NodeFinder {
   readonly #resolved = new Map<string, string>();
   readonly #ids = new Map<string, string>();
 
-  constructor({ adopted }: ClusterConnection) {
-    this.#addresses = adopted?.addresses ?? new Map();
+  constructor(connection: ClusterConnection) {
+    this.#addresses = listAddresses(connection);
   }
 
   addressOf(node: string): string | undefined {

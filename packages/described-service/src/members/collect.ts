@@ -1,4 +1,5 @@
 import { MemberUnreadable } from '@moult/member-probe';
+import { firstStartQuery } from '../create/first-start.js';
 import { type Call, type Description, isPlain, type Queries } from '../format/description.js';
 import { type Answers, testCondition } from '../format/expression.js';
 import type { CallInput, DescribedMember } from './member.js';
@@ -32,7 +33,9 @@ export async function askPlain(
   member: DescribedMember,
   input: CallInput,
 ): Promise<Respondent> {
-  const calls = Object.entries(ask).filter(([, call]) => isPlain(call));
+  const calls = Object.entries(member.isCreated ? { ...ask, ...firstStartQuery } : ask).filter(([, call]) =>
+    isPlain(call),
+  );
   return {
     member,
     replies: await Promise.all(
@@ -52,7 +55,7 @@ export function toAnswers({ member, replies }: Respondent): Answers {
     if ('error' in reply) throw reply.error;
     return [reply.name, reply.value] as const;
   });
-  return { address: member.values.get('address'), ...Object.fromEntries(entries) };
+  return { address: member.values.get('address'), created: member.isCreated, ...Object.fromEntries(entries) };
 }
 
 /** Whether a call's `when` holds for a member. Throws if that is unknown. */

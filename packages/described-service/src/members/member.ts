@@ -13,6 +13,8 @@ import type { ClusterConnection, MemberEndpoint } from '@moult/service';
 import type { Call, Description, Scalar } from '../format/description.js';
 import { fill, secretPrefix } from '../format/placeholders.js';
 import { CallRefused, parseAnswer } from './answer.js';
+import { buildCommand } from './command.js';
+import { findEndpoint, listAddresses } from './endpoint.js';
 
 /** The limits of one request or command, and the values of the placeholders that only it uses. */
 export interface CallInput extends CallOptions {
@@ -31,6 +33,8 @@ const maxOutputBytes = 64 * 1024;
 /** Sends the requests and commands of a YAML service description to one member. Its errors contain no secret. */
 export class DescribedMember {
   readonly node: string;
+  /** Whether Moult created its cluster. */
+  readonly isCreated: boolean;
   /** The values of the placeholders that every call has. */
   readonly values: ReadonlyMap<string, string>;
   readonly #description: Description;
@@ -49,9 +53,10 @@ export class DescribedMember {
   ) {
     const { host, port } = found.endpoint.address;
     this.node = found.node;
+    this.isCreated = connection.adopted === undefined;
     this.values = new Map(
       Object.entries({
-        address: connection.adopted?.addresses?.get(found.node) ?? host,
+        address: listAddresses(connection).get(found.node) ?? host,
         host,
         port: String(port),
       }),
@@ -68,8 +73,10 @@ export class DescribedMember {
     connection: ClusterConnection,
     node: string,
   ): Promise<DescribedMember> {
-    if (connection.adopted === undefined) throw new Error('a described service needs an adopted cluster');
-    const [endpoint, secrets] = await Promise.all([connection.adopted.endpoint(node), connection.secrets()]);
+    const [endpoint, secrets] = await Promise.all([
+      findEndpoint(description, connection, node),
+      connection.secrets(),
+    ]);
     return new DescribedMember(description, connection, { node, endpoint, secrets });
   }
 
@@ -131,25 +138,21 @@ export class DescribedMember {
     const asked = this.#asked(call);
     if (run === undefined) throw new MemberUnreadable(asked, 'this connection cannot run commands');
     const program = call.program === undefined ? undefined : this.#description.programs?.[call.program];
-    // Safety rule: the arguments never become shell text, and secrets travel on standard input only.
-    const exports = Object.entries(this.#withSecrets(program?.env)).map(
-      ([name, value]) => `export ${name}=${quote(value)}\n`,
-    );
-    const text = exports.join('') + this.#commandLine(call, input, deadlineMs);
+    const command = buildCommand({
+      script: program?.script,
+      words: this.words([...(program?.run ?? []), ...(call.run ?? [])], input),
+      variables: this.#withSecrets(program?.env),
+      input: call.input === undefined ? undefined : this.words([call.input], input).join(''),
+      deadlineMs,
+      isExclusive: input.isExclusive === true,
+      isCreated: this.isCreated,
+    });
     aboutToSend(input);
-    const words = this.words([...(program?.run ?? []), ...(call.run ?? [])], input);
-    const { code, stdout, stderr } = await run(this.node, { text, arguments: words, deadlineMs });
+    const { code, stdout, stderr } = await run(this.node, { ...command, deadlineMs });
     if (code !== 0) throw new CallRefused(asked, this.redact(`${stderr} ${stdout}`), { exit: code });
     if (Buffer.byteLength(stdout) >= maxOutputBytes)
       throw new MemberUnreadable(asked, 'the output has 64 KiB or more');
     return stdout;
-  }
-
-  #commandLine(call: Call, input: CallInput, deadlineMs: number): string {
-    const lock = input.isExclusive === true ? 'flock -o /run/lock/moult-call ' : '';
-    const command = `timeout -k 1 ${String(Math.ceil(deadlineMs / 1000))} ${lock}"$@"`;
-    if (call.input === undefined) return `exec ${command} </dev/null\n`;
-    return `printf %s ${quote(this.words([call.input], input).join(''))} | ${command}\n`;
   }
 
   #valuesOf({ values = {} }: CallInput): ReadonlyMap<string, string> {
@@ -177,10 +180,6 @@ export function callText(call: Call): string {
   if (call.run !== undefined) return [call.program ?? [], call.run].flat().join(' ');
   const { method, path } = requestOf(call);
   return `${method} ${path}`;
-}
-
-function quote(text: string): string {
-  return `'${text.replaceAll("'", `'\\''`)}'`;
 }
 
 function requestOf({ get, put, post }: Call): {

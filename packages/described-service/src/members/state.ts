@@ -1,3 +1,4 @@
+import { listFirstStartProblems } from '../create/first-start.js';
 import type { Description } from '../format/description.js';
 import type { Answers } from '../format/expression.js';
 import type { NodeFinder } from './addresses.js';
@@ -70,7 +71,8 @@ export async function deriveState(
     unmet,
     ...(description.leader === undefined && ({ isLeaderless: true } as const)),
   } as const;
-  return { ...state, problems: listProblems(state, member.redact(reported.leader)) };
+  const unfinished = listFirstStartProblems(answers).map((one) => member.redact(one));
+  return { ...state, problems: [...unfinished, ...listProblems(state, member.redact(reported.leader))] };
 }
 
 function listProblems(

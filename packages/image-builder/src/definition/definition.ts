@@ -55,6 +55,8 @@ export interface ImageDefinition {
   readonly serves?: { readonly from: string; readonly to: string } | undefined;
   /** Maps path prefixes to folders, for files and scripts that ship with an npm package. The folders do not affect the image's digest. */
   readonly folders?: Folders | undefined;
+  /** The texts of files and scripts that are not on disk, by the path that the definition gives them. */
+  readonly generated?: Readonly<Record<string, string>> | undefined;
   readonly files: readonly ImageFile[];
   readonly provision: readonly Script[];
   readonly tests: readonly ImageTest[];
@@ -92,6 +94,7 @@ export const definitionSchema: z.ZodType<ImageDefinition> = z.strictObject({
   sources: z.array(sourceSchema).default([]),
   serves: z.strictObject({ from: versionBound, to: versionBound }).optional(),
   folders: z.record(relative, z.string().min(1)).optional(),
+  generated: z.record(relative, z.string()).optional(),
   files: z
     .array(
       z.strictObject({

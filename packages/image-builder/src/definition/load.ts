@@ -62,7 +62,11 @@ export async function checkDefinition(
     throw new BuildRefused('definition', `${file}: there is no parameter ${unknown}; it has: ${known}.`);
   }
   const definition = { ...parsed.data, parameters: { ...parsed.data.parameters, ...parameters } };
-  const contents = await readContents(definition, folder, file, place.contents);
+  const generated = Object.entries(definition.generated ?? {}).map(
+    ([path, text]) => [path, Buffer.from(text)] as const,
+  );
+  const given = new Map([...generated, ...(place.contents ?? [])]);
+  const contents = await readContents(definition, folder, file, given);
   const hasRelease = definition.sources.some(({ release, archive }) => (release ?? archive) !== undefined);
   return hasRelease ? { definition, contents, lock: await readLock(folder) } : { definition, contents };
 }

@@ -20,6 +20,10 @@ export interface ServiceImageRequest {
   readonly base?: { readonly name: string; readonly owners?: readonly string[] | undefined } | undefined;
   /** Whether the cluster requires authentication. It is used only to validate the request: the image is the same either way. */
   readonly authentication?: boolean;
+  /** The number of nodes, which is also only validated. */
+  readonly nodes?: number;
+  /** An earlier result of `recordRecipe`, which replaces the current recipe. */
+  readonly recipe?: Readonly<Record<string, string>> | undefined;
 }
 
 /** The support status of a release series. */
@@ -55,6 +59,11 @@ export interface ServiceImages {
   problems(request: ServiceImageRequest): readonly { readonly key: string; readonly message: string }[];
   /** Returns the warnings that `moult plan` prints for a valid request, a sentence each. */
   warnings?(request: ServiceImageRequest): readonly string[];
+  /**
+   * For a recipe that the user edits: returns the texts from which this version's image is built, or undefined if it has none. They are
+   * recorded with the definition, so that an edit needs a new image, and a rehearsal can build the old one.
+   */
+  recordRecipe?(version: string): Readonly<Record<string, string>> | undefined;
   /** Returns the image definition for a valid request. */
   image(request: ServiceImageRequest): ImageDefinitionInput;
 }

@@ -64,6 +64,7 @@ export class RestoreStages {
   /** Starts every member, and loads the snapshot if the service does that online. */
   async start(): Promise<void> {
     await this.#shareMarkers();
+    await this.#restoreSecrets();
     const { admission } = this.#support;
     await this.#startMembers(admission?.closeScript);
     const loader = chooseLoader(this.#support, this.#job.manifest);
@@ -115,6 +116,14 @@ export class RestoreStages {
       await this.#nodes.start(member);
     }
     this.#isStarted = true;
+  }
+
+  async #restoreSecrets(): Promise<void> {
+    if (this.#support.restoreSecrets === undefined) return;
+    await this.#nodes.retry("the backup's secrets", async () =>
+      this.#support.restoreSecrets?.(this.#buildContext()),
+    );
+    this.#nodes.cluster.reach.forgetSecrets?.();
   }
 
   /** Copies the cluster's marker files to volumes that lack them, such as the replacement of a deleted one. */

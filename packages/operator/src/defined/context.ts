@@ -57,7 +57,10 @@ export async function definedCluster(
   environment: string | null,
 ): Promise<DefinedCluster> {
   const { services, folder } = invocation;
-  const target = await resolveCluster(written, environment, folder);
+  const target = await resolveCluster(written, environment, folder, async (definition) => {
+    const images = await requireServiceEntry(services, definition).images?.();
+    return images?.recordRecipe?.(definition.service.version);
+  });
   const entry = requireServiceEntry(services, target.definition);
   return withContext(
     invocation,
@@ -107,8 +110,11 @@ function requireServiceEntry(
   const known = services.map((one) => one.name);
   if (entry === undefined)
     throw invalidDefinition(name, [{ key: 'service.name', message: `must be one of ${known.join(', ')}` }]);
-  // The name of another service that Moult can create is reserved, because that service's cluster has this name by default.
-  const isReserved = services.some((one) => one.name === name && one.images !== undefined);
+  // The name of another built-in service is reserved, because that service's cluster has this name by default. The names of described
+  // services are not, because existing clusters may have them.
+  const isReserved = services.some(
+    (one) => one.name === name && one.images !== undefined && one.isOwnDescription === undefined,
+  );
   if (name === service.name || !isReserved) return entry;
   throw invalidDefinition(name, [
     { key: 'name', message: `is reserved for the service ${name}: choose another one` },
@@ -130,7 +136,11 @@ async function requireServiceImages(
   const problems = [
     ...(size === null ? [] : [{ key: 'nodes', message: size }]),
     ...findDatabaseProblems(definition, await entry.load()),
-    ...requestProblems(images, { ...toImageRequest(definition, imageFolder), authentication }),
+    ...requestProblems(images, {
+      ...toImageRequest(definition, imageFolder),
+      authentication,
+      nodes: definition.nodes,
+    }),
   ];
   if (problems.length === 0) return images;
   throw invalidDefinition(environment === null ? name : `${name} in ${environment}`, problems);

@@ -33,6 +33,7 @@ export function toImageRequest({ service, image }: ResolvedCluster, folder: stri
     // The image builder rejects the keys that a newer Moult may have added to a recorded base.
     base: base && { name: base.name, ...(base.owners && { owners: base.owners }) },
     debian: image.debian,
+    recipe: image.recipe,
   };
 }
 
@@ -97,6 +98,7 @@ export async function imageDefinition(
   const { lock } = loaded;
   return {
     ...loaded,
+    origin: `The image of ${name}`,
     lock: lock && { path: lock.path, files: { ...lock.files, ...images.checksums } },
     exactly: options.substitute ? undefined : service.version,
   };

@@ -14,7 +14,7 @@ export async function readPlanWarnings(
   from: ResolvedCluster | undefined,
   { ec2, now }: { readonly ec2: EC2Client; readonly now: Date },
 ): Promise<readonly string[]> {
-  const { images, definition, imageFolder, hints } = cluster;
+  const { images, definition, imageFolder, hints, service } = cluster;
   if (images === null) return [];
   const scripts = await compareGuestScripts(cluster);
   const remedy = `A rehearsal uses the current ones. To update the image: ${hints.other('build', '--refresh')}`;
@@ -22,6 +22,7 @@ export async function readPlanWarnings(
     ...(from === undefined ? [] : await readSystemWarnings(cluster, images, from)),
     ...seriesWarnings(images, definition.service, now),
     ...(images.warnings?.(toImageRequest(definition, imageFolder)) ?? []),
+    ...(service.provisioning?.warnings ?? []),
     ...(isProduction(cluster) ? await readSizeWarnings(images, definition, ec2) : []),
     ...(scripts.kind === 'different' ? [`${scripts.sentence} ${remedy}`] : []),
   ];

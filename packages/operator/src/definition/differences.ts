@@ -1,4 +1,4 @@
-import type { ResolvedCluster, ResolvedFile } from './resolved.js';
+import { digestOf, type ResolvedCluster, type ResolvedFile } from './resolved.js';
 import { isPlainObject } from './settings.js';
 
 /** The keys in which two definitions differ, as `key: old → new`. Pure. */
@@ -11,7 +11,7 @@ export function differences(from: ResolvedCluster, to: ResolvedCluster): readonl
 }
 
 function leaves(definition: ResolvedCluster): ReadonlyMap<string, string> {
-  const { files, scripts, tests } = definition.image;
+  const { files, scripts, tests, recipe = {} } = definition.image;
   const short = (sha256: string): string => sha256.slice(0, 8);
   const describeFile = (file: (typeof files)[number]): string => {
     const { from: _from, to: _to, mode, sha256, ...rest } = file;
@@ -22,6 +22,7 @@ function leaves(definition: ResolvedCluster): ReadonlyMap<string, string> {
   const image = {
     ...definition.image,
     files: Object.fromEntries(files.map((file) => [file.to, describeFile(file)])),
+    recipe: Object.fromEntries(Object.entries(recipe).map(([key, text]) => [key, short(digestOf(text))])),
     scripts: scripts.map(describeScript),
     tests: tests.map(describeScript),
   };

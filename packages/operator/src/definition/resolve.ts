@@ -37,13 +37,14 @@ export interface ClusterTarget extends ClusterSource {
 
 /**
  * Applies an environment's overrides and the defaults, and reads the image's files and the lock file. `folder` is the directory of
- * `moult.config.ts`.
+ * `moult.config.ts`. `readRecipe` returns the user's own recipe for a cluster that Moult creates, if there is one.
  * @throws {CommandFailed} with exit code 1, listing all validation errors.
  */
 export async function resolveCluster(
   written: ClusterDefinition,
   environment: string | null,
   folder: string,
+  readRecipe?: (definition: ResolvedCluster) => Promise<ResolvedImage['recipe']>,
 ): Promise<ClusterTarget> {
   const overrides = environment === null ? {} : written.environments[environment];
   const options = merge(written, overrides) as ClusterDefinition;
@@ -55,8 +56,9 @@ export async function resolveCluster(
   const place = { environment: environment ?? 'default', access, isAdopted: adopted !== null };
   const problems = [...resolvedProblems(plain, place), ...inheritedSourceProblems(written, options)];
   if (problems.length > 0) throw invalidDefinition(where, problems);
+  const recipe = adopted === null ? await readRecipe?.(plain) : undefined;
   return {
-    ...(await withPin(plain, imageFolder)),
+    ...(await withPin(recipe === undefined ? plain : { ...plain, image: { ...image, recipe } }, imageFolder)),
     contents,
     environment,
     access,

@@ -23,6 +23,8 @@ export interface ResolvedImage {
   readonly files: readonly (ResolvedFile & { readonly to: string; readonly mode: number })[];
   readonly scripts: readonly ResolvedFile[];
   readonly tests: readonly ResolvedFile[];
+  /** The texts from which the image of a service that the user describes is built. */
+  readonly recipe?: Readonly<Record<string, string>>;
   /** The time of the last `build --refresh` (ISO 8601), from the lock file. */
   readonly refreshed?: string;
   /** The image of an adopted cluster. */
@@ -118,6 +120,7 @@ export const resolvedSchema: z.ZodType<ResolvedCluster> = z.looseObject({
     files: z.array(z.looseObject({ ...file, to: z.string(), mode: z.int() })),
     scripts: z.array(z.looseObject(file)),
     tests: z.array(z.looseObject(file)),
+    recipe: z.record(z.string(), z.string()).exactOptional(),
     refreshed: z.string().exactOptional(),
     id: z.string().exactOptional(),
   }),
@@ -164,7 +167,7 @@ export function digestOf(value: unknown): string {
 
 /** A digest of an image's inputs, which is its key in the lock file. Source paths and the time of the last `--refresh` are excluded. Pure. */
 export function recipeDigest({ service, image }: Pick<ResolvedCluster, 'image' | 'service'>): string {
-  const { base, debian, architecture, id, files, scripts, tests } = image;
+  const { base, debian, architecture, id, recipe, files, scripts, tests } = image;
   return digestOf({
     // Only the archive's content counts, so that a move to another mirror replaces no node.
     service: { ...service, source: service.source?.sha256 },
@@ -172,6 +175,7 @@ export function recipeDigest({ service, image }: Pick<ResolvedCluster, 'image' |
     debian,
     architecture,
     id,
+    recipe,
     files: files.map(({ to, mode, sha256 }) => ({ to, mode, sha256 })),
     scripts: scripts.map(({ sha256 }) => sha256),
     tests: tests.map(({ sha256 }) => sha256),

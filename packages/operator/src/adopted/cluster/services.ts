@@ -10,9 +10,9 @@ import {
 export interface ServiceEntry {
   readonly name: string;
   load(): Promise<ServiceDefinition>;
-  /** The image recipe for defined clusters. Absent if the service has none. */
+  /** The image recipe for defined clusters. Absent if the service has none; for a description without one, it rejects. */
   readonly images?: () => Promise<ServiceImages>;
-  /** Set if a file in the working folder describes the service. */
+  /** Set for every described service: true if its file is in the working folder, and false if it ships with Moult. */
   readonly isOwnDescription?: boolean;
 }
 

@@ -91,7 +91,7 @@ async function issue(
     const anew = session.typed.other('access', `issue ${name}`);
     if (ends !== null)
       session.say(`the credentials expire on ${ends.slice(0, 10)}; reissue them before then: ${anew}`);
-    else
+    else if (issued.isShared !== true)
       session.say(
         `the credentials do not expire; to revoke them: ${session.typed.other('access', `end ${name}`)}`,
       );

@@ -192,10 +192,16 @@ function connectCluster(way: ClusterTarget, readMemberMs = () => way.memberMs) {
     extraMs,
     readSecrets: () => readKnownSecrets(reach),
   });
+  const readSecrets = (): Promise<ReadonlyMap<string, string>> =>
+    new ClusterSecrets(clients.ssm, description).read(provisioning.operatorSecrets);
+  let secrets = memoize(readSecrets);
   const reach: ClusterConnection = {
     nodes: description.nodes.map(({ name }) => name),
     serviceAddresses: new Map(description.nodes.map((node) => [node.name, node.serviceAddress])),
-    secrets: memoize(() => new ClusterSecrets(clients.ssm, description).read(provisioning.operatorSecrets)),
+    secrets: () => secrets(),
+    forgetSecrets: () => {
+      secrets = memoize(readSecrets);
+    },
     operatorOnly: memoize(() => readOperatorSecrets(way)),
     forward: createForwarder(sessionOf, observer),
     run: async (node, script) =>

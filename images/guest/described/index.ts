@@ -1,0 +1,2 @@
+export { describedImages } from './images.js';
+export type { DescribedService } from './recipe.js';

@@ -1,0 +1,77 @@
+import { basename } from 'node:path';
+import { createExpirySupport, createServerRotation } from '@moult/member-probe/certificates';
+import type { Port, Provisioning, ServiceDefinition } from '@moult/service';
+import type { Creation } from '../format/creation.js';
+import type { LoadedDescription } from '../format/load.js';
+import { buildAccess, buildClient } from './applications.js';
+import { buildBackup } from './backup.js';
+import { buildDiagnostics } from './diagnostics.js';
+import { buildRebuild } from './rebuild.js';
+import { createSecretGenerator, listOperatorSecrets } from './secrets.js';
+
+type Capabilities = Pick<
+  ServiceDefinition,
+  'access' | 'backup' | 'client' | 'provisioning' | 'rebuild' | 'rotations' | 'whyMissing'
+>;
+
+/** Builds the capabilities that a description's key `create` gives to its service. */
+export function buildCreationCapabilities({ name, path, description }: LoadedDescription): Capabilities {
+  const { create, server } = description;
+  const file = basename(path);
+  if (create === undefined) return { whyMissing: { provisioning: `${file} has no key "create"` } };
+  const { certificates, rejoin, backup, ports } = create;
+  const [clientPort] = ports.clients ?? [];
+  const rotation = certificates === true ? createServerRotation(name) : undefined;
+  return {
+    provisioning: {
+      ...buildProvisioning(name, create),
+      warnings: listWarnings(file, create),
+      ...(rotation !== undefined && { certificates: createExpirySupport(rotation, name) }),
+    },
+    access: buildAccess(create),
+    ...(clientPort !== undefined && { client: buildClient(create, clientPort) }),
+    ...(rotation !== undefined && { rotations: { default: rotation } }),
+    ...(rejoin !== undefined && { rebuild: buildRebuild(name, rejoin) }),
+    ...(backup !== undefined && { backup: buildBackup(name, create, server.openFile) }),
+    whyMissing: {
+      backup: `${file} does not say that one volume holds all data (create.backup)`,
+      client: `${file} lists no port under create.ports.clients`,
+      rebuild: `${file} does not say how an emptied member rejoins (create.rejoin)`,
+      resize: 'A described service keeps the nodes that it was created with',
+      rotations: `${file} asks for no certificates (create.certificates)`,
+    },
+  };
+}
+
+function buildProvisioning(name: string, create: Creation): Provisioning {
+  const { peers, clients = [] } = create.ports;
+  return {
+    loginUser: 'admin',
+    diagnostics: [buildDiagnostics(name)],
+    peerPorts: toPorts('peers', peers),
+    ...(clients.length > 0 && { clientPorts: toPorts('client', clients) }),
+    awsCalls: ['ssm'],
+    instanceTags: ({ nodes }) => ({
+      'moult:peers': nodes.map(({ serviceAddress }) => serviceAddress).join(','),
+    }),
+    ensureSecrets: createSecretGenerator(name, create),
+    operatorSecrets: listOperatorSecrets(create),
+    inspectCommand: { anonymous: `sudo journalctl -u ${name} -n 50` },
+  };
+}
+
+function toPorts(prefix: string, ports: readonly number[]): readonly Port[] {
+  return [...new Set(ports)].map((port) => ({ name: `${prefix}-${String(port)}`, port, protocol: 'tcp' }));
+}
+
+function listWarnings(file: string, { certificates, rejoin, backup }: Creation): readonly string[] {
+  return [
+    ...(certificates === true ? [] : [`Traffic is unencrypted: ${file} asks for no certificates.`]),
+    ...(rejoin === undefined
+      ? [`A member that loses its data cannot be rebuilt: ${file} has no create.rejoin.`]
+      : []),
+    ...(backup === undefined
+      ? [`Moult cannot back up this cluster, so use the service's own tools: ${file} has no create.backup.`]
+      : []),
+  ];
+}

@@ -1,0 +1,59 @@
+import type { Creation } from './creation.js';
+import type { Description } from './description.js';
+import { placeholdersIn } from './placeholders.js';
+import type { Problem } from './references.js';
+
+/** Checks how the key `create` refers to itself and to the rest of a description. Pure. */
+export function creationProblems({ create, leader, companions }: Description): readonly Problem[] {
+  if (create === undefined) return [];
+  const { defaultVersion, download, versions = {}, https, certificates, backup } = create;
+  const rules: readonly (readonly [key: string, message: string, isBroken: boolean])[] = [
+    [
+      'create.defaultVersion',
+      'needs an entry under create.versions, or create.download',
+      download === undefined && !(defaultVersion in versions),
+    ],
+    ['create.https', 'needs certificates: true', https === true && certificates !== true],
+    [
+      'create.backup',
+      'needs "leader", because only a leader is known to have every acknowledged write',
+      backup !== undefined && leader === undefined,
+    ],
+    ['companions', 'cannot be combined with create, which starts one server', companions !== undefined],
+  ];
+  return [
+    ...rules.flatMap(([key, message, isBroken]) => (isBroken ? { at: key.split('.'), message } : [])),
+    ...secretProblems(create),
+    ...downloadProblems(create),
+    ...jarProblems(create),
+  ];
+}
+
+function secretProblems({ secrets = [], login, backup }: Creation): readonly Problem[] {
+  const used = [
+    ...(login === undefined ? [] : [{ at: ['create', 'login', 'password'], name: login.password }]),
+    ...(backup?.secrets ?? []).map((name) => ({ at: ['create', 'backup', 'secrets'], name })),
+  ];
+  return used
+    .filter(({ name }) => !secrets.includes(name))
+    .map(({ at, name }) => ({ at, message: `${name} is not listed under create.secrets` }));
+}
+
+function jarProblems({ versions = {} }: Creation): readonly Problem[] {
+  return Object.entries(versions).flatMap(([version, { maven = '' }]) => {
+    const lines = maven.split('\n').map((line) => line.trim());
+    const index = lines.findIndex((line) => !/^(|#.*|[0-9a-f]{64}\s+\w[\w.-]*(:\w[\w.-]*){2,3})$/.test(line));
+    const message = `line ${String(index + 1)} must be "SHA256  GROUP:ARTIFACT:VERSION"`;
+    return index < 0 ? [] : { at: ['create', 'versions', version, 'maven'], message };
+  });
+}
+
+function downloadProblems({ download }: Creation): readonly Problem[] {
+  return [download?.url, download?.checksums, download?.signature?.url]
+    .flatMap((url) => placeholdersIn(url ?? ''))
+    .filter((name) => name !== 'version')
+    .map((name) => ({
+      at: ['create', 'download'],
+      message: `{${name}} is not a valid placeholder here; use {version}`,
+    }));
+}

@@ -1,0 +1,166 @@
+import { z } from 'zod';
+import { durationUpTo, port, script } from './values.js';
+
+/** The file that one version is installed from, pinned by its checksum. */
+interface PinnedVersion {
+  readonly debian?: number;
+  readonly url?: string;
+  readonly package?: string;
+  readonly maven?: string;
+  readonly sha256: string;
+}
+
+/** The publisher's file of any version. Its URLs contain `{version}`. */
+interface Download {
+  readonly url: string;
+  readonly checksums: string;
+  readonly signature?: {
+    readonly url: string;
+    readonly keys: string;
+    readonly fingerprints: readonly string[];
+  };
+}
+
+/** How a member that has lost its data returns to a healthy cluster. */
+interface Rejoin {
+  readonly needs: 'all' | 'quorum';
+  readonly remove?: string;
+  readonly prepare?: string;
+  readonly finish?: string;
+}
+
+/** The key `create` of a description: how to build the service's image and start its nodes. */
+export interface Creation {
+  readonly defaultVersion: string;
+  readonly debian?: number;
+  readonly download?: Download;
+  readonly versions?: Readonly<Record<string, PinnedVersion>>;
+  readonly install: string;
+  readonly test?: string;
+  readonly bootstrap?: string;
+  readonly configure?: string;
+  readonly start: string;
+  readonly initialize?: string;
+  readonly stopTimeout?: string;
+  readonly ports: { readonly peers: readonly number[]; readonly clients?: readonly number[] };
+  readonly secrets?: readonly string[];
+  readonly certificates?: boolean;
+  readonly https?: boolean;
+  readonly login?: { readonly user?: string; readonly password: string };
+  readonly reservedSettings?: readonly string[];
+  readonly rejoin?: Rejoin;
+  readonly backup?: { readonly method: 'volume'; readonly secrets?: readonly string[] };
+}
+
+/** A node reads its secrets in one request, which SSM limits to ten names. Two are for the certificates. */
+const maxSecrets = 8;
+
+const version = z
+  .string('must be a version such as 1.2.3')
+  .regex(/^\d+\.\d+\.\d+$/, 'must be a version such as 1.2.3');
+const debian = z.literal([12, 13], 'must be 12 or 13');
+const secret = z.string().regex(/^[A-Z][A-Z0-9_]{0,63}$/, 'must be a name such as ADMIN_PASSWORD');
+const template = z.string().regex(/^https:\/\/\S+$/, 'must be a URL that begins with https://');
+const ports = z.array(port, 'must be a list of TCP ports').max(10);
+
+const pinnedVersion = z
+  .strictObject({
+    debian: debian.exactOptional().describe('The Debian release of its image. Default: `create.debian`.'),
+    url: z
+      .url({ protocol: /^https?$/ })
+      .exactOptional()
+      .describe('The URL of the file.'),
+    package: z
+      .string()
+      .regex(/^[a-z0-9][a-z0-9.+-]+=[A-Za-z0-9.+~:-]+(\/all)?$/, 'must be NAME=VERSION, such as hello=2.10-3')
+      .exactOptional()
+      .describe('A Debian package, as NAME=VERSION. Append /all if its architecture is "all".'),
+    maven: script
+      .exactOptional()
+      .describe('Jars from Maven Central, a line "SHA256  GROUP:ARTIFACT:VERSION" each.'),
+    sha256: z
+      .string('must be a SHA-256 of 64 hexadecimal digits')
+      .regex(/^[0-9a-f]{64}$/i, 'must be a SHA-256 of 64 hexadecimal digits')
+      .describe('The SHA-256 of the file, or of the tar archive of the jars.'),
+  })
+  .refine(
+    (one) => ['url', 'package', 'maven'].filter((key) => key in one).length === 1,
+    'needs exactly one of url, package and maven',
+  );
+
+const download = z.strictObject({
+  url: template.includes('{version}', 'must contain {version}').describe('The URL of the file.'),
+  checksums: template.describe("The URL of the publisher's SHA-256 or SHA-512 of that file."),
+  signature: z
+    .strictObject({
+      url: template.describe('The URL of a detached OpenPGP signature of the file.'),
+      keys: template.describe("The URL of the publisher's public keys."),
+      fingerprints: z
+        .array(z.string().regex(/^[0-9A-F]{40}$/i, 'must be 40 hexadecimal digits'))
+        .min(1)
+        .describe('The keys that may have signed it.'),
+    })
+    .exactOptional()
+    .describe('Without it, the first download trusts the checksum list.'),
+});
+
+const rejoin = z.strictObject({
+  needs: z.enum(['all', 'quorum']).describe('Which of the other members must be healthy.'),
+  remove: script.exactOptional().describe('Runs on a healthy member before the data is discarded.'),
+  prepare: script.exactOptional().describe('Runs on the emptied node, instead of `bootstrap`.'),
+  finish: script.exactOptional().describe('Runs on that node after its start, until it succeeds.'),
+});
+
+/** Validates the shape of the key `create`. */
+export const creationSchema: z.ZodType<Creation> = z.strictObject({
+  defaultVersion: version.describe('The version that `moult init` writes.'),
+  debian: debian.exactOptional().describe('The Debian release of the image. Default: 13.'),
+  download: download.exactOptional().describe("The publisher's file of any version."),
+  versions: z
+    .record(version, pinnedVersion)
+    .exactOptional()
+    .describe('Pinned files by version. With `download`, a package or jars are only a fallback.'),
+  install: script.describe('Installs $MOULT_DOWNLOAD on the image, as root.'),
+  test: script.exactOptional().describe('Tests the booted image, as root.'),
+  bootstrap: script.exactOptional().describe('Prepares the empty data directory of a new cluster.'),
+  configure: script.exactOptional().describe('Writes the configuration before every start.'),
+  start: script.describe('Runs the server in the foreground.'),
+  initialize: script
+    .exactOptional()
+    .describe('Runs on the first node of a new cluster after its start, until it succeeds.'),
+  stopTimeout: durationUpTo('1h')
+    .exactOptional()
+    .describe('The time between SIGTERM and SIGKILL. Default: 5m.'),
+  ports: z
+    .strictObject({
+      peers: ports.min(1).describe('Opened between the members.'),
+      clients: ports.exactOptional().describe('Opened to applications. `outputs` shows the first.'),
+    })
+    .describe('The TCP ports to open.'),
+  secrets: z
+    .array(secret)
+    .max(maxSecrets, `may have at most ${String(maxSecrets)} names`)
+    .exactOptional()
+    .describe('Random values that are generated once for each cluster.'),
+  certificates: z.boolean().exactOptional().describe("Gives each node a certificate from the cluster's CA."),
+  https: z.boolean().exactOptional().describe('Set if `server.port` serves HTTPS with that certificate.'),
+  login: z
+    .strictObject({
+      user: z.string().min(1).exactOptional().describe('Omit for a token.'),
+      password: secret.describe('One of `secrets`.'),
+    })
+    .exactOptional()
+    .describe('The login that `access issue` gives to applications.'),
+  reservedSettings: z
+    .array(z.string().regex(/^[\w.*-]+$/, 'must be the name of a setting, in which * matches any text'))
+    .exactOptional()
+    .describe('Keys that `service.settings` must not have.'),
+  rejoin: rejoin.exactOptional().describe('How an emptied member returns. Enables `replace --rebuild`.'),
+  backup: z
+    .strictObject({
+      method: z.literal('volume').describe("Every member can start from a copy of the leader's volume."),
+      secrets: z.array(secret).exactOptional().describe('The secrets that the data depends on.'),
+    })
+    .exactOptional()
+    .describe('Enables `backup` and `restore`.'),
+});

@@ -1,0 +1,49 @@
+import { errorMessage, savedText } from '@moult/rolling-upgrade';
+import { type Document, isMap, isPair, isScalar, Scalar, visit } from 'yaml';
+import type { Problem } from './references.js';
+
+/** Reads a file by its path relative to the description. Throws if it cannot. */
+export type FileReader = (path: string) => Uint8Array;
+
+/** The keys whose text may be in a file beside the YAML. Such a text has no placeholders. */
+const scriptPlace =
+  /^(programs\.[^.]+\.script|workload\.(install|write|list)|create\.(install|test|bootstrap|configure|start|initialize|rejoin\.(remove|prepare|finish)|versions\..+\.maven))$/;
+
+/** Whether the key at this path holds a script. */
+export function isScriptPlace(at: readonly string[]): boolean {
+  return scriptPlace.test(at.join('.'));
+}
+
+/** Replaces each `{ file: PATH }` in a document by the file's text, which thereby counts in the digest. Returns the files that failed. */
+export function inlineScriptFiles(document: Document, read: FileReader): readonly Problem[] {
+  const problems: Problem[] = [];
+  visit(document, {
+    Pair: (_, pair, parents) => {
+      const at = [...parents.filter(isPair), pair].map(({ key }) => String(key));
+      const path = isScriptPlace(at) ? findPath(pair.value) : undefined;
+      if (path === undefined) return;
+      try {
+        pair.value = Object.assign(new Scalar(readScript(path, read)), { type: Scalar.BLOCK_LITERAL });
+        // A flow mapping cannot hold a block of text when the document is printed.
+        for (const parent of parents) if (isMap(parent)) parent.flow = false;
+      } catch (error) {
+        problems.push({ at, message: `${path} cannot be read: ${errorMessage(error)}` });
+      }
+    },
+  });
+  return problems;
+}
+
+function findPath(value: unknown): string | undefined {
+  const file = isMap(value) && value.items.length === 1 ? value.get('file', true) : undefined;
+  return isScalar(file) && typeof file.value === 'string' ? file.value : undefined;
+}
+
+function readScript(written: string, read: FileReader): string {
+  const path = written.replaceAll('\\', '/');
+  if (/^(\/|[A-Za-z]:)/.test(path) || path.split('/').includes('..'))
+    throw new Error("it must be in the description's folder or below it");
+  const text = savedText(read(path)).replaceAll('\r', '\n');
+  if (/[\0\uFFFD]/.test(text)) throw new Error('it is not text in UTF-8');
+  return text;
+}

@@ -1,0 +1,60 @@
+import { createHash } from 'node:crypto';
+import { quoteForShell } from '@moult/member-probe';
+import { environmentFile } from '../create/node-files.js';
+
+/** One command on a member's machine. */
+export interface Command {
+  /** A script that gets `words` as its arguments. Without one, the first word is the program. */
+  readonly script?: string | undefined;
+  readonly words: readonly string[];
+  readonly variables: Readonly<Record<string, string>>;
+  readonly input?: string | undefined;
+  readonly deadlineMs: number;
+  /** Makes the command wait for earlier ones on its machine, which a killed run may have left running. */
+  readonly isExclusive: boolean;
+  /** Whether Moult created the node, which then has the variables of its own scripts. */
+  readonly isCreated: boolean;
+}
+
+const loadNodeVariables = `[ -e ${environmentFile} ] || { echo 'the service has not started on this instance' >&2; exit 1; }
+set -a
+. ${environmentFile}
+set +a
+`;
+
+/**
+ * Builds the shell text that runs a command, and that text's arguments. Pure.
+ *
+ * Safety rule: the words never become shell text, and the variables, which may hold secrets, never become arguments.
+ */
+export function buildCommand(command: Command): {
+  readonly text: string;
+  readonly arguments: readonly string[];
+} {
+  const { script, words, variables, input, deadlineMs, isExclusive, isCreated } = command;
+  const exports = Object.entries(variables).map(
+    ([name, value]) => `export ${name}=${quoteForShell(value)}\n`,
+  );
+  const lock = isExclusive ? 'flock -o /run/lock/moult-call ' : '';
+  const limited = `timeout -k 1 ${String(Math.ceil(deadlineMs / 1000))} ${lock}"$@"`;
+  const line =
+    input === undefined ? `exec ${limited} </dev/null` : `printf %s ${quoteForShell(input)} | ${limited}`;
+  return {
+    text: `${isCreated ? loadNodeVariables : ''}${exports.join('')}${line}${script === undefined ? '' : attachScript(script)}\n`,
+    arguments: script === undefined ? words : [...findInterpreter(script), '/dev/fd/3', ...words],
+  };
+}
+
+/** Passes a script as file descriptor 3, so that it needs no file and leaves standard input to the call. */
+function attachScript(script: string): string {
+  // A script cannot contain its own checksum, so no line of it ends the here-document.
+  const end = `END_${createHash('sha256').update(script).digest('hex').slice(0, 32)}`;
+  return ` 3<<'${end}'\n${script.replace(/\n?$/, '\n')}${end}`;
+}
+
+/** The program that a script's first line names, with at most one argument as for the kernel. Default: a strict `sh`. */
+function findInterpreter(script: string): readonly string[] {
+  const [, program, argument = ''] = /^#![ \t]*(\S+)[ \t]*(.*)/.exec(script) ?? [];
+  if (program === undefined) return ['sh', '-eu'];
+  return argument.trim() === '' ? [program] : [program, argument.trim()];
+}

@@ -1,5 +1,6 @@
 import type { ServerPattern } from '@moult/service';
 import type { Creation } from './creation.js';
+import type { DescribedWorkload } from './workload.js';
 
 /** A value that is compared with a field of a response. */
 export type Scalar = boolean | number | string;
@@ -116,4 +117,5 @@ export interface Description extends Readonly<
     readonly change: string;
   };
   readonly create?: Creation;
+  readonly workload?: DescribedWorkload;
 }

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { creationSchema } from './creation.js';
 import { type Description, proofs } from './description.js';
 import { duration, durationUpTo, name, port, script } from './values.js';
+import { workloadSchema } from './workload.js';
 
 /** The maximum number of status calls in a description. They run in parallel, and OpenSSH allows only ten sessions per connection. */
 const maxCalls = 8;
@@ -245,6 +246,7 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
     .exactOptional()
     .describe('The change that `finalize` makes, which rules out a rollback.'),
   create: creationSchema.exactOptional().describe('How to build its image and create its clusters.'),
+  workload: workloadSchema.exactOptional().describe('How a rehearsal writes keys and reads them back.'),
 });
 
 /** The JSON Schema of description files, for editors. */

@@ -1,0 +1,27 @@
+import { z } from 'zod';
+import { durationUpTo, script } from './values.js';
+
+/** The key `workload` of a description: the programs with which a rehearsal writes keys and reads them back. */
+export interface DescribedWorkload {
+  readonly write: string;
+  readonly list: string;
+  readonly listFrom?: 'cluster' | 'member';
+  readonly maxWritePause?: string;
+}
+
+/** Validates the shape of the key `workload`. */
+export const workloadSchema: z.ZodType<DescribedWorkload> = z.strictObject({
+  write: script.describe(
+    'Stores each key on its standard input, and prints "ok KEY" once it is acknowledged.',
+  ),
+  list: script.describe('Prints the stored keys, one on each line.'),
+  listFrom: z
+    .enum(['cluster', 'member'], 'must be cluster or member')
+    .exactOptional()
+    .describe(
+      "With member, `list` runs for each $MOULT_ADDRESS and prints that member's own copy. Default: cluster.",
+    ),
+  maxWritePause: durationUpTo('10m')
+    .exactOptional()
+    .describe('The longest time without an acknowledged write that passes a rehearsal. Default: 10s.'),
+});

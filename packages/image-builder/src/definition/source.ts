@@ -47,7 +47,7 @@ export type SourceVariant =
 export interface PublishedRelease {
   readonly version: string;
   readonly url: string;
-  /** URL of the list of SHA-256 checksums, as `sha256sum` writes it. */
+  /** URL of the list of SHA-256 or SHA-512 checksums, as `sha256sum`, `sha512sum` or `gpg --print-md` writes it. */
   readonly checksums: string;
   /** The signature of the checksum list. Without it, the list is trusted on first use. */
   readonly signature?:

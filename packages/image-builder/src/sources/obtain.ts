@@ -1,5 +1,4 @@
 import { BuildRefused } from '../build-refused.js';
-import { sha256 } from '../definition/contents.js';
 import type { ImageDefinition } from '../definition/definition.js';
 import type { SourceLock } from '../definition/source-lock.js';
 import type { ArchivePackage, PublishedRelease, Source, SourceVariant } from '../definition/source.js';
@@ -12,11 +11,8 @@ import {
   toMirrorUrl,
 } from './apt-archive.js';
 import { nameOf, originOf } from './describe.js';
-import { fromDownloadCache, keepDownload } from './download-cache.js';
-import { fetchConda } from './fetch-conda.js';
-import { fetchDebian } from './fetch-debian.js';
-import { fetchMaven } from './fetch-maven.js';
-import { fetchUrl } from './fetch-url.js';
+import { fromDownloadCache } from './download-cache.js';
+import { download, downloadListed, type Placed, toVariant } from './download.js';
 import { checksumOf, verifyFileSignature } from './release.js';
 import { Unreachable } from './unreachable.js';
 
@@ -48,12 +44,6 @@ export interface FetchContext {
 /** Downloads a variant. Throws {@link Unreachable} if it is unavailable. */
 export type Fetcher = (variant: SourceVariant, context: FetchContext) => Promise<Buffer>;
 
-const fetchVariant: Fetcher = (variant, context) => {
-  if (variant.kind === 'url') return fetchUrl(variant, context.signal);
-  if (variant.kind === 'maven') return fetchMaven(variant, context);
-  return variant.kind === 'debian' ? fetchDebian(variant, context) : fetchConda(variant, context);
-};
-
 /** Options for downloading sources. */
 export interface ObtainOptions extends FetchContext, ArchiveContext {
   /** The version of the source that this one follows. */
@@ -67,13 +57,6 @@ export interface ObtainOptions extends FetchContext, ArchiveContext {
   readonly exactly?: string | undefined;
   /** Receives a progress message before each download, which may take minutes. */
   readonly tell?: ((news: string) => void) | undefined;
-}
-
-/** A variant with its position in the definition, for error messages. */
-interface Placed {
-  readonly variant: SourceVariant;
-  /** The field path, for example `variants[1]`. */
-  readonly at: string;
 }
 
 /** An unreachable download location, with the reason. */
@@ -174,20 +157,16 @@ async function fromRelease(
   release: PublishedRelease,
   { source: { name }, place, options }: Asked,
 ): Promise<ObtainedSource | readonly Missed[]> {
-  const { cacheDir, lock, signal, fetcher = fetchVariant } = options;
+  const { cacheDir, lock, signal } = options;
   const { version, url, fileSignature } = release;
   const locked = lock?.files[url];
-  const pinned = (checksum: string): SourceVariant => ({ kind: 'url', version, url, sha256: checksum });
   const known = locked === undefined ? undefined : await fromDownloadCache(cacheDir, locked.sha256);
   if (locked !== undefined && known !== undefined)
-    return { name, variant: pinned(locked.sha256), content: known, passedOver: [] };
+    return { name, variant: toVariant(release, locked.sha256), content: known, passedOver: [] };
   options.tell?.(`getting ${url}`);
   try {
     const file = await checksumOf(release, `${place}.release`, { locked, signal });
-    const variant = pinned(file.sha256);
-    const content =
-      (await fromDownloadCache(cacheDir, file.sha256)) ??
-      (await download({ variant, at: 'release' }, place, { ...options, fetcher }));
+    const { variant, content } = await downloadListed(release, file, place, options);
     // Verify the signature of a cached file too, because the cache only proves its checksum.
     if (fileSignature !== undefined)
       await verifyFileSignature(content, fileSignature, { place: `${place}.release.fileSignature`, signal });
@@ -261,21 +240,3 @@ const describeMissed = ({ kind, because }: Missed): string => `${kind}: ${becaus
 const originsOf = (missed: readonly Missed[]): readonly string[] => [
   ...new Set(missed.map(({ origin }) => origin)),
 ];
-
-/** Downloads a variant, verifies its checksum and caches it. */
-async function download({ variant, at }: Placed, place: string, options: ObtainOptions): Promise<Buffer> {
-  const { cacheDir, fetcher = fetchVariant } = options;
-  const content = await fetcher(variant, options);
-  const found = sha256(content);
-  if (found !== variant.sha256) {
-    const [field, pinned] = at.startsWith('variants')
-      ? [`${at}.sha256`, 'the definition pins']
-      : [at, 'its publisher lists'];
-    throw new BuildRefused(
-      'source',
-      `${place}.${field}: ${nameOf(variant)} has SHA-256 ${found}, ${pinned} ${variant.sha256}: not used.`,
-    );
-  }
-  await keepDownload(cacheDir, variant.sha256, content);
-  return content;
-}

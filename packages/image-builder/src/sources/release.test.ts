@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -150,9 +151,45 @@ test('a file that was replaced after it was locked fails the build, even with a 
   );
 });
 
+/** What `gpg --print-md SHA512` prints for `content`. */
+const printedByGpg = `tool_2.1.0_linux_amd64.zip: BFDE5217 2478ED93 EA646063 535A32AF 4E7A8A4E
+                            E2A7882F ECA82468 2AD9DE84 185FB6E2 1ED0DCE6
+                            DFAD66B8 9DA453D6 592CBD35 82D1AFAC 81BE9ABE
+                            266D67BC
+`;
+
+const listSha512 = (bytes: Buffer | string): string =>
+  `${createHash('sha512').update(bytes).digest('hex')}  ${archive}\n`;
+
+test.each([listSha512(content), printedByGpg, printedByGpg.replace(': ', ':\r\n ')])(
+  'a file with a listed SHA-512 is cached and locked by its SHA-256: %#',
+  async (text) => {
+    served.files.set(list, text);
+    expect(await obtained(await loaded(false))).toMatchObject({
+      variant: { sha256: sha256(content) },
+      content,
+    });
+    expect(await readFile(join(folder, lockName), 'utf8')).toContain(sha256(content));
+    expect(await readdir(join(folder, 'cache'))).toEqual([sha256(content)]);
+  },
+);
+
+test('a file with another SHA-512 than the listed one fails the build', async () => {
+  served.files.set(list, printedByGpg).set(archive, 'another archive');
+  await expect(obtained(await loaded(false))).rejects.toThrow(/has SHA-512 \w+, its publisher lists/);
+  expect(await readdir(folder)).toEqual(['test.sh']);
+});
+
+test('a locked file that was replaced together with its SHA-512 fails the build', async () => {
+  await obtained(await loaded());
+  await rm(join(folder, 'cache'), { recursive: true });
+  served.files.set(list, listSha512('replaced')).set(archive, 'replaced');
+  await expect(obtained(await loaded(false))).rejects.toThrow(`but ${sha256(content)} is locked`);
+});
+
 test('a list without the file fails the build', async () => {
   served.files.set(list, '').set(`${list}.sig`, publisher.sign(''));
-  await expect(obtained(await loaded())).rejects.toThrow(`has no SHA-256 for ${archive}`);
+  await expect(obtained(await loaded())).rejects.toThrow(`has no SHA-256 or SHA-512 for ${archive}`);
 });
 
 test('an unsigned list is trusted on first use, and the lock records that', async () => {

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { BuildRefused } from '../build-refused.js';
 import type { LockedFile } from '../definition/source-lock.js';
 import type { FileSignature, PublishedRelease } from '../definition/source.js';
@@ -7,15 +8,18 @@ import { isSignedBy, readPinnedKey, readPublisherKey } from '../definition/openp
 /** Download limits for checksum lists and signatures, which are only a few kilobytes. */
 const limits = { answerMs: 10_000, silenceMs: 30_000, bytes: 1024 * 1024 };
 
+/** The checksum that a publisher lists. Apache's projects list only a SHA-512. */
+export type ListedChecksum = LockedFile | { readonly sha512: string; readonly accordingTo: string };
+
 /**
- * Reads an upstream file's checksum from the publisher's list, after verifying the list's signature, and compares it with the lock. Throws
- * `Unreachable`, or {@link BuildRefused} with a message that begins with `place`.
+ * Reads an upstream file's checksum from the publisher's list, after verifying the list's signature, and compares a SHA-256 with the lock.
+ * Throws `Unreachable`, or {@link BuildRefused} with a message that begins with `place`.
  */
 export async function checksumOf(
   release: PublishedRelease,
   place: string,
   { locked, signal }: { readonly locked?: LockedFile | undefined; readonly signal?: AbortSignal | undefined },
-): Promise<LockedFile> {
+): Promise<ListedChecksum> {
   const { url, checksums, signature, fileSignature } = release;
   const refused = (field: string, why: string): BuildRefused =>
     new BuildRefused('source', `${place}.${field}: ${why}: not used.`);
@@ -37,12 +41,38 @@ export async function checksumOf(
   }
   const name = decodeURIComponent(new URL(url).pathname.split('/').at(-1) ?? '');
   const sha256 = checksumIn(list.toString('utf8'), name);
-  if (sha256 === undefined) throw refused('checksums', `${checksums} has no SHA-256 for ${name}`);
+  const accordingTo = `${checksums}, ${signer}`;
+  if (sha256 === undefined) {
+    const sha512 = checksumIn(list.toString('utf8'), name, 512);
+    if (sha512 === undefined)
+      throw refused('checksums', `${checksums} has no SHA-256 or SHA-512 for ${name}`);
+    return { sha512, accordingTo };
+  }
   if (locked !== undefined && locked.sha256 !== sha256) {
     const before = `${locked.sha256} is locked, according to ${locked.accordingTo}`;
     throw refused('url', `${checksums} has SHA-256 ${sha256} for ${name}, but ${before}`);
   }
-  return locked ?? { sha256, accordingTo: `${checksums}, ${signer}` };
+  return locked ?? { sha256, accordingTo };
+}
+
+/**
+ * Verifies a download against the publisher's SHA-512 and against the lock, and returns its SHA-256. Throws {@link BuildRefused} with a
+ * message that begins with `place`.
+ */
+export function verifySha512(
+  content: Buffer,
+  { url, sha512 }: { readonly url: string; readonly sha512: string },
+  { place, locked }: { readonly place: string; readonly locked: LockedFile | undefined },
+): string {
+  const refused = (why: string): BuildRefused => new BuildRefused('source', `${place}: ${why}: not used.`);
+  const found = createHash('sha512').update(content).digest('hex');
+  if (found !== sha512) throw refused(`${url} has SHA-512 ${found}, its publisher lists ${sha512}`);
+  const sha256 = createHash('sha256').update(content).digest('hex');
+  if (locked !== undefined && locked.sha256 !== sha256)
+    throw refused(
+      `${url} has SHA-256 ${sha256}, but ${locked.sha256} is locked, according to ${locked.accordingTo}`,
+    );
+  return sha256;
 }
 
 /** Verifies the signature of a downloaded file. Throws {@link BuildRefused} with a sentence that begins with `place`, or `Unreachable`. */
@@ -64,13 +94,20 @@ export async function verifyFileSignature(
     throw refused(`${url} is not a valid signature of the file by ${fingerprint}`);
 }
 
-/** Finds a file's checksum in `sha256sum` output, in text or binary mode. Returns undefined if it is missing or ambiguous. Pure. */
-export function checksumIn(list: string, name: string): string | undefined {
+/**
+ * Finds a file's checksum in the output of `sha256sum` or `sha512sum`, in text or binary mode, or of `gpg --print-md`. Returns undefined if
+ * it is missing or ambiguous. Pure.
+ */
+export function checksumIn(list: string, name: string, bits: 256 | 512 = 256): string | undefined {
+  const isChecksum = (text: string): boolean => text.length === bits / 4 && /^[0-9a-f]+$/i.test(text);
   // Some publishers provide one checksum file per download, which contains only the checksum and no file name.
-  if (/^[0-9a-fA-F]{64}$/.test(list.trim())) return list.trim().toLowerCase();
-  const found = list.split('\n').flatMap((line) => {
-    const [, sha256, file] = /^([0-9a-fA-F]{64}) [ *](?:\.\/)?(.+?)\r?$/.exec(line) ?? [];
-    return sha256 === undefined || file !== name ? [] : [sha256.toLowerCase()];
-  });
+  if (isChecksum(list.trim())) return list.trim().toLowerCase();
+  const lines = list.matchAll(/^(?<digits>[0-9a-f]+) [ *](?:\.\/)?(?<file>.+)$/gim);
+  // GnuPG prints the name first, then groups of digits that continue on indented lines.
+  const blocks = list.matchAll(/^(?:\.\/)?(?<file>[^\s:]+):(?<digits>(?:(?:\r?\n)? +[0-9A-F]+)+)/gm);
+  const found = [...lines, ...blocks]
+    .filter(({ groups }) => groups?.['file'] === name)
+    .map(({ groups }) => (groups?.['digits'] ?? '').replaceAll(/\s/g, '').toLowerCase())
+    .filter(isChecksum);
   return new Set(found).size === 1 ? found[0] : undefined;
 }

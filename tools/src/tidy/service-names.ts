@@ -7,7 +7,7 @@ import type { Rule, SourceFile, Violation } from './rule.js';
 const tests: readonly RegExp[] = [
   /\.(test|campaign|bench)\.ts$/,
   /\/(test-support|testing)\//,
-  /^e2e\/src\/(adopted|clients-network|own-cluster)\//,
+  /^e2e\/src\/(adopted|clients-network|described|own-cluster)\//,
   /^e2e\/src\/benchmark\/(replace-root-volumes|time-commands)\.ts$/,
   /^infra\/(examples|laboratory)\//,
   /^tools\/src\/(released|saved|mutations)\//,

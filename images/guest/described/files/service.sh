@@ -8,9 +8,12 @@ run_folder=/run/moult-service
 
 ask_keeps_data() { keeps_data=yes; }
 
+# stored_name NAME: the name of a description's secret in SSM.
+stored_name() { printf 'secret-%s\n' "$1" | tr 'A-Z_' 'a-z-'; }
+
 # service_secrets DIRECTORY
 service_secrets() {
-  names=$generated_secrets
+  names=$(for name in $generated_secrets; do stored_name "$name"; done)
   if [ "$has_certificates" = yes ]; then
     own=$(required node) || return 1
     names="$names ca server-$own"

@@ -74,7 +74,6 @@ export function asService(definition: ServiceDefinition): Service {
   const { name, rotations = {}, access, client } = definition;
   const provisioning = requireCapability(definition, 'provisioning');
   const { loginUser, peerPorts, operatorSecrets, operatorOnlySecrets, sharedSecret } = provisioning;
-  const keyValue = requireCapability(definition, 'keyValue');
   const service: Service = {
     name,
     loginUser,
@@ -91,7 +90,7 @@ export function asService(definition: ServiceDefinition): Service {
     looker: (connection) => observerOf(definition, connection),
     members: (connection) => clusterValues(definition, connection),
     writer: async (connection, node) => {
-      const member = await keyValue(connection, node);
+      const member = await requireCapability(definition, 'keyValue')(connection, node);
       return {
         label: node,
         writeKey: ({ key, value }, limits) => member.write(key, value, limits),

@@ -2,6 +2,7 @@ import { secretOf } from '@moult/member-probe';
 import { readAuthorityEnd } from '@moult/member-probe/certificates';
 import type { AccessGrant, AccessRefused, ApplicationAccess, ClientSupport } from '@moult/service';
 import type { Creation } from '../format/creation.js';
+import { toStoredName } from './secret-names.js';
 
 /** An operator-only secret `application-NAME` records that this application has the shared login. */
 const grantPrefix = 'application-';
@@ -28,7 +29,7 @@ export function buildAccess(creation: Creation): ApplicationAccess {
       const files = {
         ...(certificates === true && { 'ca.pem': await secretOf(reach, 'ca') }),
         ...(login?.user !== undefined && { user: login.user }),
-        ...(login !== undefined && { password: await secretOf(reach, login.password) }),
+        ...(login !== undefined && { password: await secretOf(reach, toStoredName(login.password)) }),
       };
       await operators.replace(grantPrefix + name, 'shared');
       return {
@@ -62,7 +63,7 @@ export function buildClient({ login, certificates }: Creation, port: number): Cl
       },
       files: {
         ...(certificates === true && { 'ca.pem': secrets.get('ca') ?? '' }),
-        ...(login !== undefined && { password: secrets.get(login.password) ?? '' }),
+        ...(login !== undefined && { password: secrets.get(toStoredName(login.password)) ?? '' }),
       },
     }),
     example: 'printenv MOULT_ADDRESSES',

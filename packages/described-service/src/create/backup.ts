@@ -2,6 +2,7 @@ import { runOnNode } from '@moult/member-probe';
 import type { BackupSupport } from '@moult/service';
 import type { Creation } from '../format/creation.js';
 import { markers } from './node-files.js';
+import { toStoredName } from './secret-names.js';
 
 /** The limit for writing a volume's dirty pages before its snapshot (ms). */
 const flushMs = 600_000;
@@ -11,7 +12,7 @@ const flushMs = 600_000;
  * after a power failure. `openFile` is the pattern of a file that a member with data has; the schema allows no shell syntax in it but `*`.
  */
 export function buildBackup(service: string, { backup, login }: Creation, openFile: string): BackupSupport {
-  const kept = backup?.secrets ?? [];
+  const kept = (backup?.secrets ?? []).map(toStoredName);
   return {
     method: 'volume',
     flush: async (connection, node) => {

@@ -2,20 +2,22 @@ import { randomBytes } from 'node:crypto';
 import { generateServerCertificates } from '@moult/member-probe/certificates';
 import { CommandFailed, type Provisioning, type SecretStore } from '@moult/service';
 import type { Creation } from '../format/creation.js';
+import { toStoredName } from './secret-names.js';
 
 /** Lists the secrets that were stored completely. It tells a lost secret from one that a description has gained since. */
 const inventory = 'generated';
 
 /** The names of the secrets that Moult needs to query the members. */
 export function listOperatorSecrets({ secrets = [], certificates }: Creation): readonly string[] {
-  return [...secrets, ...(certificates === true ? ['ca'] : [])];
+  return [...secrets.map(toStoredName), ...(certificates === true ? ['ca'] : [])];
 }
 
 /** Creates the function that generates a cluster's missing secrets and certificates. */
 export function createSecretGenerator(service: string, creation: Creation): Provisioning['ensureSecrets'] {
   return async (store, { nodes }, now, restricted) => {
-    const { secrets = [], certificates } = creation;
-    const ofCertificates = certificates === true ? ['ca', ...nodes.map(({ name }) => `server-${name}`)] : [];
+    const secrets = (creation.secrets ?? []).map(toStoredName);
+    const ofCertificates =
+      creation.certificates === true ? ['ca', ...nodes.map(({ name }) => `server-${name}`)] : [];
     const wanted = [...secrets, ...ofCertificates];
     const present = await store.list();
     const generated = await readInventory(store, present);

@@ -59,7 +59,7 @@ const version = z
   .string('must be a version such as 1.2.3')
   .regex(/^\d+\.\d+\.\d+$/, 'must be a version such as 1.2.3');
 const debian = z.literal([12, 13], 'must be 12 or 13');
-const secret = z.string().regex(/^[A-Z][A-Z0-9_]{0,63}$/, 'must be a name such as ADMIN_PASSWORD');
+const secret = z.string().regex(/^[A-Z][A-Z0-9_]{0,39}$/, 'must be a name such as ADMIN_PASSWORD');
 const template = z.string().regex(/^https:\/\/\S+$/, 'must be a URL that begins with https://');
 const ports = z.array(port, 'must be a list of TCP ports').max(10);
 

@@ -10,6 +10,7 @@ import {
   withinDeadline,
 } from '@moult/member-probe';
 import type { ClusterConnection, MemberEndpoint } from '@moult/service';
+import { nameSecrets } from '../create/secret-names.js';
 import type { Call, Description, Scalar } from '../format/description.js';
 import { fill, secretPrefix } from '../format/placeholders.js';
 import { CallRefused, parseAnswer } from './answer.js';
@@ -64,7 +65,8 @@ export class DescribedMember {
     this.#description = description;
     this.#connection = connection;
     this.#endpoint = found.endpoint;
-    this.#secrets = new Map([...found.secrets].map(([name, value]) => [`${secretPrefix}${name}`, value]));
+    const secrets = this.isCreated ? nameSecrets(description.create ?? {}, found.secrets) : found.secrets;
+    this.#secrets = new Map([...secrets].map(([name, value]) => [`${secretPrefix}${name}`, value]));
   }
 
   /** Creates a client for a node's member. Rejects if its instance is unreachable. */

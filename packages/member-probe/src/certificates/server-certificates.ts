@@ -1,4 +1,4 @@
-import { X509Certificate } from 'node:crypto';
+import { randomBytes, X509Certificate } from 'node:crypto';
 import type { ApplicationAccess, CertificateSupport, ClusterLayout, Rotation } from '@moult/service';
 import type { Validity } from './authority.js';
 import { together } from './pem.js';
@@ -19,7 +19,9 @@ export async function generateServerCertificates(
   nodes: ClusterLayout['nodes'],
   now: number,
 ): Promise<SecretSet> {
-  const authority = await createAuthority(stores, 'ca', `moult ${service}`, validFrom(now));
+  // Some programs index a bundle's certificates by name, as ZooKeeper does, and would trust only one of two CAs during a rotation.
+  const name = `moult ${service} ${randomBytes(4).toString('hex')}`;
+  const authority = await createAuthority(stores, 'ca', name, validFrom(now));
   const secrets = new Map([['ca', authority.certificate]]);
   for (const node of nodes) secrets.set(`server-${node.name}`, await issueNodeCertificate(authority, node));
   return secrets;

@@ -61,7 +61,9 @@ export function withNodeAccess(
           ? []
           : [
               `SSH to the machines is open to ${stack.choices.operatorCidr}.`,
-              `If that is not your address, a backup opens it to you: ${typed.other('backup', '--keep-ssh')}`,
+              release.service.backup === undefined
+                ? `If that is not your address, apply opens it to you: ${typed.other('apply')}`
+                : `If that is not your address, a backup opens it to you: ${typed.other('backup', '--keep-ssh')}`,
             ],
       say,
       signal: interrupts.first,

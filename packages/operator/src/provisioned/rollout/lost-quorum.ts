@@ -10,6 +10,7 @@ export function adviseWithoutRepair(
   { out, lost, problems }: Omit<Diagnosis, 'next'>,
   { cloud, service }: Observation,
   recovery: Pick<CommandHints, 'other'> | null,
+  canRestore = true,
 ): RepairAdvice {
   const lacksVoters = service.members.some(
     ({ answer }) =>
@@ -21,10 +22,9 @@ export function adviseWithoutRepair(
   const isFounding = cloud.volumes.every(({ founding }) => founding === true);
   const hasQuorum = out.length < service.members.length / 2;
   if (isFounding || hasQuorum || (lost.length === 0 && !lacksVoters)) return { out, problems };
+  const fromBackup = canRestore ? 'restore a backup.' : "recover the cluster with the service's own tools.";
   const remedy =
-    recovery === null
-      ? 'restore a backup.'
-      : `rebuild the cluster: ${recovery.other('restore', '--from-survivor')}`;
+    recovery === null ? fromBackup : `rebuild the cluster: ${recovery.other('restore', '--from-survivor')}`;
   const isFull =
     !lacksVoters && service.unsafe.some(({ setting, value }) => setting === 'alarm' && value === 'NOSPACE');
   const decision = isFull

@@ -30,7 +30,7 @@ export function repairAdvice(advised: Advised, stack: Stack, seen: Observation):
   const { unreachable, ...diagnosis } = diagnoseStack(advised.release.service, stack, seen);
   const repair = { ...chooseRepair(advised, stack, seen, diagnosis), ...(unreachable && { unreachable }) };
   const growth = adviseGrowth(advised.typed, seen);
-  const remedies = listRemedies(advised.typed, seen, diagnosis);
+  const remedies = listRemedies(advised, seen, diagnosis);
   const problems = [...[growth ?? [], remedies].flat().map(({ sentence }) => sentence), ...repair.problems];
   const mayBeServing = unreachable !== undefined && countFailed(seen) < stack.nodes.length / 2;
   const [first] = [
@@ -70,7 +70,7 @@ function mayGrowFirst({ next, lost }: Diagnosis, { cloud }: Observation): boolea
 
 /** The advice for the members that a new instance would not cure. Without a quorum, the symptoms of running members need none. */
 function listRemedies(
-  hints: CommandHints,
+  { release, typed: hints }: Advised,
   { service }: Observation,
   { out, troubled = [] }: Diagnosis,
 ): readonly Advice[] {
@@ -86,7 +86,9 @@ function listRemedies(
     if (isSymptom && !hasQuorum) return [];
     // With no other problem in the cluster, only the member's image can have kept it from counting as damaged.
     const isImageInDoubt =
-      out.length === 1 && listProblems(member).every(({ kind }) => kind === 'damaged-data');
+      release.service.rebuild !== undefined &&
+      out.length === 1 &&
+      listProblems(member).every(({ kind }) => kind === 'damaged-data');
     return isImageInDoubt ? { ...advice, sentence: describeImageDoubt(hints, member.node) } : advice;
   });
 }
@@ -99,7 +101,13 @@ function describeImageDoubt(hints: CommandHints, node: string): string {
 function chooseRepair(advised: Advised, stack: Stack, seen: Observation, diagnosis: Diagnosis): RepairAdvice {
   const { out, lost, problems, next } = diagnosis;
   const recovery = canRecover(advised.release.service) ? advised.typed : null;
-  if (next === null) return adviseWithoutRepair({ out, lost, problems }, seen, recovery);
+  if (next === null)
+    return adviseWithoutRepair(
+      { out, lost, problems },
+      seen,
+      recovery,
+      advised.release.service.backup !== undefined,
+    );
   const comesFirst = lost.length > 0 || out.length > stack.nodes.length / 2;
   if (next.kind === 'replace')
     return { out, comesFirst, ...adviseReplacement(advised, diagnosis, next.nodes) };
@@ -135,11 +143,15 @@ export function adviseDamagedSource(
 }
 
 function adviseReplacement(
-  { typed }: Advised,
-  { problems, lost, damaged = [] }: Diagnosis,
+  advised: Advised,
+  diagnosis: Diagnosis,
   nodes: readonly string[],
 ): Pick<RepairAdvice, 'cure' | 'next' | 'problems'> {
+  const { release, typed } = advised;
+  const { problems, lost, damaged = [] } = diagnosis;
   const cure = nodes.some((node) => lost.includes(node)) ? 'new-data' : 'new-instance';
+  if (cure === 'new-data' && release.service.rebuild === undefined)
+    return adviseWithoutRebuild(advised, diagnosis, nodes);
   if (!nodes.every((node) => damaged.includes(node)))
     return { problems, cure, next: typed.other('replace', nodes.join(' ')) };
   const effect = `${nodes.join(', ')} cannot return with its own data. A rebuild copies the data from the healthy members, and keeps a snapshot of the volume.`;
@@ -147,6 +159,23 @@ function adviseReplacement(
     problems: [...problems, effect],
     cure,
     next: typed.other('replace', `${nodes.join(' ')} --rebuild`),
+  };
+}
+
+/** A service that cannot rebuild a member still gets new instances for the nodes that have their data. */
+function adviseWithoutRebuild(
+  { release: { service }, typed }: Advised,
+  { problems, lost }: Diagnosis,
+  nodes: readonly string[],
+): Pick<RepairAdvice, 'cure' | 'next' | 'problems'> {
+  const why = service.whyMissing?.['rebuild'] ?? `${service.name} does not support that`;
+  const obstacle = `Moult cannot rebuild the data of ${lost.join(', ')}: ${why}. Follow the service's own procedure for a lost member.`;
+  const intact = nodes.filter((node) => !lost.includes(node));
+  return {
+    problems: [...problems, obstacle],
+    ...(intact.length === 0
+      ? { cure: 'inspect' }
+      : { cure: 'new-instance', next: typed.other('replace', intact.join(' ')) }),
   };
 }
 
@@ -192,7 +221,11 @@ function adviseRestore(
 ): Pick<RepairAdvice, 'next' | 'problems'> {
   const { backup } = release.service;
   if (backup === undefined)
-    return { problems: [`${copyFirst} Then destroy the cluster with its data, and restore the backup.`] };
+    return {
+      problems: [
+        `${copyFirst} Then destroy the cluster with its data, create it again, and load your backup with the service's own tools.`,
+      ],
+    };
   if (survivors.length > 0 && canRecover(release.service))
     return {
       problems: [

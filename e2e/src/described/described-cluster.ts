@@ -1,0 +1,86 @@
+import { readFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { DeleteVolumeCommand, TerminateInstancesCommand } from '@aws-sdk/client-ec2';
+import { asService } from '@moult/cli';
+import { describedService, loadDescription } from '@moult/described-service';
+import { bakerySubnet, imageStore, Laboratory, takeBlock } from '@moult/laboratory';
+import { expect } from 'vitest';
+import { terraformVariables } from '../own-cluster/small-cluster.js';
+import type { TeamFolder } from '../own-cluster/team-folder.js';
+
+const packageFolder = resolve(import.meta.dirname, '../../../packages/described-service');
+
+/** Reads a description from the folder `examples`. */
+export function readExample(name: string): Promise<string> {
+  return readFile(join(packageFolder, `examples/${name}.moult.yaml`), 'utf8');
+}
+
+/** The path of a shipped description. */
+export function locateShipped(name: string): string {
+  return join(packageFolder, `descriptions/${name}.moult.yaml`);
+}
+
+/** A local cloud, and the definition of a described service's cluster in its environment `dev`. This host may connect to the client ports. */
+export class DescribedCluster implements AsyncDisposable {
+  readonly team: TeamFolder;
+  readonly lab: Laboratory;
+  readonly #subnet: string;
+
+  private constructor(team: TeamFolder, lab: Laboratory, subnet: string) {
+    this.team = team;
+    this.lab = lab;
+    this.#subnet = subnet;
+  }
+
+  /** Starts the cloud and writes `moult.config.ts`. `path` is the service's description. */
+  static async define(
+    team: TeamFolder,
+    { name, path, version }: { readonly name: string; readonly path: string; readonly version: string },
+  ): Promise<DescribedCluster> {
+    const service = describedService(await loadDescription({ name, path }));
+    const lab = await Laboratory.open(asService(service), 3, [], { imageStore });
+    team.variables = { ...lab.env('dev'), ...terraformVariables(), MOULT_HOME: '' };
+    const cidr = `10.${String(await takeBlock(64, 26))}.0.0/16`;
+    await team.write(
+      'moult.config.ts',
+      `import { defineCluster } from '@moult/moult';
+export default defineCluster({
+  name: '${name}',
+  service: { name: '${name}', version: '${version}' },
+  nodes: 3,
+  volume: { sizeGiB: 1 },
+  network: { cidr: '${cidr}' },
+  clients: ['${cidr}'],
+  rollout: { bakeMs: 4_000, canaryBakeMs: 4_000, pollMs: 500 },
+  environments: { dev: {} },
+});
+`,
+    );
+    return new DescribedCluster(team, lab, await bakerySubnet(lab.clients.ec2));
+  }
+
+  /** Runs `moult build`, and returns its output. */
+  build(expected = 0): Promise<string> {
+    return this.team.moult(`build --subnet ${this.#subnet}`, expected);
+  }
+
+  async terminate(node: string): Promise<void> {
+    const id = await this.lab.instanceOf(node);
+    await this.lab.clients.ec2.send(new TerminateInstancesCommand({ InstanceIds: [id] }));
+    await expect.poll(() => this.lab.instances(), { timeout: 60_000 }).not.toContain(id);
+  }
+
+  /** Terminates a node's instance, and deletes its data volume. */
+  async deleteVolume(node: string): Promise<void> {
+    const VolumeId = (await this.lab.volumes())[node];
+    await this.terminate(node);
+    // The volume is in use until the instance has terminated.
+    await expect
+      .poll(() => this.lab.clients.ec2.send(new DeleteVolumeCommand({ VolumeId })), { timeout: 60_000 })
+      .toBeDefined();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.lab[Symbol.asyncDispose]();
+  }
+}

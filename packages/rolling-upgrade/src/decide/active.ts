@@ -213,7 +213,7 @@ function whole(situation: Situation, move: Move): readonly Active[] {
   return inTurn(
     situation,
     move,
-    move.rebuild === true ? withRebuild(steps) : withNodeCalls(situation.plan, steps),
+    withNodeCalls(situation.plan, move, move.rebuild === true ? withRebuild(steps) : steps),
     'now',
   );
 }

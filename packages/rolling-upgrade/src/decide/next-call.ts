@@ -2,7 +2,7 @@ import type { Effect } from '../journal/effect.js';
 import { subjectOf } from '../journal/progress.js';
 import { findUndo } from '../journal/undos.js';
 import { answerOf } from '../model/health.js';
-import type { CallPoint, PendingUndo } from '../model/service-call.js';
+import type { CallPoint, PendingUndo, ServiceCall } from '../model/service-call.js';
 import { nodeOfSubject } from '../model/step-name.js';
 import { moveOf, type Site, type Situation } from './site.js';
 
@@ -41,7 +41,10 @@ function listRequests({ plan, progress, subject }: Site, point: CallPoint): read
   const isGoingBack = isRollback || (subjectOf(progress, subject).root?.course ?? 'forth') !== 'forth';
   const lasting = calls.filter((call) => isGoingBack && call.hasUndo === true && call.point in undoneAt);
   const undone = lasting.filter((call) => isRollback && undoneAt[call.point] === point).toReversed();
-  const sent = calls.filter((call) => call.point === point && !lasting.includes(call));
+  // A run that forms the cluster sends these calls last, when nothing is left for a temporary change to protect.
+  const isNeedless = (call: ServiceCall): boolean =>
+    plan.forms === 'yes' && point === 'before-run' && call.hasUndo === true;
+  const sent = calls.filter((call) => call.point === point && !lasting.includes(call) && !isNeedless(call));
   return [
     ...undone.map(({ name }) => request(name, 'undo')),
     ...sent.flatMap(({ name, hasSave }) => {

@@ -18,7 +18,7 @@ import { checkResize, planResize } from './resize.js';
 import { nodeBefore } from './root-volumes.js';
 import type { ServiceRules } from './service-rules.js';
 import { isRecreation, type NodeState, nodeStates } from './situation.js';
-import { hasLeader } from './traits.js';
+import { hasLeader, isDescribed } from './traits.js';
 import { warningsOf } from './warnings.js';
 import { inWaves } from './waves.js';
 
@@ -219,8 +219,10 @@ function withPreviousState(move: Move, request: PlanRequest, states: readonly No
   const release = narrowToNode(request.release, request.nodeTargets, move.node);
   if (release.strategy === 'replace-root-volume')
     return { ...move, was: nodeBefore(state, { ...request, release }) };
-  // A leaderless service has no member list that would reveal a different member in the node's place, so record the member id.
-  if (hasLeader(request.rules.traits) || state.member === null || move.rebuild === true) return move;
+  // A leaderless or described service has no list of ids that would reveal a different member in the node's place, so record the member id.
+  const { traits } = request.rules;
+  if ((hasLeader(traits) && !isDescribed(traits)) || state.member === null || move.rebuild === true)
+    return move;
   return { ...move, was: { image: state.instance?.image ?? null, member: state.member } };
 }
 

@@ -50,7 +50,7 @@ export interface Move {
   readonly canary: boolean;
   /** Nodes with the same wave number are replaced together. Omitted if nodes are replaced one at a time. */
   readonly wave?: number;
-  /** The node's state at planning time. Present only if its root volume is replaced, or if the service has no leader. */
+  /** The node's state at planning time. Present only if its root volume is replaced, or if the service is described or has no leader. */
   readonly was?: NodeBefore;
   /** Present if the member was down when a repair was planned. While it stays down, the gates that protect a running member do not apply. */
   readonly down?: true;
@@ -78,9 +78,9 @@ export interface ServiceTraits {
   readonly unproved?: readonly ('digest' | 'member' | 'sentinel')[];
   /** The digest of the file that describes the service, if there is one. */
   readonly descriptionDigest?: string;
-  /** The service's own calls, in order. Only the strategy `replace-root-volume` supports them. */
+  /** The service's own calls, in order. */
   readonly calls?: readonly ServiceCall[];
-  /** Present if a member is stopped only while it reports no `stopBlockers`. Only for `replace-root-volume`. */
+  /** Present if a member is stopped only while it reports no `stopBlockers`. */
   readonly checksStop?: true;
   /** How long one query of a member may take (ms), if that is too long for the default settings. */
   readonly queryMs?: number;

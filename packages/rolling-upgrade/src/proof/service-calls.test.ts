@@ -1,76 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import type { MemberAnswer } from '../model/observation.js';
-import type { ServiceCall } from '../model/service-call.js';
 import type { RunEvent } from '../perform/events.js';
-import { done, type Outcome } from '../perform/outcome.js';
-import { ringRules, Scenario, simRules } from '../simulator/index.js';
+import { simRules } from '../simulator/index.js';
 import { atStep, silence } from '../test-support/at-step.js';
+import { createCluster, original } from '../test-support/described-cluster.js';
 import { selectStride } from '../test-support/sweeps.js';
-
-const timeoutMs = 60_000;
-const calls: readonly ServiceCall[] = [
-  { name: 'balancer', point: 'before-run', timeoutMs, hasSave: true, hasUndo: true },
-  { name: 'allocation', point: 'before-stop', timeoutMs, hasSave: true, hasUndo: true, isShared: true },
-  { name: 'drain', point: 'before-stop', timeoutMs: 3_600_000, hasUndo: true },
-  { name: 'warm', point: 'after-start', timeoutMs },
-  { name: 'format', point: 'after-run', timeoutMs, hasUndo: true },
-];
-const original = { balancer: 'nightly', allocation: 'new_primaries' };
-
-/** A cluster whose calls change `settings`. `answer` overrides the outcome of a request, and `report` adds to a member's status. */
-function createCluster(nodes = 2, base = ringRules()) {
-  const rules = {
-    ...base,
-    wayBack: () => ({ kind: 'allowed' as const }),
-    traits: { ...base.traits, calls, checksStop: true as const },
-  };
-  const scenario = new Scenario({
-    seed: 5,
-    nodes,
-    rules,
-    settings: { pollMs: 4_000 },
-    strategy: 'replace-root-volume',
-  });
-  const { world } = scenario;
-  const cluster = {
-    scenario,
-    world,
-    settings: new Map(Object.entries(original)),
-    log: [] as string[],
-    answer: (() => undefined) as (request: string) => Outcome | undefined,
-    report: (() => ({})) as (node: string) => Partial<MemberAnswer> | 'silent',
-    state: () => Object.fromEntries(cluster.settings),
-    upgrade: async () => scenario.runOnce(await scenario.mustPlan('upgrade', '2')),
-    abort: async () => {
-      await scenario.ask('abort', 'test');
-      return scenario.runOnce(null);
-    },
-  };
-  world.onCall = ({ act, name, node = '', saved }) => {
-    const request = `${act} ${name} ${node}`.trim();
-    const key = name === 'drain' ? `drain ${node}` : name;
-    cluster.log.push(request);
-    const outcome = cluster.answer(request);
-    if (outcome !== undefined) return outcome;
-    if (act === 'save') return done({ saved: cluster.settings.get(key) ?? '' });
-    if (name === 'warm' || name === 'format') return done();
-    if (act === 'undo' && saved === undefined) cluster.settings.delete(key);
-    else cluster.settings.set(key, act === 'send' ? 'changed' : (saved ?? ''));
-    return done();
-  };
-  const source = world.ring ?? world.service;
-  const look = source.look.bind(source);
-  source.look = (names) => {
-    const seen = look(names);
-    const members = seen.members.map((one) => {
-      const more = cluster.report(one.node);
-      if (more === 'silent') return { ...one, answer: { kind: 'silent' as const, because: 'timeout' } };
-      return { ...one, answer: { ...one.answer, stopBlockers: [], ...more } as MemberAnswer };
-    });
-    return { ...seen, members, groups: [{ name: 'all', members: names, needs: nodes - 1 }] };
-  };
-  return cluster;
-}
 
 const isSent = (event: RunEvent, name: string) =>
   event.kind === 'answered' && event.effect.kind === 'service-call' && event.effect.name === name;
@@ -272,6 +205,14 @@ describe('safeToStop', () => {
     expect(await cluster.abort()).toMatchObject({ outcome: 'aborted', left: [] });
     expect(cluster.world.effects.has('stop-service')).toBe(false);
     expect(cluster.state()).toEqual(original);
+  });
+
+  test('a member whose API is closed by its drain is returned to service', async () => {
+    const cluster = createCluster();
+    cluster.report = (node) => (cluster.settings.has(`drain ${node}`) ? 'silent' : {});
+    expect(await cluster.upgrade()).toMatchObject({ kind: 'halted' });
+    expect(cluster.state()).toEqual({ ...original, balancer: 'changed' });
+    expect(cluster.world.effects.has('stop-service')).toBe(false);
   });
 
   test.each([

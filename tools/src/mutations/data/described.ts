@@ -4,6 +4,7 @@ const engine = 'packages/rolling-upgrade/src';
 const described = 'packages/described-service/src';
 const operator = 'packages/operator/src';
 const runs = `${engine}/proof/service-calls.test.ts`;
+const created = `${engine}/proof/created-calls.test.ts`;
 const members = `${described}/leaderless.test.ts`;
 const expressions = `${described}/format/expression.test.ts`;
 
@@ -78,6 +79,20 @@ export const describedInvariants: readonly DataInvariant[] = [
         test: [runs, 'reports no result'],
       },
       {
+        rule: 'safeToStop is checked right before an instance is replaced',
+        file: `${engine}/decide/steps/move-state.ts`,
+        find: 'callsInEffect, safeToStop]',
+        put: 'callsInEffect]',
+        test: [created, 'a blocker after the calls'],
+      },
+      {
+        rule: 'safeToStop is checked before a rebuild',
+        file: `${engine}/decide/active.ts`,
+        find: 'withNodeCalls(situation.plan, move, move.rebuild === true ? withRebuild(steps) : steps)',
+        put: 'move.rebuild === true ? withRebuild(steps) : withNodeCalls(situation.plan, move, steps)',
+        test: [created, 'rebuilds a running member'],
+      },
+      {
         rule: 'safeToStop is checked before data is moved',
         file: `${operator}/adopted/move-one-by-one.ts`,
         find: 'allHealthy(turns, node)',
@@ -95,6 +110,13 @@ export const describedInvariants: readonly DataInvariant[] = [
         find: '&& pending === undefined',
         put: '',
         test: [runs, 'is not read again'],
+      },
+      {
+        rule: 'the calls of a silent member are undone',
+        file: `${engine}/decide/steps/calls.ts`,
+        find: "safeToStop(here).kind === 'holds'",
+        put: "!safeToStop(here).says.includes('not safe')",
+        test: [runs, 'closed by its drain'],
       },
       {
         rule: 'an undo does not overtake its request',

@@ -1,6 +1,7 @@
 import { subjectOf } from '../../journal/progress.js';
 import { closing } from '../../model/step-name.js';
 import { holds, no, notApplicable, notYet, type Verdict } from '../../journal/verdict.js';
+import { isDown } from '../../model/down.js';
 import { answerOf } from '../../model/health.js';
 import { rootGuest } from '../root-site.js';
 import type { NodeSite, Situation } from '../site.js';
@@ -36,6 +37,8 @@ export function callsInEffect({ progress }: Situation): Verdict {
 export function isAlreadyDown(here: NodeSite): boolean {
   if (isOutsideCluster(here)) return true;
   if (answerOf(here.observation, here.subject, here.plan.settings.freshMs) !== null) return false;
+  if (here.plan.strategy !== 'replace-root-volume')
+    return isDown(here.observation, here.subject, here.replacement);
   const guest = rootGuest(here);
   if (guest === null) return here.move.place === 'unhealthy' && isInstanceOff(here);
   return guest.service === 'stopped' || guest.crash !== undefined;
@@ -47,13 +50,13 @@ function isInstanceOff({ observation, move }: NodeSite): boolean {
   );
 }
 
-/** Whether a member that was unhealthy in the plan serves no client: all others are healthy, and report it as down. */
-function isOutsideCluster({ plan, observation, move }: NodeSite): boolean {
+/** Whether a member that was unhealthy in the plan, or told to stop, serves no client: all others are healthy, and report it as down. */
+function isOutsideCluster({ plan, progress, observation, move }: NodeSite): boolean {
   const others = plan.nodes
     .filter(({ name }) => name !== move.node)
     .map(({ name }) => answerOf(observation, name, plan.settings.freshMs));
   return (
-    move.place === 'unhealthy' &&
+    (move.place === 'unhealthy' || subjectOf(progress, move.node).stage === 'out') &&
     others.length > 0 &&
     others.every((one) => one?.healthy === true && one.sees?.includes(move.node) === false)
   );

@@ -76,10 +76,10 @@ export const handOver: Step<NodeSite> = {
 const needless = { kind: 'holds', says: 'the node is out of the quorum already', evidence: {} } as const;
 
 /**
- * Whether the snapshot and the leadership transfer can be skipped: the cluster is being created, or the node is down. That must be
+ * Whether the preparations for a stop can be skipped: the cluster is being created, or the node is down. That must be
  * observed, because a stop that was recorded as intended may never have been carried out.
  */
-function isUnnecessary({ plan, progress, subject, observation }: NodeSite): boolean {
+export function isUnnecessary({ plan, progress, subject, observation }: NodeSite): boolean {
   if (plan.forms === 'yes') return true;
   return isOut({ progress, subject }) && !isHealthyVoter(observation, subject, plan.settings.freshMs);
 }

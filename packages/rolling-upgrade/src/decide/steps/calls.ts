@@ -1,6 +1,5 @@
-import { subjectOf } from '../../journal/progress.js';
-import { holds, notYet, reopen, type Verdict } from '../../journal/verdict.js';
-import { answerOf } from '../../model/health.js';
+import { hasPassed, subjectOf } from '../../journal/progress.js';
+import { holds, notApplicable, notYet, reopen, type Verdict } from '../../journal/verdict.js';
 import type { StepName } from '../../model/step-name.js';
 import type { Move, Plan } from '../../plan/plan.js';
 import { othersWhole } from '../gates/others-whole.js';
@@ -8,7 +7,9 @@ import { noEmptyStart, sameMember, servesFromItsData } from '../gates/root.js';
 import { callsInEffect, isAlreadyDown, safeToStop } from '../gates/safe-to-stop.js';
 import { settingsSafe } from '../gates/safety.js';
 import { type CallEffect, hasJoined, nextCall, nextUndo } from '../next-call.js';
-import type { Gate, NodeSite, Site, Situation, Step } from '../site.js';
+import { type Gate, type NodeSite, nodeSite, type Site, type Situation, type Step } from '../site.js';
+import { isUnnecessary } from './before.js';
+import { isStillDown } from './move-state.js';
 
 const on = 'calls-sent';
 
@@ -32,14 +33,19 @@ const beforeRun = sending<Site>('before-run', (here) => nextCall(here, 'before-r
   settingsSafe,
 ]);
 
+/** A cluster that is created or restarted gets the lasting ones of these calls once it is up, because they may create what a marker needs. */
+const beforeFirstRun: Step<Site> = { ...beforeRun, before: [] };
+
 const afterRun = sending<Site>('after-run', (here) => nextCall(here, 'after-run'));
 
 /** A drained member is as good as stopped, so these hold for every request. `take-down` checks them again. */
-const mayPrepare: readonly Gate<NodeSite>[] = [othersWhole, settingsSafe, safeToStop];
+const mayPrepare: readonly Gate<NodeSite>[] = [othersWhole, settingsSafe, safeToStop].map(
+  (gate) => (here) => (hasStopped(here) ? notApplicable(on) : gate(here)),
+);
 
 const preparing = sending<NodeSite>(
   'before-stop',
-  (here) => (isAlreadyDown(here) ? null : nextCall(here, 'before-stop')),
+  (here) => (hasStopped(here) || isAlreadyDown(here) ? null : nextCall(here, 'before-stop')),
   [callsInEffect, ...mayPrepare],
 );
 
@@ -49,8 +55,13 @@ const beforeStop: Step<NodeSite> = { ...preparing, after: [...mayPrepare, ...pre
 const afterStart = sending<NodeSite>(
   'after-start',
   (here) => ownUndo(here) ?? nextCall(here, 'after-start'),
-  [noEmptyStart, servesFromItsData, memberJoined],
+  [memberJoined, earlierCallsSent],
 );
+
+const afterStartInPlace: Step<NodeSite> = {
+  ...afterStart,
+  before: [noEmptyStart, servesFromItsData, ...afterStart.before],
+};
 
 /** The steps that return a prepared node to normal service, after which it starts over. */
 export const unpreparingSteps: readonly Step<NodeSite>[] = [
@@ -69,12 +80,13 @@ export const unpreparingSteps: readonly Step<NodeSite>[] = [
 export function findNodeToUnprepare(situation: Situation, next: Move | undefined): Move | undefined {
   const { plan, progress } = situation;
   const own = (progress.undos ?? []).filter((undo) => progress.plan?.undosLeft?.includes(undo) !== true);
-  return plan.moves.find(({ node }) => {
+  return plan.moves.find((move) => {
+    const { node } = move;
     const { stage, steps } = subjectOf(progress, node);
     const isPrepared = own.some((undo) => undo.node === node);
     return (
       stage === 'before' &&
-      ('undo-calls' in steps || (isPrepared && (node !== next?.node || isBlocked(situation, node))))
+      ('undo-calls' in steps || (isPrepared && (node !== next?.node || isBlocked(nodeSite(situation, move)))))
     );
   });
 }
@@ -82,36 +94,49 @@ export function findNodeToUnprepare(situation: Situation, next: Move | undefined
 /** How long a prepared node waits until it is safe to stop (ms). Its own calls may be the cause, as when new replicas cannot be allocated. */
 const preparedMs = 60_000;
 
-/** A call that may still be running is given up only after the run has halted at it. */
-function isBlocked({ plan, progress, observation }: Situation, node: string): boolean {
-  const state = subjectOf(progress, node).steps['before-stop'];
-  const blocker = answerOf(observation, node, plan.settings.freshMs)?.stopBlockers?.[0];
-  if (state === undefined || blocker === undefined) return false;
-  return state.kind === 'intended'
-    ? (progress.fixedAt ?? 0) > state.at
-    : observation.at - state.at > preparedMs;
+/**
+ * Safety rule: a member that does not answer counts as blocked too, because a drain may close the API that its checks need. A call that may
+ * still be running is given up only after the run has halted at it.
+ */
+function isBlocked(here: NodeSite): boolean {
+  const { progress, observation, subject } = here;
+  const state = subjectOf(progress, subject).steps['before-stop'];
+  if (state === undefined || safeToStop(here).kind === 'holds') return false;
+  if (state.kind === 'intended') return (progress.fixedAt ?? 0) > state.at;
+  const since = state.kind === 'acted' ? (state.answeredAt ?? state.at) : state.at;
+  return observation.at - since > preparedMs;
 }
 
 /** Adds the steps that the service's own calls and checks need to those of a node. */
-export function withNodeCalls(plan: Plan, steps: readonly Step<NodeSite>[]): readonly Step<NodeSite>[] {
+export function withNodeCalls(
+  plan: Plan,
+  move: Move,
+  steps: readonly Step<NodeSite>[],
+): readonly Step<NodeSite>[] {
   const { calls = [], checksStop } = plan.service;
   const hasCalls = plan.undosLeft !== undefined || calls.some(({ point }) => !point.endsWith('run'));
   if (!hasCalls && checksStop !== true) return steps;
   return steps.flatMap((step) => {
-    if (step.name === 'take-down') return [beforeStop, step];
-    return step.name === 'prove' && hasCalls ? [afterStart, step] : [step];
+    if (step.name === 'take-down' && plan.forms === 'no') return [beforeStop, step];
+    // A member that starts for the first time has no earlier state to return to.
+    if (step.name !== 'prove' || !hasCalls || move.change === 'join') return [step];
+    return [plan.strategy === 'replace-root-volume' ? afterStartInPlace : afterStart, step];
   });
 }
 
 /** The cluster-wide steps that the service's own calls need. A run first undoes what an aborted one has left. */
 export function runCallSteps(
-  { service: { calls = [] }, undosLeft }: Plan,
+  { service: { calls = [] }, undosLeft, forms }: Plan,
   when: 'opening' | 'closing' | 'aborting',
 ): readonly Step<Site>[] {
+  // No member can receive a call before the cluster has formed.
+  if (forms === 'yes' && when === 'opening') return [];
   const hasRunCalls = calls.some(({ point }) => point.endsWith('run'));
   const mayOwe =
     undosLeft !== undefined || (when !== 'opening' && calls.some(({ hasUndo }) => hasUndo === true));
-  const own = { opening: [beforeRun], closing: [afterRun], aborting: [] }[when];
+  const own = { opening: [beforeRun], closing: [forms === 'yes' ? beforeFirstRun : afterRun], aborting: [] }[
+    when
+  ];
   return [...(mayOwe ? [undoAll] : []), ...(hasRunCalls ? own : [])];
 }
 
@@ -119,6 +144,21 @@ export function runCallSteps(
 function ownUndo({ progress, subject }: NodeSite): CallEffect | null {
   const undo = progress.undos?.findLast(({ node }) => node === subject);
   return undo === undefined ? null : { kind: 'service-call', act: 'undo', ...undo };
+}
+
+/** Whether the member is down, and no gate that protects a running one may delay its return. */
+function hasStopped(here: NodeSite): boolean {
+  return isStillDown(here) || isUnnecessary(here);
+}
+
+/** Gate: nodes that start together get their calls in turn, because a driver follows only one request at a time. */
+function earlierCallsSent({ plan, progress, move }: NodeSite): Verdict {
+  const first = plan.moves.find(
+    ({ node, change }) => change === 'return' && !hasPassed(progress, node, 'after-start'),
+  );
+  return plan.forms === 'no' || first === undefined || first.node === move.node
+    ? notApplicable(on)
+    : notYet(on, `${first.node} gets its calls first`);
 }
 
 /** Gate: the same member answers again, and counts itself as part of the cluster. */

@@ -8,6 +8,7 @@ import { othersWhole } from '../gates/others-whole.js';
 import { quorumWithoutNode } from '../gates/quorum-without-node.js';
 import { addressArrived, replacementReady } from '../gates/replacement.js';
 import { clusterSettled, drained, seenByAll, waveReady } from '../gates/replicas.js';
+import { callsInEffect, safeToStop } from '../gates/safe-to-stop.js';
 import { credentialsLast, guardOn, notLeader, settingsSafe, snapshotInspected } from '../gates/safety.js';
 import {
   isDetachingCleanly,
@@ -37,12 +38,17 @@ export const beforeTakeDown: readonly Gate<NodeSite>[] = [
 ];
 
 /** The preconditions for stopping a node, which a repair skips while the member is still down. The DeleteOnTermination check always applies. */
-const unlessDown: readonly Gate<NodeSite>[] = beforeTakeDown.map((gate) => (here) => {
-  const isStillDown = here.move.down === true && isDown(here.observation, here.node.name, here.replacement);
-  return isStillDown && gate !== volumeSurvives
-    ? holds('member-down', 'the member is down already')
-    : gate(here);
-});
+const unlessDown: readonly Gate<NodeSite>[] = [...beforeTakeDown, callsInEffect, safeToStop].map(
+  (gate) => (here) =>
+    isStillDown(here) && gate !== volumeSurvives
+      ? holds('member-down', 'the member is down already')
+      : gate(here),
+);
+
+/** Whether a member that was down when its repair was planned is still down. */
+export function isStillDown({ move, observation, node, replacement }: NodeSite): boolean {
+  return move.down === true && isDown(observation, node.name, replacement);
+}
 
 /** Strategy `swap`: stops the service and unmounts the volume. If the old instance is unreachable, the instance is stopped instead. */
 export const takeDownService: Step<NodeSite> = {

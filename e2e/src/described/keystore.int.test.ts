@@ -53,7 +53,7 @@ test('apply creates the cluster, and initializes it once', { timeout: stepMs }, 
   await team.moult('plan dev');
   expect(await team.moult('outputs dev')).toMatch(/endpoints +(\S+:2379 ?){3}/);
   expect(await team.moult('logs dev keystore-1')).toContain('create.initialize failed with exit code 1');
-  expect(await team.moult('ssh dev keystore-1 -- systemctl is-enabled etcd', 1)).toContain('disabled');
+  expect(await team.moult('ssh dev keystore-1 -- systemctl is-active etcd', 3)).toContain('inactive');
 });
 
 test('the verbs that the description does not enable are refused', { timeout: stepMs }, async () => {

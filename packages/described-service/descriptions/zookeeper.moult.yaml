@@ -6,7 +6,8 @@ electionTimeout: 10s # tickTime × syncLimit of the sample configuration
 timeout: 10s # zkCli.sh starts a JVM
 programs:
   cli:
-    run: [zkCli.sh, -server, '{address}:2181']
+    script: { file: zookeeper/cli.sh }
+    run: ['{address}']
     env:
       PATH: /usr/share/zookeeper/bin:/opt/zookeeper/bin:/usr/local/zookeeper/bin:/usr/local/bin:/usr/bin:/bin
       CLIENT_JVMFLAGS: -XX:TieredStopAtLevel=1
@@ -27,8 +28,8 @@ requires:
   - value: conf.data_log_dir == conf.data_dir
     is: true
     because: Moult keeps one data directory per node; move the transaction logs into dataDir and remove dataLogDir
-  - value: conf.client_port
-    is: 2181
+  - value: created || conf.client_port == 2181
+    is: true
     because: zkCli.sh connects to port 2181; change both numbers in a copy of this description
 marker:
   # The exit code is that of the last command, so the znode may already exist.
@@ -43,3 +44,57 @@ marker:
 unproved: [same]
 cautions:
   - ZooKeeper cannot transfer leadership. When the leader stops, all clients reconnect, and writes pause for one election.
+
+create:
+  defaultVersion: 3.9.7
+  download:
+    url: https://archive.apache.org/dist/zookeeper/zookeeper-{version}/apache-zookeeper-{version}-bin.tar.gz
+    checksums: https://archive.apache.org/dist/zookeeper/zookeeper-{version}/apache-zookeeper-{version}-bin.tar.gz.sha512
+  versions:
+    3.8.6:
+      maven: { file: zookeeper/jars-3.8.6.txt }
+      sha256: 2ff351e068a2fc158903810cc5610345bc914a936497783a27418ceec9820d09
+    3.9.6:
+      maven: { file: zookeeper/jars-3.9.6.txt }
+      sha256: 39d8fb8d6455658bb48ae7ae8e39455cecc47f9ec6a1ea93121c963dc4693d1f
+  install: { file: zookeeper/install.sh }
+  test: |
+    java -cp '/opt/zookeeper/lib/*' org.apache.zookeeper.version.VersionInfoMain | grep -F "version $MOULT_SERVICE_VERSION"
+  ports: { peers: [2888, 3888], clients: [2281] }
+  certificates: true
+  secrets: [ADMIN_PASSWORD, APPLICATION_PASSWORD]
+  login: { user: application, password: APPLICATION_PASSWORD }
+  configure: { file: zookeeper/configure.sh }
+  bootstrap: touch "$MOULT_DATA/initialize"
+  start: |
+    exec java -XX:MaxRAMPercentage=50 -XX:+ExitOnOutOfMemoryError -cp '/opt/zookeeper/conf:/opt/zookeeper/lib/*' \
+      -Dzookeeper.fips-mode=false -Djava.security.auth.login.config="$MOULT_CONFIG/server.jaas" \
+      org.apache.zookeeper.server.quorum.QuorumPeerMain "$MOULT_CONFIG/zoo.cfg"
+  reservedSettings:
+    - admin.*
+    - authProvider.*
+    - clientPort*
+    - dataDir
+    - dataLogDir
+    - db.autocreate
+    - dynamicConfigFile
+    - enforce.*
+    - forceSync
+    - peerType
+    - '*ortUnification'
+    - reconfigEnabled
+    - secureClientPort*
+    - server*
+    - ssl*
+    - superUser
+    - syncLimit
+    - tickTime
+  # An emptied member needs no script: it does not vote until it has synchronized with the leader.
+  rejoin: { needs: quorum }
+  backup: { method: volume }
+
+workload:
+  write: { file: zookeeper/write.sh }
+  list: { file: zookeeper/list.sh }
+  listFrom: member
+  maxWritePause: 15s

@@ -15,6 +15,11 @@ export function shippedDescriptions(): readonly DescriptionFile[] {
   return descriptionsIn(join(import.meta.dirname, '../descriptions'));
 }
 
+/** The path of the skeleton that `moult service init` copies. It calls its service `SERVICE_NAME`. */
+export function locateSkeleton(): string {
+  return join(import.meta.dirname, '../descriptions/skeleton.yaml');
+}
+
 /** Lists the service description files in a folder, by name. It does not read them, so importing this module loads no YAML parser. */
 export function descriptionsIn(folder: string): readonly DescriptionFile[] {
   return readdirSync(folder)

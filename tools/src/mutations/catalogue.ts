@@ -13,6 +13,7 @@ import { openSearchInvariants } from './data/opensearch.js';
 import { describedInvariants } from './data/described.js';
 import { diagnosisInvariants } from './data/diagnosis.js';
 import { distanceInvariants } from './data/distance.js';
+import { describedCreationInvariants } from './data/described-creation.js';
 import { emptyStartInvariants } from './data/empty-start.js';
 import { adviceInvariants } from './data/advice.js';
 import { evidenceInvariants } from './data/evidence.js';
@@ -94,6 +95,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...rollbackInvariants,
   ...adoptionInvariants,
   ...postgresInvariants,
+  ...describedCreationInvariants,
   ...emptyStartInvariants,
   ...initScriptInvariants,
   ...carriedFileInvariants,

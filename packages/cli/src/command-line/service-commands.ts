@@ -38,6 +38,14 @@ export function addServiceCommands(
     );
   });
   service
+    .command('init <service>')
+    .description('write a commented skeleton of a description')
+    .addHelpText('after', exampleText('moult service', 'init', 'NAME'))
+    .action(async (name: string) => {
+      const { initDescription } = await import('../project/init-description.js');
+      ended(await initDescription(name, process.cwd(), invocation.environment));
+    });
+  service
     .command('print <service>')
     .description('print a built-in description, as a template for your own')
     .addHelpText('after', exampleText('moult service', 'print', 'NAME > NAME.moult.yaml'))

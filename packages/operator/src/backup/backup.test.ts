@@ -1,5 +1,6 @@
 import { type BackupManifest, S3RestoreJournal } from '@moult/aws';
 import { breakNode, Scenario } from '@moult/rolling-upgrade/simulator';
+import type { RestoreContext } from '@moult/service';
 import { expect, test } from 'vitest';
 import { backup } from '../compat/session.js';
 import { listClusterResources } from '../provisioned/commands/cluster-resources.js';
@@ -108,6 +109,18 @@ test.each([
     );
   expect(await found('consul')).toEqual([]);
   expect(await found(null)).toHaveLength(swept);
+});
+
+test("a restore stores the backup's secrets before a member starts, and reads them again", async () => {
+  const account = await withBackup();
+  const restoreSecrets = ({ reach }: RestoreContext) => {
+    account.steps.push('secrets');
+    Object.assign(reach, { forgetSecrets: () => account.steps.push('forget') });
+    return Promise.resolve();
+  };
+  Object.assign(account.session.release.service.backup ?? {}, { restoreSecrets });
+  await restore(account.session, newest);
+  expect(account.steps.slice(-7)).toEqual(['load i-3', 'secrets', 'forget', ...each('start'), 'logins']);
 });
 
 test('a restore verifies, stops every member and snapshots its volume before it loads anything', async () => {

@@ -15,7 +15,9 @@ import { repairAdvice } from './repair-advice.js';
 const typed = commandHints('infra-v1', 'status', 'bin');
 const losses: readonly Breakage[] = ['volume-deleted', 'directory-emptied', 'volume-from-snapshot'];
 const last = { pointer: { record: null }, progress: { phase: { kind: 'running' } } };
-const withLoader = (kind: 'offline' | 'online') => ({ service: { backup: { loader: { kind } } } });
+const withLoader = (kind: 'offline' | 'online') => ({
+  service: { rebuild: { needs: 'quorum' }, backup: { loader: { kind } } },
+});
 
 function advice({ world }: Scenario, seen: Observation, release: object = withLoader('offline')) {
   const nodes = world.nodes.map(({ name, zone, volume, address }) => ({
@@ -125,3 +127,17 @@ test.each([
   );
   expect(next).toBe(commands.length === 0 ? undefined : typed.other('backup', 'list'));
 });
+
+test.each([[['directory-emptied']], [['directory-emptied', 'directory-emptied']]] as const)(
+  'after %j, a service without rebuilds and backups is advised neither',
+  async (faults) => {
+    const scenario = new Scenario({ seed: 1, nodes: 3 });
+    for (const [at, how] of faults.entries()) breakNode(scenario, `kv-${String(at + 1)}`, how);
+    scenario.world.time.pass(2 * scenario.world.profile.staleMs);
+    const service = { name: 'kv', whyMissing: { rebuild: 'kv.moult.yaml does not say how' } };
+    const advised = advice(scenario, await scenario.observe(), { service });
+    expect(advised.next).toBeUndefined();
+    expect(advised.problems.at(-1)).toContain("the service's own");
+    expect(advised.problems.join()).not.toMatch(/--rebuild|restore/);
+  },
+);

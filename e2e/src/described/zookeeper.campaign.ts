@@ -1,0 +1,139 @@
+import { readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expectReason } from '@moult/laboratory';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { terraformVariables } from '../own-cluster/small-cluster.js';
+import { TeamFolder } from '../own-cluster/team-folder.js';
+import { DescribedCluster, locateShipped } from './described-cluster.js';
+
+const timeout = 1_200_000;
+const [before, after] = ['3.8.6', '3.9.6'];
+
+let team: TeamFolder;
+
+beforeAll(async () => {
+  team = await TeamFolder.installPacked();
+}, timeout);
+afterAll(() => team[Symbol.asyncDispose]());
+
+test('a rehearsal of 3.8 to 3.9 loses no acknowledged write', { timeout }, async () => {
+  team.variables = terraformVariables();
+  await team.moult(`init zookeeper --service-version ${before}`);
+  await team.run('git', 'init', '-q');
+  await team.run('git', 'add', 'moult.config.ts', 'package.json');
+  await team.run(
+    'git',
+    '-c',
+    'user.name=test',
+    '-c',
+    'user.email=test@example.com',
+    'commit',
+    '-qm',
+    'define',
+  );
+  await team.edit(before, after);
+  const said = await team.moult('rehearse');
+  expect(said).toContain(`${before} → ${after}`);
+  expect(said).toMatch(/^0 of [1-9][\d,]* acknowledged writes lost/m);
+});
+
+// These tests depend on each other, and run in order.
+describe('a created ensemble', () => {
+  let cluster: DescribedCluster;
+  const written: string[] = [];
+
+  beforeAll(async () => {
+    const path = locateShipped('zookeeper');
+    cluster = await DescribedCluster.define(team, { name: 'zookeeper', path, version: before });
+    return () => cluster[Symbol.asyncDispose]();
+  }, timeout);
+
+  /** Runs ZooKeeper's client on a node's instance, with the files of `access issue`, and returns its output and exit code. */
+  async function runClient(node: string, words: string, login: 'application' | 'anonymous' = 'application') {
+    const read = (name: string) => readFile(join(team.path, 'shop', name), 'utf8');
+    const jaas = `Client { org.apache.zookeeper.server.auth.DigestLoginModule required username="${await read('user')}" password="${await read('password')}"; };`;
+    return cluster.lab.root(
+      node,
+      `echo '${await read('ca.pem')}' >/tmp/ca.pem
+echo '${login === 'anonymous' ? '' : jaas}' >/tmp/login
+timeout 60 zookeeper-cli /tmp/login /tmp/ca.pem -server "$(cat /run/moult/service-address):2281" ${words} 2>&1; echo "exit $?"`,
+    );
+  }
+
+  async function issueAccess() {
+    await rm(join(team.path, 'shop'), { recursive: true, force: true });
+    await team.moult('access dev issue shop --out shop');
+  }
+
+  async function write(name: string) {
+    expect(await runClient('zookeeper-1', `create /${name}`)).toContain(`Created /${name}`);
+    written.push(name);
+  }
+
+  async function expectWhole() {
+    const znodes = `[${[...written, 'zookeeper'].toSorted().join(', ')}]`;
+    for (const node of ['zookeeper-1', 'zookeeper-2', 'zookeeper-3'])
+      expect((await runClient(node, 'ls /')).replace('moult, ', '')).toContain(znodes);
+    expect(await team.moult('status dev')).not.toContain('next:');
+  }
+
+  test('accepts the issued login, and refuses anonymous and plaintext clients', { timeout }, async () => {
+    await cluster.build();
+    expect(await team.moult('apply dev --yes')).not.toContain('unencrypted');
+    await issueAccess();
+    await write('created');
+    expect(await runClient('zookeeper-2', 'create /anonymous', 'anonymous')).toMatch(
+      /Session closed|SessionClosed/,
+    );
+    const plaintext = `timeout 15 java -cp '/opt/zookeeper/conf:/opt/zookeeper/lib/*' -Dzookeeper.fips-mode=false -Djava.security.auth.login.config=/tmp/login org.apache.zookeeper.ZooKeeperMain -server 127.0.0.1:2281,127.0.0.1:2181 create /plaintext 2>&1 || echo refused`;
+    expect(await cluster.lab.root('zookeeper-1', plaintext)).toContain('refused');
+    await expectWhole();
+  });
+
+  test('resumes a killed upgrade', { timeout }, async () => {
+    await team.edit(before, after);
+    await cluster.build();
+    await team.killMoult('apply dev --yes', /attach-volume .*✓/);
+    await team.moult('apply dev --yes');
+    expect((await team.moult('status dev')).match(/zookeeper-\d .*3\.9\.6/g)).toHaveLength(3);
+    await write('upgraded');
+    await expectWhole();
+  });
+
+  test('repairs a terminated instance', { timeout }, async () => {
+    await cluster.terminate('zookeeper-2');
+    await team.moult('repair dev --yes');
+    await expectWhole();
+  });
+
+  test(
+    'recovers from a deleted volume, whose member does not vote while it is empty',
+    { timeout },
+    async () => {
+      await cluster.deleteVolume('zookeeper-3');
+      await team.moult('replace dev zookeeper-3 --yes');
+      expect(await team.moult('logs dev zookeeper-3 --since 15m')).toContain('Unexpected empty data tree');
+      await expectWhole();
+    },
+  );
+
+  test('restores a backup after its data was deleted', { timeout }, async () => {
+    await team.moult('backup dev');
+    await team.moult('destroy dev --yes --delete-data');
+    await team.moult('restore dev --yes');
+    await issueAccess();
+    await write('restored');
+    await expectWhole();
+  });
+
+  test('rotates its certificates', { timeout }, async () => {
+    const readCertificate = () => cluster.lab.root('zookeeper-2', 'cat /run/moult-service/secrets/node.crt');
+    const old = await readCertificate();
+    expectReason({ said: await team.moult('renew-certificates dev', 4) }, 'applications-not-ready');
+    await issueAccess();
+    await team.moult('renew-certificates dev --applications-ready');
+    expect(await readCertificate()).not.toBe(old);
+    await write('rotated');
+    await expectWhole();
+  });
+});

@@ -10,11 +10,42 @@ const timeout = 1_200_000;
 const [before, after] = ['3.8.6', '3.9.6'];
 
 let team: TeamFolder;
+let cluster: DescribedCluster;
+const written: string[] = [];
 
 beforeAll(async () => {
   team = await TeamFolder.installPacked();
 }, timeout);
 afterAll(() => team[Symbol.asyncDispose]());
+
+/** Runs ZooKeeper's client on a node's instance, with the files of `access issue`, and returns its output and exit code. */
+async function runClient(node: string, words: string, login: 'application' | 'anonymous' = 'application') {
+  const read = (name: string) => readFile(join(team.path, 'shop', name), 'utf8');
+  const jaas = `Client { org.apache.zookeeper.server.auth.DigestLoginModule required username="${await read('user')}" password="${await read('password')}"; };`;
+  return cluster.lab.root(
+    node,
+    `echo '${await read('ca.pem')}' >/tmp/ca.pem
+echo '${login === 'anonymous' ? '' : jaas}' >/tmp/login
+timeout 60 zookeeper-cli /tmp/login /tmp/ca.pem -server "$(cat /run/moult/service-address):2281" ${words} 2>&1; echo "exit $?"`,
+  );
+}
+
+async function issueAccess() {
+  await rm(join(team.path, 'shop'), { recursive: true, force: true });
+  await team.moult('access dev issue shop --out shop');
+}
+
+async function write(name: string) {
+  expect(await runClient('zookeeper-1', `create /${name}`)).toContain(`Created /${name}`);
+  written.push(name);
+}
+
+async function expectWhole() {
+  const znodes = `[${[...written, 'zookeeper'].toSorted().join(', ')}]`;
+  for (const node of ['zookeeper-1', 'zookeeper-2', 'zookeeper-3'])
+    expect((await runClient(node, 'ls /')).replace('moult, ', '')).toContain(znodes);
+  expect(await team.moult('status dev')).not.toContain('next:');
+}
 
 test('a rehearsal of 3.8 to 3.9 loses no acknowledged write', { timeout }, async () => {
   team.variables = terraformVariables();
@@ -39,43 +70,11 @@ test('a rehearsal of 3.8 to 3.9 loses no acknowledged write', { timeout }, async
 
 // These tests depend on each other, and run in order.
 describe('a created ensemble', () => {
-  let cluster: DescribedCluster;
-  const written: string[] = [];
-
   beforeAll(async () => {
     const path = locateShipped('zookeeper');
     cluster = await DescribedCluster.define(team, { name: 'zookeeper', path, version: before });
     return () => cluster[Symbol.asyncDispose]();
   }, timeout);
-
-  /** Runs ZooKeeper's client on a node's instance, with the files of `access issue`, and returns its output and exit code. */
-  async function runClient(node: string, words: string, login: 'application' | 'anonymous' = 'application') {
-    const read = (name: string) => readFile(join(team.path, 'shop', name), 'utf8');
-    const jaas = `Client { org.apache.zookeeper.server.auth.DigestLoginModule required username="${await read('user')}" password="${await read('password')}"; };`;
-    return cluster.lab.root(
-      node,
-      `echo '${await read('ca.pem')}' >/tmp/ca.pem
-echo '${login === 'anonymous' ? '' : jaas}' >/tmp/login
-timeout 60 zookeeper-cli /tmp/login /tmp/ca.pem -server "$(cat /run/moult/service-address):2281" ${words} 2>&1; echo "exit $?"`,
-    );
-  }
-
-  async function issueAccess() {
-    await rm(join(team.path, 'shop'), { recursive: true, force: true });
-    await team.moult('access dev issue shop --out shop');
-  }
-
-  async function write(name: string) {
-    expect(await runClient('zookeeper-1', `create /${name}`)).toContain(`Created /${name}`);
-    written.push(name);
-  }
-
-  async function expectWhole() {
-    const znodes = `[${[...written, 'zookeeper'].toSorted().join(', ')}]`;
-    for (const node of ['zookeeper-1', 'zookeeper-2', 'zookeeper-3'])
-      expect((await runClient(node, 'ls /')).replace('moult, ', '')).toContain(znodes);
-    expect(await team.moult('status dev')).not.toContain('next:');
-  }
 
   test('accepts the issued login, and refuses anonymous and plaintext clients', { timeout }, async () => {
     await cluster.build();

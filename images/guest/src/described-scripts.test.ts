@@ -104,7 +104,9 @@ test.each([
   ['if only other files are left', { ...founded, 'data/ledger/id': '1' }, 'matches server.openFile'],
 ])('a node without data is refused %s', (_what, files, message) => {
   const node = nodeWith(files);
-  expect(node.run('prepare-node')).toMatchObject({ status: 1, stderr: expect.stringContaining(message) });
+  const { status, stderr } = node.run('prepare-node');
+  expect(status).toBe(1);
+  expect(stderr).toContain(message);
   expect(node.read('calls')).toBe('');
 });
 
@@ -174,7 +176,7 @@ test('a healthy member is told which node rejoins, unless its image cannot rejoi
   });
   expect(results).toMatchObject([
     { status: 0, stdout: '2 10.0.1.1\n' },
-    { status: 1, stderr: expect.stringContaining('built without create.rejoin') },
+    { status: 1, stderr: 'create.rejoin.remove failed: this image was built without create.rejoin\n' },
   ]);
 });
 

@@ -54,18 +54,20 @@ export const describedCreationInvariants: readonly DataInvariant[] = [
         test: [scriptTest, 'unless its image cannot rejoin'],
       },
       {
-        rule: 'an unfinished first start is unhealthy',
-        file: `${source}/members/state.ts`,
-        find: '...unfinished, ',
-        put: '',
-        test: [creationTest, 'only if its first start is complete'],
-      },
-      {
         rule: 'a lost secret is not generated again',
         file: `${source}/create/secrets.ts`,
         find: 'if (lost.length === 0) return;',
         put: 'if (lost.length >= 0) return;',
         test: [creationTest, 'is not generated again'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'an unfinished first start is unhealthy',
+        file: `${source}/members/state.ts`,
+        find: '...unfinished, ',
+        put: '',
+        test: [creationTest, 'only if its first start is complete'],
       },
       {
         rule: "restored members get the backup's secrets",

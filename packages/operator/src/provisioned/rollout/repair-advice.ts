@@ -75,6 +75,7 @@ function listRemedies(
   { out, troubled = [] }: Diagnosis,
 ): readonly Advice[] {
   const hasQuorum = out.length < service.members.length / 2;
+  const mayRebuildOne = release.service.rebuild !== undefined && out.length === 1;
   return service.members.flatMap((member) => {
     const [problem] = troubled.includes(member.node) ? listProblems(member) : [];
     if (problem === undefined || ['disk-full', 'unreachable'].includes(problem.kind)) return [];
@@ -85,10 +86,7 @@ function listRemedies(
       problem.remedy === undefined;
     if (isSymptom && !hasQuorum) return [];
     // With no other problem in the cluster, only the member's image can have kept it from counting as damaged.
-    const isImageInDoubt =
-      release.service.rebuild !== undefined &&
-      out.length === 1 &&
-      listProblems(member).every(({ kind }) => kind === 'damaged-data');
+    const isImageInDoubt = mayRebuildOne && listProblems(member).every(({ kind }) => kind === 'damaged-data');
     return isImageInDoubt ? { ...advice, sentence: describeImageDoubt(hints, member.node) } : advice;
   });
 }

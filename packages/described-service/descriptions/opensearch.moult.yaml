@@ -33,18 +33,30 @@ safeToStop:
       get: /_cluster/state/routing_table?filter_path=**.state,**.node,**.primary,**.searchOnly
     votes: { shared: true, get: '/_cluster/state/metadata/moult-marker?filter_path=*.cluster_coordination' }
     peers: { shared: true, get: '/_nodes/_all/process?filter_path=nodes.*.version' }
+    why: { shared: true, get: /_cluster/allocation/explain, status: [200, 400] } # 400: all are assigned
+  downtime:
+    - because: it has no replica
+      items: >-
+        cel.bind(t, table.routing_table.indices, t.filter(i, t[i].shards.exists(s,
+        t[i].shards[s].all(c, c.?searchOnly.orValue(false) || c.primary && c.?node.orValue('') in self.nodes))))
   checks:
-    - that: >-
-        cel.bind(t, table.routing_table.indices, t.all(i, t[i].shards.all(s, t[i].shards[s].exists(c,
-        c.state in ['STARTED', 'RELOCATING'] && !(c.node in self.nodes) && !c.?searchOnly.orValue(false)))))
+    - that: >- # A shard without replicas is covered by `downtime`.
+        cel.bind(t, table.routing_table.indices, t.all(i, t[i].shards.all(s,
+        cel.bind(copies, t[i].shards[s].filter(c, !c.?searchOnly.orValue(false)), size(copies) == 1 ||
+        copies.exists(c, c.state in ['STARTED', 'RELOCATING'] && !(c.node in self.nodes))))))
       otherwise: no other node has a started copy of a shard
       show: >-
-        cel.bind(t, table.routing_table.indices, t.filter(i, !t[i].shards.all(s, t[i].shards[s].exists(c,
-        c.state in ['STARTED', 'RELOCATING'] && !(c.node in self.nodes) && !c.?searchOnly.orValue(false)))))
-    - that: >- # A replica cannot be on an older node than its primary.
+        cel.bind(t, table.routing_table.indices, t.filter(i, !t[i].shards.all(s,
+        cel.bind(copies, t[i].shards[s].filter(c, !c.?searchOnly.orValue(false)), size(copies) == 1 ||
+        copies.exists(c, c.state in ['STARTED', 'RELOCATING'] && !(c.node in self.nodes))))))
+    # A replica may be unassigned if its primary is on a node of another version, because it cannot be on an older node than its primary.
+    # It may also be unassigned if two copies are started and no node could take it, even with allocation enabled.
+    - that: >-
         cel.bind(t, table.routing_table.indices, t.all(i, t[i].shards.all(s, t[i].shards[s].all(c,
-        c.state in ['STARTED', 'RELOCATING'] || c.state == 'UNASSIGNED' && t[i].shards[s].exists(p,
-        p.primary && peers.nodes[p.?node.orValue('')].version != version)))))
+        c.state in ['STARTED', 'RELOCATING'] || c.state == 'UNASSIGNED' && (
+        size(t[i].shards[s].filter(o, o.state in ['STARTED', 'RELOCATING'] && !o.?searchOnly.orValue(false))) >= 2 &&
+        why.node_allocation_decisions.all(n, n.deciders.exists(d, !(d.decider in ['enable', 'throttling']))) ||
+        t[i].shards[s].exists(p, p.primary && peers.nodes[p.?node.orValue('')].version != version))))))
       otherwise: a replica is not started (see /_cluster/allocation/explain)
     - that: >-
         cel.bind(voters, votes.metadata.cluster_coordination.last_committed_config,
@@ -55,10 +67,14 @@ caughtUp:
     health: { shared: true, get: /_cluster/health }
     why: { shared: true, get: /_cluster/allocation/explain, status: [200, 400] } # 400: all are assigned
   checks:
+    # Yellow is accepted if no node can take the replica, and either only versions prevent that, or two nodes have a copy already while
+    # allocation is enabled.
     - that: >-
         health.status == 'green' || health.status == 'yellow' && health.initializing_shards == 0 &&
         health.number_of_in_flight_fetch == 0 && why.can_allocate == 'no' &&
-        why.node_allocation_decisions.exists(n, n.deciders.all(d, d.decider == 'node_version'))
+        cel.bind(nodes, why.node_allocation_decisions.map(n, n.deciders.map(d, d.decider)),
+        nodes.exists(n, n.all(d, d == 'node_version')) ||
+        size(nodes.filter(n, 'same_shard' in n)) >= 2 && !nodes.exists(n, 'enable' in n))
       otherwise: shards are recovering or unassigned (see /_cluster/allocation/explain)
 beforeRun: # 400: the index exists
   createIndex: { put: /moult-marker, json: { settings: { number_of_replicas: 1 } }, status: [200, 400] }

@@ -78,7 +78,7 @@ function toAnswer(
   state: Omit<MemberState, 'node'>,
   context: QueryContext & { readonly traits: ServiceTraits },
 ): MemberAnswer {
-  const { problems, version, fullVersion = version, member, role, safeToStop, caughtUp } = state;
+  const { problems, version, fullVersion = version, member, role, safeToStop, downtime, caughtUp } = state;
   const waitsFor = context.description.caughtUp && (caughtUp ?? ['it has not been checked yet']);
   return {
     kind: 'answered',
@@ -91,6 +91,7 @@ function toAnswer(
     ...(member !== undefined && { member }),
     ...(role && { role }),
     ...(safeToStop && { stopBlockers: safeToStop }),
+    ...(downtime && { downtime }),
     ...(waitsFor && { waitsFor }),
   };
 }

@@ -72,12 +72,63 @@ test.each([
 });
 
 test.each([
-  ['holds the only copy of a hidden index', 'onlyCopy', only('no other node .*: .single.2026$')],
   ['is the only voter', 'elected', only('the other nodes are no majority')],
   ['follows a node whose replicas are not back', 'restrictedNext', only('a replica is not started')],
   ['is too old for an unassigned replica', 'mixedNext', []],
 ])('safeToStop of a node that %s', async (_, situation, stopBlockers) => {
   expect(await observe(situation)).toMatchObject({ stopBlockers });
+});
+
+test('an index without replicas is downtime of the node that holds it, and blocks no other', async () => {
+  expect(await observe('onlyCopy')).toMatchObject({
+    downtime: [{ name: '.single.2026', because: 'it has no replica' }],
+    stopBlockers: [],
+  });
+  expect(await observe('green')).toMatchObject({ downtime: [] });
+  expect(await observeShard([other])).toMatchObject({ downtime: [], stopBlockers: [] });
+});
+
+/** The explanation of a replica that each node rejects for these reasons. */
+function explain(reasons: readonly (readonly string[])[]): object {
+  const decisions = reasons.map((all) => ({ deciders: all.map((decider) => ({ decider })) }));
+  return { can_allocate: 'no', node_allocation_decisions: decisions };
+}
+
+/** Observes a cluster with one shard, whose copies are on these nodes. The first is the primary, and `null` is unassigned. */
+function observeShard(holders: readonly (string | null)[]) {
+  const copies = holders.map((node, at) => ({
+    state: node ? 'STARTED' : 'UNASSIGNED',
+    primary: at === 0,
+    node,
+  }));
+  const table = { routing_table: { indices: { logs: { shards: { 0: copies } } } } };
+  const answers: Record<string, unknown> = {
+    table,
+    why: explain([['same_shard'], ['same_shard'], ['enable', 'awareness']]),
+  };
+  return observe('green', (json, call) => (call in answers ? JSON.stringify(answers[call]) : json));
+}
+
+test('an unassignable replica blocks the stop only if fewer than two copies are started', async () => {
+  expect(await observeShard([self, other, null])).toMatchObject({ downtime: [], stopBlockers: [] });
+  expect(await observeShard([other, null])).toMatchObject({ stopBlockers: only('a replica is not started') });
+  expect(await observeShard([self, null])).toMatchObject({
+    downtime: [],
+    stopBlockers: [expect.stringMatching(/^no other node .*: logs$/), expect.anything()],
+  });
+});
+
+test.each([
+  [[['same_shard'], ['same_shard'], ['awareness']], true],
+  [[['same_shard'], ['filter'], ['filter']], false],
+  [[['enable', 'same_shard'], ['enable', 'same_shard'], ['enable']], false],
+])('a replica that the nodes reject for %j needs no waiting: %s', async (reasons, isCaughtUp) => {
+  const why = explain(reasons);
+  expect(await observe('mixed', (json, call) => (call === 'why' ? JSON.stringify(why) : json))).toMatchObject(
+    {
+      waitsFor: isCaughtUp ? [] : only('shards are recovering'),
+    },
+  );
 });
 
 test.each([
@@ -102,8 +153,8 @@ test.each([
   const seen = await observe('green', (json, call) =>
     call === 'table' ? JSON.stringify({ routing_table: { indices } }) : json,
   );
-  const blockers: unknown = expect.arrayContaining([expect.stringMatching(/: logs-2999$/)]);
-  expect(seen).toMatchObject({ stopBlockers: isBlocked ? blockers : [] });
+  expect(JSON.stringify(seen).match(/logs-\d+/g)).toEqual(isBlocked ? ['logs-2999'] : null);
+  if (!isBlocked) expect(seen).toMatchObject({ stopBlockers: [] });
 });
 
 test.each([

@@ -35,6 +35,8 @@ export type {
   VolumeSeen,
   VolumeSnapshotSeen,
 } from './model/observation.js';
+export { describeDowntime, type Downtime } from './model/downtime.js';
+export { listDowntime } from './plan/downtime.js';
 export type { StateAtRisk } from './model/state-at-risk.js';
 export type { ImageCheck, ImageRequirement } from './model/image-check.js';
 export type { AttachedRoot, KnownRoot, RootsAsked, RootsSeen, RootTaskSeen } from './model/roots.js';

@@ -4,7 +4,13 @@ import type { ServiceEntry } from '@moult/operator';
 import type { Config } from '@moult/operator';
 import { withConfigFlags } from '@moult/operator/flags';
 import { exampleText } from './examples.js';
-import { type NamedCommand, noWrites, pickCommands, reason } from './release-commands.js';
+import {
+  acceptDowntimeOption,
+  type NamedCommand,
+  noWrites,
+  pickCommands,
+  reason,
+} from './release-commands.js';
 import { alwaysJsonOption, resultAndEvents, resultOption, verboseOption } from './output-options.js';
 import { unusedYesOption } from './yes-option.js';
 
@@ -99,17 +105,17 @@ const commands: readonly NamedCommand<ClusterCommandName>[] = [
   {
     name: 'plan',
     says: 'show the planned changes, their order and the reasons; exit code 2 if there are any',
-    options: [image, version, json],
+    options: [image, version, acceptDowntimeOption, json],
   },
   {
     name: 'upgrade',
     says: "replace each node's root volume with a new image, or resume an upgrade",
-    options: [image, version, unusedYesOption, noWrites, ...resultAndEvents],
+    options: [image, version, acceptDowntimeOption, unusedYesOption, noWrites, ...resultAndEvents],
   },
   {
     name: 'rollback',
     says: 'restore the root volumes from before the last upgrade',
-    options: [unusedYesOption, noWrites, ...resultAndEvents],
+    options: [acceptDowntimeOption, unusedYesOption, noWrites, ...resultAndEvents],
   },
   finalizeCommand,
   switchoverCommand,

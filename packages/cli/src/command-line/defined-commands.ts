@@ -7,7 +7,13 @@ import {
   switchoverCommand,
 } from './cluster-commands.js';
 import { exampleText } from './examples.js';
-import { acceptLossOption, type NamedCommand, noWrites, pickCommands } from './release-commands.js';
+import {
+  acceptDowntimeOption,
+  acceptLossOption,
+  type NamedCommand,
+  noWrites,
+  pickCommands,
+} from './release-commands.js';
 import { resultAndEvents, verboseOption } from './output-options.js';
 import { unusedYesOption } from './yes-option.js';
 
@@ -53,6 +59,7 @@ const commands: readonly NamedCommand<DefinedCommandName>[] = [
       new Option('--out <file>', 'save the plan for apply'),
       rehearsal,
       acceptLossOption,
+      acceptDowntimeOption,
       new Option('--json', 'print the plan as JSON'),
     ],
   },
@@ -69,6 +76,7 @@ const commands: readonly NamedCommand<DefinedCommandName>[] = [
       ),
       new Option('--backup', 'store a backup before any node is replaced; not when creating or resuming'),
       acceptLossOption,
+      acceptDowntimeOption,
       noWrites,
       ...resultAndEvents,
     ],
@@ -78,6 +86,7 @@ const commands: readonly NamedCommand<DefinedCommandName>[] = [
     says: 'roll back to the definition and image from before the last apply',
     options: [
       new Option('--yes', 'do not ask for confirmation, even if writes would be lost'),
+      acceptDowntimeOption,
       noWrites,
       ...resultAndEvents,
     ],
@@ -86,7 +95,7 @@ const commands: readonly NamedCommand<DefinedCommandName>[] = [
   {
     name: 'repair',
     says: 'replace failed nodes, using the last applied definition',
-    options: [unusedYesOption, noWrites, ...resultAndEvents],
+    options: [acceptDowntimeOption, unusedYesOption, noWrites, ...resultAndEvents],
   },
   { ...switchoverCommand, options: [acceptLossOption, ...switchoverCommand.options] },
   ...nodeCommands,

@@ -29,6 +29,15 @@ export const acceptLossOption: Option = new Option(
   ...text.split(',').map((name) => name.trim().toLowerCase()),
 ]);
 
+/** Lets a run stop a node although the named data is unavailable meanwhile. */
+export const acceptDowntimeOption: Option = new Option(
+  '--accept-downtime <names>',
+  'data without a spare copy that may be unavailable while a node is stopped, separated by commas; recorded in the plan',
+).argParser((text, earlier: readonly string[] | undefined) => [
+  ...(earlier ?? []),
+  ...text.split(',').map((name) => name.trim()),
+]);
+
 /** The reason of `pause`, `resume` and `abort`. */
 export const reason: Option = new Option(
   '--because <reason>',
@@ -51,12 +60,12 @@ const rolls: readonly ReleaseCommand[] = [
   {
     name: 'plan',
     says: 'show the planned changes, their order and the reasons; exit code 2 if there are any',
-    options: [acceptLossOption, jsonOption('print the plan as JSON')],
+    options: [acceptLossOption, acceptDowntimeOption, jsonOption('print the plan as JSON')],
   },
   {
     name: 'upgrade',
     says: 'upgrade the cluster to this release, or resume an upgrade',
-    options: [acceptLossOption, unusedYesOption, noWrites, ...resultAndEvents],
+    options: [acceptLossOption, acceptDowntimeOption, unusedYesOption, noWrites, ...resultAndEvents],
   },
   {
     name: 'rollback',
@@ -64,6 +73,7 @@ const rolls: readonly ReleaseCommand[] = [
     options: [
       new Option('--previous-release', 'roll back to the previous release instead'),
       new Option('--yes', 'do not ask for confirmation, even if writes would be lost'),
+      acceptDowntimeOption,
       noWrites,
       ...resultAndEvents,
     ],
@@ -75,6 +85,7 @@ const rolls: readonly ReleaseCommand[] = [
     options: [
       new Option('--rebuild', 'discard the data of these nodes, and copy it from the other members'),
       new Option('--yes', 'do not ask for confirmation before a rebuild'),
+      acceptDowntimeOption,
       noWrites,
       ...resultAndEvents,
     ],
@@ -94,6 +105,7 @@ const rolls: readonly ReleaseCommand[] = [
       new Option('--passwords', 'rotate only the passwords of the users that Moult created'),
       new Option('--reset-logins', 'only make the members accept the stored passwords and tokens again'),
       acceptLossOption,
+      acceptDowntimeOption,
       unusedYesOption,
       noWrites,
       ...resultAndEvents,

@@ -55,6 +55,7 @@ interface Options {
   readonly snapshot?: string;
   readonly serviceVersion?: string;
   readonly writes?: boolean;
+  readonly acceptDowntime?: readonly string[];
   readonly because?: string;
   readonly deadline?: Readonly<Record<string, number>>;
   readonly run?: string;

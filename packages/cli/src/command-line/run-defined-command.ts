@@ -71,6 +71,7 @@ interface Options
     > {
   readonly deadline?: Readonly<Record<string, number>>;
   readonly writes?: boolean;
+  readonly acceptDowntime?: readonly string[];
   readonly acceptLoss?: readonly string[];
   readonly format?: readonly string[];
 }

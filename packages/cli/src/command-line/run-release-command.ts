@@ -48,6 +48,7 @@ interface Json {
 }
 
 interface Accepting {
+  readonly acceptDowntime?: readonly string[];
   readonly acceptLoss?: readonly string[];
 }
 
@@ -74,9 +75,13 @@ const createResultPrinter = ({ json }: Json): ((data: unknown) => void) =>
   json === true ? printJson : recordResult;
 
 /** Configures a session for a command that replaces nodes: it writes a report, and test keys unless `--no-writes` is given. */
-const rolling = (session: ClusterSession, { writes, acceptLoss }: Rolling): ClusterSession => ({
+const rolling = (
+  session: ClusterSession,
+  { writes, acceptLoss, acceptDowntime }: Rolling,
+): ClusterSession => ({
   ...session,
   acceptedLosses: acceptLoss,
+  acceptedDowntime: acceptDowntime,
   writes: writes ? 'tried' : 'left',
   report: 'on',
 });
@@ -163,7 +168,10 @@ const works: Readonly<Record<ReleaseCommandName, Work>> = {
   preflight: onSessionOptions({}, (parts, typed: Json) => preflight(parts, createResultPrinter(typed))),
   create: onSession((session, typed: Json) => create(session, createResultPrinter(typed))),
   plan: onSession((session, typed: Accepting & Json) =>
-    plan({ ...session, acceptedLosses: typed.acceptLoss }, createResultPrinter(typed)),
+    plan(
+      { ...session, acceptedLosses: typed.acceptLoss, acceptedDowntime: typed.acceptDowntime },
+      createResultPrinter(typed),
+    ),
   ),
   upgrade: onSession((session, typed: Rolling) => upgrade(rolling(session, typed))),
   rollback: onSession((session, typed: Rolling & { yes: Flag; previousRelease: Flag }) => {

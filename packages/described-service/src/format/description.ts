@@ -37,6 +37,11 @@ export interface Checklist {
   readonly checks: readonly { readonly that: string; readonly otherwise: string; readonly show?: string }[];
 }
 
+/** The checks before a stop, and the data that is unavailable during it in any case. */
+export interface StopChecklist extends Checklist {
+  readonly downtime?: readonly { readonly items: string; readonly because: string }[];
+}
+
 /** The keys of the calls around a run or a node's restart, with the engine's step for each. */
 export const changePoints = [
   ['beforeRun', 'before-run'],
@@ -108,12 +113,13 @@ export interface Description extends Readonly<
   readonly timeout?: string;
   readonly members?: readonly string[];
   readonly roles?: Readonly<Record<string, string>>;
-  readonly safeToStop?: Checklist;
+  readonly safeToStop?: StopChecklist;
   readonly caughtUp?: Checklist;
   readonly finalize?: {
     readonly ask?: Queries;
     readonly done: string;
     readonly call: Change;
+    readonly refusalExitCode?: number;
     readonly change: string;
   };
   readonly create?: Creation;

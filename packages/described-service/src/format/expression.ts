@@ -72,6 +72,13 @@ export function valuesAt(answers: Answers, source: string): readonly string[] {
   return select(answers, source).flatMap((value) => scalarText(value) ?? []);
 }
 
+/** The texts in the list that an expression gives. Throws for any other result, so that a missing value never reads as an empty list. */
+export function evaluateNames(answers: Answers, expression: string): readonly string[] {
+  const result = evaluate(answers, expression);
+  if (Array.isArray(result) && result.every((one) => typeof one === 'string')) return result;
+  throw new Error('the result is not a list of texts');
+}
+
 /** The value of a path or an expression; undefined unless there is exactly one. */
 export function valueAt(answers: Answers, source: string): string | undefined {
   try {

@@ -5,6 +5,7 @@ import { checkExpression } from './expression.js';
 import { isPath } from './path.js';
 import { placeholdersIn, stringsIn } from './placeholders.js';
 import { isScriptPlace } from './script-files.js';
+import { workloadProblems } from './workload.js';
 
 /** A mistake in a YAML service description, and the path of the key where it is. */
 export interface Problem {
@@ -12,13 +13,15 @@ export interface Problem {
   readonly message: string;
 }
 
-/** The keys that hold a call, a condition, a value and plain text. */
+/** The keys that hold a call, a condition, a value, a list and plain text. */
 const callPlace =
   /^(((safeToStop|caughtUp|finalize)\.)?ask\.[^.]+|needs\.\d+\.(list|test)|handOver|snapshot|marker\.\w+|finalize\.call|(before|after)\w+\.[^.]+(\.save|\.undo)?)$/;
 const conditionPlace = /^(healthy\.\d+|roles\..+|finalize\.done|\w+\.checks\.\d+\.that)$/;
 const valuePlace =
   /^(version|leader|position|member|same|(voters|members|needs\.\d+\.items)\.\d+|(requires\.\d+|marker\.read|before\w+\.[^.]+\.save)\.value|\w+\.checks\.\d+\.show)$/;
-const textPlace = /^(cautions\.\d+|requires\.\d+\.because|\w+\.checks\.\d+\.otherwise)$/;
+const listPlace = /^safeToStop\.downtime\.\d+\.items$/;
+const textPlace =
+  /^(cautions\.\d+|(requires|safeToStop\.downtime)\.\d+\.because|\w+\.checks\.\d+\.otherwise)$/;
 
 /** Checks the cross-references of a description that has passed the schema. Pure. */
 export function referenceProblems(description: Description): readonly Problem[] {
@@ -39,6 +42,7 @@ export function referenceProblems(description: Description): readonly Problem[] 
       .filter(([at]) => at[0] !== 'create' && !isScriptPlace(at))
       .flatMap(([at, text]) => problemsAt(at, textProblems(at, text, description))),
     ...creationProblems(description),
+    ...workloadProblems(description),
     ...changeProblems(description),
     ...proofProblems(description),
   ];
@@ -102,10 +106,16 @@ function textProblems(at: readonly string[], text: string, description: Descript
     return mistake === undefined ? [] : [`must be a condition in CEL: ${mistake}`];
   }
   if (textPlace.test(place)) return [];
+  if (listPlace.test(place)) return listProblems(text, variablesAt(at, description));
   if (!valuePlace.test(place)) return placeholderProblems(at, text, description);
   const isComplete =
     at[0] === 'marker' ? isPath(text) : /^(voters|members)\.\d+\{address\}$/.test(place + text);
   return isComplete ? [] : valueProblems(text, variablesAt(at, description));
+}
+
+function listProblems(source: string, variables: readonly string[]): readonly string[] {
+  const mistake = checkExpression(source, variables, 'dyn');
+  return mistake === undefined ? [] : [`must be a list in CEL: ${mistake}`];
 }
 
 function patternProblems(pattern: string): readonly string[] {

@@ -107,14 +107,17 @@ const callsBefore = z
   )
   .exactOptional();
 
-const checklist = z
-  .strictObject({
-    ask: ownQueries,
-    checks: z
-      .array(z.strictObject({ that: condition, otherwise: z.string().min(1), show: path.exactOptional() }))
-      .min(1),
-  })
-  .exactOptional();
+const checklist = z.strictObject({
+  ask: ownQueries,
+  checks: z
+    .array(z.strictObject({ that: condition, otherwise: z.string().min(1), show: path.exactOptional() }))
+    .min(1),
+});
+
+const downtime = z
+  .array(z.strictObject({ items: condition, because: z.string().min(1) }))
+  .exactOptional()
+  .describe('Lists data that is unavailable while the node is stopped. It must be accepted by name.');
 
 /** Validates the shape of a description. `references.ts` checks how its parts refer to each other. */
 export const descriptionSchema: z.ZodType<Description> = z.strictObject({
@@ -230,8 +233,11 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
     .record(name, condition)
     .exactOptional()
     .describe('In the order of an upgrade. A node has the first role whose condition holds.'),
-  safeToStop: checklist.describe('Must hold for a node right before it is stopped.'),
-  caughtUp: checklist.describe('Must hold for a replaced node before the run continues.'),
+  safeToStop: checklist
+    .extend({ downtime })
+    .exactOptional()
+    .describe('Must hold for a node right before it is stopped.'),
+  caughtUp: checklist.exactOptional().describe('Must hold for a replaced node before the run continues.'),
   beforeRun: callsBefore.describe('Calls before the first node, which are undone at the end.'),
   beforeStop: callsBefore.describe('Calls before a node is stopped, which are undone after its start.'),
   afterStart: callsAfter.describe('Calls after a node has started, before its health is checked.'),
@@ -241,6 +247,12 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
       ask: ownQueries,
       done: condition.describe('Holds once the running version is finalized.'),
       call: timed,
+      refusalExitCode: z
+        .int()
+        .min(1)
+        .max(123)
+        .exactOptional()
+        .describe('The exit code with which the command refuses, having changed nothing.'),
       change: z.string().min(1).describe('Completes the message "finalizing will".'),
     })
     .exactOptional()

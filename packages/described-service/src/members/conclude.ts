@@ -1,6 +1,6 @@
-import { errorMessage } from '@moult/rolling-upgrade';
-import type { Checklist, Description } from '../format/description.js';
-import { type Answers, testCondition, valueAt, valuesAt } from '../format/expression.js';
+import { type Downtime, errorMessage } from '@moult/rolling-upgrade';
+import type { Checklist, Description, StopChecklist } from '../format/description.js';
+import { type Answers, evaluateNames, testCondition, valueAt, valuesAt } from '../format/expression.js';
 import { fill } from '../format/placeholders.js';
 
 /** The values that a description extracts from a member's responses. Peers still have the names that the member reports. */
@@ -101,6 +101,25 @@ export function failedChecks({ checks }: Checklist, answers: Answers): readonly 
       return otherwise;
     }
   });
+}
+
+/** The data that a member's stop makes unavailable. Safety rule: a list that cannot be evaluated is a blocker. Pure. */
+export function findDowntime(
+  { downtime = [] }: StopChecklist,
+  answers: Answers,
+): { readonly items: readonly Downtime[]; readonly blockers: readonly string[] } {
+  const items: Downtime[] = [];
+  const blockers: string[] = [];
+  for (const { items: source, because } of downtime) {
+    try {
+      for (const name of new Set(evaluateNames(answers, source))) items.push({ name, because });
+    } catch (error) {
+      blockers.push(
+        `it is unknown which data would be unavailable because ${because} (${errorMessage(error)})`,
+      );
+    }
+  }
+  return { items, blockers };
 }
 
 /**

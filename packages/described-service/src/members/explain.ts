@@ -1,3 +1,4 @@
+import { describeDowntime } from '@moult/rolling-upgrade';
 import type { MemberTrace } from './query.js';
 import type { MemberState } from './state.js';
 
@@ -37,6 +38,7 @@ function conclusions(state: MemberState): readonly string[] {
     same,
     role: state.role?.name,
     safeToStop: verdict(state.safeToStop),
+    'safeToStop.downtime': state.downtime && (describeDowntime(state.downtime) || 'none'),
     caughtUp: verdict(state.caughtUp),
     'finalize.done': state.finalize,
   };

@@ -2,7 +2,7 @@ import { memberDeadlineMs, reasonOf, type Silence, silenceOf } from '@moult/memb
 import type { LookFocus } from '@moult/rolling-upgrade';
 import type { ClusterConnection } from '@moult/service';
 import { type Description, isPlain, type Section, sections } from '../format/description.js';
-import { testCondition, valueAt } from '../format/expression.js';
+import { valueAt } from '../format/expression.js';
 import { isPath } from '../format/path.js';
 import { queryMsOf } from '../rules.js';
 import type { NodeFinder } from './addresses.js';
@@ -15,8 +15,9 @@ import {
   toAnswers,
   toReply,
 } from './collect.js';
-import { addVersion, failedChecks } from './conclude.js';
+import { addVersion } from './conclude.js';
 import { type CallInput, callText, DescribedMember } from './member.js';
+import { judgeSection } from './sections.js';
 import { deriveState, type MemberState } from './state.js';
 
 /** One query of a member, for `moult service check`. It contains no secret. */
@@ -145,10 +146,7 @@ async function conclude(context: QueryContext, collected: Collected): Promise<Me
       marker: readMarker(description, marker),
     };
     for (const [section, own] of bySection)
-      state = {
-        ...state,
-        [section]: judgeSection(description, section, { member, replies: [...replies, ...own] }),
-      };
+      state = { ...state, ...judgeSection(description, section, { member, replies: [...replies, ...own] }) };
   } catch (error) {
     state = { ...silenceOf(error), because: member.redact(reasonOf(error)), node };
   }
@@ -163,24 +161,6 @@ async function conclude(context: QueryContext, collected: Collected): Promise<Me
     state: state.kind === 'silent' ? state.because : state,
   });
   return state;
-}
-
-/** Safety rule: a check whose call has failed does not hold. */
-function judgeSection(
-  description: Description,
-  section: Section,
-  respondent: Respondent,
-): MemberState[Section] {
-  const given = description[section];
-  const failed = respondent.replies.find((reply) => 'error' in reply);
-  if (given === undefined || failed !== undefined) {
-    const because = `${section} could not be checked: ${reasonOf(failed?.error)}`;
-    return section === 'finalize' ? because : [because];
-  }
-  const answers = addVersion(description, toAnswers(respondent));
-  if ('checks' in given) return failedChecks(given, answers).map((one) => respondent.member.redact(one));
-  const result = testCondition(answers, given.done);
-  return typeof result === 'string' ? respondent.member.redact(result) : result;
 }
 
 /** A failed read is no error, because the marker may not exist yet. */

@@ -1,3 +1,4 @@
+import type { Downtime } from '@moult/rolling-upgrade';
 import { listFirstStartProblems } from '../create/first-start.js';
 import type { Description } from '../format/description.js';
 import type { Answers } from '../format/expression.js';
@@ -29,6 +30,8 @@ export interface MemberState extends Omit<Reported, 'leader'> {
   /** The failed checks of `safeToStop` and `caughtUp`. Omitted if they were not made. */
   readonly safeToStop?: readonly string[];
   readonly caughtUp?: readonly string[];
+  /** The items of `safeToStop.downtime`. Omitted if they were not listed. */
+  readonly downtime?: readonly Downtime[];
   /** Whether its version is finalized, or why that is unknown. Omitted if it was not checked. */
   readonly finalize?: boolean | string;
   /** The value of the marker in its own data. */

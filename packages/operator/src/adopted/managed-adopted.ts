@@ -33,6 +33,8 @@ export interface AdoptedOptions {
   readonly serviceVersion?: string;
   /** False turns the write probe off. */
   readonly writes?: boolean;
+  /** The names of the data that may be unavailable while a node is stopped. */
+  readonly acceptDowntime?: readonly string[] | undefined;
 }
 
 /** The location of an adopted cluster's runs. */
@@ -62,6 +64,7 @@ export async function readManagedAdopted(
     interrupts,
     now,
     writeProbe: options.writes === false ? 'off' : 'on',
+    acceptedDowntime: options.acceptDowntime,
     report: 'on',
     settings: account.settings,
     onEvent: frontend.onEvent,
@@ -82,6 +85,7 @@ export async function readManagedAdopted(
   // An adopted cluster's target is an image, not a release. Without --image, the unfinished run continues.
   const named = record === null || options.image === undefined ? undefined : (await wanted()).image.id;
   const isOtherImage = named !== undefined && named !== last.progress.plan?.image.id;
+  const { image: _, serviceVersion: __, ...ofAnyRun } = options;
   const managed: ManagedCluster = {
     runner,
     records,
@@ -111,10 +115,7 @@ export async function readManagedAdopted(
       const target = await loadRollbackTarget(account, cluster.name, last.progress);
       return { ...managed, check: async (request) => checkRollback(await connect(), target, request) };
     },
-    rollBack: async () =>
-      rollBackCluster(
-        await readManagedAdopted({ account, cluster }, open, { writes: options.writes ?? true }),
-      ),
+    rollBack: async () => rollBackCluster(await readManagedAdopted({ account, cluster }, open, ofAnyRun)),
     resume: async () => adoptedDeployment(await connect()),
     checkAbort: async () => refuseStranded((await connect()).opened.look, last.progress, typed),
     describe: async () => {

@@ -69,6 +69,8 @@ export interface CommandOptions {
 export interface RolloutOptions extends CommandOptions {
   /** Whether a test key is written to measure availability. Default: true. */
   readonly writes?: boolean | undefined;
+  /** The names of the data that may be unavailable while a node is stopped, such as an index without replicas. The plan records them. */
+  readonly acceptDowntime?: readonly string[] | undefined;
 }
 
 /** The options of a command that is refused if it would lose state, such as a logical replication slot. */
@@ -78,7 +80,7 @@ export interface LossOptions extends CommandOptions {
 }
 
 /** The options of `plan`. */
-export interface PlanOptions extends LossOptions {
+export interface PlanOptions extends LossOptions, Pick<RolloutOptions, 'acceptDowntime'> {
   /** A file to save the plan in. */
   readonly out?: string | undefined;
   /** The path of a rehearsal record from another machine. */

@@ -133,5 +133,7 @@ export function withManaged(
   command: Command,
   work: (managed: ManagedCluster) => Promise<ExitCode>,
 ): Promise<number> {
-  return withAdopted(command, (adopted) => withManagedAdopted(adopted, { writes: command.writes }, work));
+  return withAdopted(command, (adopted) =>
+    withManagedAdopted(adopted, { writes: command.writes, acceptDowntime: command.acceptDowntime }, work),
+  );
 }

@@ -36,10 +36,13 @@ export class CommandRunner {
     options: (LossOptions & RolloutOptions) | undefined,
     work: (command: Command) => Promise<number>,
   ): ReturnType<typeof runCommand> {
-    const { writes, acceptLoss } = options ?? {};
-    const words = [...spellOut(line), ...spellOut([{ 'accept-loss': acceptLoss?.join(',') }])];
+    const { writes, acceptLoss, acceptDowntime } = options ?? {};
+    const words = [
+      ...spellOut(line),
+      ...spellOut([{ 'accept-loss': acceptLoss?.join(','), 'accept-downtime': acceptDowntime?.join(',') }]),
+    ];
     return this.track(options ?? {}, (signal) =>
-      runCommand(this.#caller, { words, signal, writes, acceptLoss }, work),
+      runCommand(this.#caller, { words, signal, writes, acceptLoss, acceptDowntime }, work),
     );
   }
 

@@ -44,6 +44,8 @@ export interface Command {
   readonly writes: boolean;
   /** The names of the state that may be lost. */
   readonly acceptLoss?: readonly string[] | undefined;
+  /** The names of the data that may be unavailable while a node is stopped. */
+  readonly acceptDowntime?: readonly string[] | undefined;
   /** Returns the last step that this command has suggested. */
   readonly readNextStep: () => NextStep | null;
 }
@@ -59,6 +61,7 @@ export async function runCommand(
     signal,
     writes = true,
     acceptLoss,
+    acceptDowntime,
   }: LossOptions & RolloutOptions & { readonly words: readonly string[]; readonly signal: AbortSignal },
   work: (command: Command) => Promise<number>,
 ): Promise<ChangeResult & ResultFields> {
@@ -90,7 +93,16 @@ export async function runCommand(
   try {
     if (signal.aborted) throw CommandFailed.of('interrupted', 130, `${name} was cancelled before it began.`);
     cluster = await caller.load(chooseScope(name), words);
-    exitCode = await work({ name, cluster, caller, frontend, writes, acceptLoss, readNextStep });
+    exitCode = await work({
+      name,
+      cluster,
+      caller,
+      frontend,
+      writes,
+      acceptLoss,
+      acceptDowntime,
+      readNextStep,
+    });
     failed.signal.throwIfAborted();
   } catch (error) {
     const cause: unknown = failed.signal.aborted ? failed.signal.reason : error;

@@ -64,7 +64,8 @@ export function withProvisionedOptions<Value>(
  * edits in the working tree cannot affect it. With `own`, `work` chooses a definition itself.
  */
 export function withProvisioned<Value>(
-  command: Parameters<typeof withProvisionedOptions>[0] & Partial<Pick<Command, 'acceptLoss' | 'writes'>>,
+  command: Parameters<typeof withProvisionedOptions>[0] &
+    Partial<Pick<Command, 'acceptDowntime' | 'acceptLoss' | 'writes'>>,
   definition: 'own' | 'recorded',
   work: (session: ClusterSession) => Promise<Value>,
 ): Promise<Value> {
@@ -77,7 +78,13 @@ export function withProvisioned<Value>(
         definition,
       );
       const writes = command.writes === false ? 'left' : 'tried';
-      return work({ ...session, writes, acceptedLosses: command.acceptLoss, report: 'on' });
+      return work({
+        ...session,
+        writes,
+        acceptedLosses: command.acceptLoss,
+        acceptedDowntime: command.acceptDowntime,
+        report: 'on',
+      });
     }),
   );
 }

@@ -127,6 +127,8 @@ export interface Runner {
   readonly settings?: Readonly<Record<string, unknown>> | undefined;
   /** The names of the state that the operator has accepted to lose, with `--accept-loss`. */
   readonly acceptedLosses?: readonly string[] | undefined;
+  /** The names of the data that may be unavailable while a node is stopped, from `--accept-downtime`. */
+  readonly acceptedDowntime?: readonly string[] | undefined;
   /** The configured hooks, alarms, approval and maintenance windows; absent if there are none. */
   readonly checks?: CheckSetup;
   readonly onEvent?: ((event: RunEvent) => void) | undefined;
@@ -149,6 +151,8 @@ export interface RolloutRequest {
   readonly checks?: readonly PlannedCheck[];
   /** The names of the state that the rollout may lose. */
   readonly acceptedLosses?: readonly string[] | undefined;
+  /** The names of the data that may be unavailable while a node is stopped. */
+  readonly acceptedDowntime?: readonly string[] | undefined;
   /** Present if the command goes on to replace nodes even if this plan is empty, as a rotation does. */
   readonly replacesLater?: true;
 }

@@ -2,6 +2,7 @@ import {
   defaultSettings,
   describeRefusal,
   guardLeft,
+  listDowntime,
   minBakeMsOf,
   type Observation,
   type PlanRequest,
@@ -10,6 +11,7 @@ import {
   type StateAtRisk,
 } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
+import { listAcceptedDowntime, refuseDowntime } from './accepted-downtime.js';
 import { adaptToService } from './adapt-to-service.js';
 import { configuredChecks } from '../checks/runner-checks.js';
 import { renameRoles } from '../render/role-names.js';
@@ -32,6 +34,7 @@ export async function planRollout(target: Target, request: RolloutRequest): Prom
   const { atRisk = [] } = input.observation.service;
   const accepted = describeAcceptedLoss(atRisk, request.acceptedLosses);
   const seen = withCautions(input.observation, [...(request.cautions ?? []), ...accepted]);
+  const acceptedDowntime = listAcceptedDowntime(request);
   // Service settings that an aborted run left changed (its guard) are restored by the next run.
   const result = planUpgrade({
     ...input,
@@ -42,6 +45,7 @@ export async function planRollout(target: Target, request: RolloutRequest): Prom
     checks: request.checks ?? [],
     guardLeft: guardLeft(last.progress),
     undosLeft: last.progress.undos,
+    acceptedDowntime,
   });
   if (result.kind === 'refused') {
     const { refusals } = result;
@@ -62,6 +66,7 @@ export async function planRollout(target: Target, request: RolloutRequest): Prom
           seen,
         };
   refuseLoss(listLost(planned, request), request.acceptedLosses);
+  refuseDowntime(listDowntime(seen, listStopped(planned, request)), acceptedDowntime);
   await target.checkPlan(planned);
   return planned;
 }
@@ -72,6 +77,12 @@ function listLost(planned: PlannedRollout, { replacesLater }: RolloutRequest): r
   return replacesLater === true ? selectLost(atRisk, null) : [];
 }
 
+/** The nodes whose members the command stops, in this plan or a later one. */
+function listStopped(planned: PlannedRollout, { replacesLater }: RolloutRequest): readonly string[] {
+  if (replacesLater === true) return planned.seen.service.members.map(({ node }) => node);
+  return planned.kind === 'planned' ? planned.plan.moves.map(({ node }) => node) : [];
+}
+
 /**
  * The request for an upgrade, with the configured checks.
  * @throws {CommandFailed} (1) if their configuration is invalid.
@@ -80,7 +91,8 @@ export function upgradeRequest({ runner, last, rollBack }: ManagedCluster): Roll
   const checks = configuredChecks(runner.checks).map(({ rollback, ...check }) =>
     rollback === undefined || rollBack === undefined ? check : { ...check, rollback },
   );
-  return { intent: 'upgrade', last, checks, acceptedLosses: runner.acceptedLosses };
+  const { acceptedLosses, acceptedDowntime } = runner;
+  return { intent: 'upgrade', last, checks, acceptedLosses, acceptedDowntime };
 }
 
 /**

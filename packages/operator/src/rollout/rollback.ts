@@ -2,7 +2,7 @@ import { CommandFailed, type ExitCode, type Reason } from '@moult/service';
 import { askOnce, type Confirm, confirmWriteLoss } from './confirm-write-loss.js';
 import { recordControl } from './control-run.js';
 import { currentRun, journalOf } from '../operations/current-run.js';
-import type { ManagedCluster, AdmittedCluster } from './managed-cluster.js';
+import type { ManagedCluster, AdmittedCluster, RolloutRequest } from './managed-cluster.js';
 import { decideAction, admitVersion } from './admit-action.js';
 import { checkRollout } from './plan-rollout.js';
 import { finishAbort, resumeRun } from './run-rollout.js';
@@ -22,7 +22,7 @@ export async function rollBackCluster(
   const { runner, records, last, scope } = cluster;
   if (action.kind === 'resume') return resumeRun(cluster, action.record);
   const back = { ...(await cluster.previous()), scope };
-  if (action.kind === 'roll') return rollOut(back, { intent: 'rollback', last }, confirm);
+  if (action.kind === 'roll') return rollOut(back, createRequest(back, last), confirm);
   const { record, abort } = action;
   // Prepares to resume the stopped run first, because that allows SSH to the nodes, which the rollback checks need.
   const deployment = await cluster.resume(record);
@@ -32,7 +32,11 @@ export async function rollBackCluster(
     await recordControl(runner, journalOf(records, record.run), { kind: 'abort', because: 'rollback' });
   const code = await finishAbort(cluster, deployment, record);
   if (code !== 0) return code;
-  return rollOut(back, { intent: 'rollback', last: await currentRun(records) }, confirm);
+  return rollOut(back, createRequest(back, await currentRun(records)), confirm);
+}
+
+function createRequest({ runner }: AdmittedCluster, last: RolloutRequest['last']): RolloutRequest {
+  return { intent: 'rollback', last, acceptedDowntime: runner.acceptedDowntime };
 }
 
 /** Refusals that an abort can remove: it brings the current node back and restores the service's settings. */
@@ -40,13 +44,11 @@ const curedByAbort: readonly Reason[] = ['unhealthy-beyond-tolerance', 'zone-los
 
 /** Checks that the rollback is possible before the stopped run is aborted. Safety rule: a refused rollback leaves that run resumable. */
 async function checkBeforeAbort(back: AdmittedCluster, confirm: Confirm): Promise<void> {
-  const checked = await checkRollout(back, { intent: 'rollback', last: back.last }).catch(
-    (error: unknown) => {
-      const reasons = error instanceof CommandFailed ? error.reasons : [];
-      if (reasons.length > 0 && reasons.every((reason) => curedByAbort.includes(reason))) return null;
-      throw error;
-    },
-  );
+  const checked = await checkRollout(back, createRequest(back, back.last)).catch((error: unknown) => {
+    const reasons = error instanceof CommandFailed ? error.reasons : [];
+    if (reasons.length > 0 && reasons.every((reason) => curedByAbort.includes(reason))) return null;
+    throw error;
+  });
   await admitVersion(back, checked?.planned);
   if (checked?.planned.kind === 'planned') await confirmWriteLoss(checked.planned.plan, confirm);
 }

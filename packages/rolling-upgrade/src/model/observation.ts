@@ -1,5 +1,6 @@
 import type { MemberProblem } from './problem.js';
 import type { RootsSeen } from './roots.js';
+import type { Downtime } from './downtime.js';
 import type { StateAtRisk } from './state-at-risk.js';
 
 /** Milliseconds since the epoch by the runner's clock. */
@@ -254,6 +255,8 @@ export interface MemberAnswer {
   readonly waitsFor?: readonly string[];
   /** The reasons why this member must not stop now. Required before its stop if the service has the trait `checksStop`. */
   readonly stopBlockers?: readonly string[];
+  /** Blocks its stop too, except for the names that the plan accepts. */
+  readonly downtime?: readonly Downtime[];
   /** Members with a lower rank are upgraded first, and rolled back last. */
   readonly role?: { readonly name: string; readonly rank: number };
   readonly appliedIndex?: number;

@@ -32,6 +32,8 @@ export interface PlanRequest {
   readonly guardLeft?: Plan['guardLeft'] | null;
   /** The calls that the previous run has not undone (`undos` of its progress). */
   readonly undosLeft?: Plan['undosLeft'];
+  /** The names of the data that may be unavailable while a member is stopped. The run waits at any other. */
+  readonly acceptedDowntime?: readonly string[];
   /** The root volumes that the previous run recorded (`knownRoots` of its progress), if any. */
   readonly roots?: readonly KnownRoot[];
   /** In a rollback of root volumes: the nodes with a target of their own. */
@@ -94,6 +96,7 @@ export function planUpgrade(request: PlanRequest): Planned {
     ...shape,
     cautions: conversion === null ? cautions : [conversion.says, ...cautions],
     ...optionalFields(request, conversion),
+    ...acceptanceOf(request),
     ...checksOf(request, { moves, skipped, ...shape }, conversion !== null),
   });
   return { kind: 'planned', plan };
@@ -191,6 +194,10 @@ function optionalFields(
   };
 }
 
+function acceptanceOf({ acceptedDowntime = [] }: PlanRequest): Pick<Plan, 'acceptedDowntime'> {
+  return acceptedDowntime.length === 0 ? {} : { acceptedDowntime };
+}
+
 /** Safety rule: checks never delay a repair or a rollback. An upgrade that only replaces failed nodes of a running cluster is a repair. */
 function checksOf(
   { intent: asked, resize, checks: given = [] }: PlanRequest,
@@ -227,7 +234,7 @@ function withPreviousState(move: Move, request: PlanRequest, states: readonly No
 }
 
 function cautionsOf(request: PlanRequest, states: readonly NodeState[]): readonly string[] {
-  const { observation } = request;
+  const { observation, acceptedDowntime = [] } = request;
   return [
     ...(hasLeader(request.rules.traits) ? zoneCautions(states) : []),
     ...versionCautions(request, states),
@@ -239,6 +246,7 @@ function cautionsOf(request: PlanRequest, states: readonly NodeState[]): readonl
     ...(request.undosLeft ?? []).map(
       ({ name }) => `An aborted run has not undone its call ${name}. This run undoes it.`,
     ),
+    ...(acceptedDowntime.length === 0 ? [] : [`Downtime is accepted for ${acceptedDowntime.join(', ')}.`]),
     ...warningsOf(observation),
     ...(observation.service.cautions ?? []),
   ];

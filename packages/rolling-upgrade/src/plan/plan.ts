@@ -134,6 +134,8 @@ export interface Plan {
   readonly guardLeft?: Readonly<Record<string, string>>;
   /** The calls that an aborted run could not undo. This run undoes them. */
   readonly undosLeft?: readonly PendingUndo[];
+  /** The names of the data that may be unavailable while a member is stopped. */
+  readonly acceptedDowntime?: readonly string[];
   /** The root volumes that earlier runs have recorded, if any. */
   readonly roots?: readonly KnownRoot[];
   /** In a rollback of root volumes: the nodes with a target of their own. */
@@ -206,6 +208,7 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
   checks: z.array(plannedCheckSchema).exactOptional(),
   guardLeft: z.record(z.string(), z.string()).exactOptional(),
   undosLeft: z.array(pendingUndoSchema).exactOptional(),
+  acceptedDowntime: z.array(z.string()).exactOptional(),
   nodeTargets: z.array(nodeTargetSchema).exactOptional(),
   roots: z
     .array(

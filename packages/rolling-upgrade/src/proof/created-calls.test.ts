@@ -167,3 +167,23 @@ test.each(['swap', 'replace'] as const)(
     expect([decide([]), decide(['it has the only copy'])]).toEqual(['act', 'wait']);
   },
 );
+
+// Safety rule: data becomes unavailable only if the plan accepts it by name.
+test.each([
+  [['logs', 'traces'], { outcome: 'done' }],
+  [
+    ['logs'],
+    { halt: { subject: 'kv-2', evidence: [{ says: expect.stringContaining(': traces (') as unknown }] } },
+  ],
+])('with the downtime of %j accepted, a killed and resumed run ends with %j', async (accepted, end) => {
+  const cluster = createCluster(3, ringRules(), { strategy: 'swap' });
+  const { scenario } = cluster;
+  const downtime = ['logs', 'traces'].map((name) => ({ name, because: 'it has no replica' }));
+  cluster.report = (node) => (node === 'kv-2' ? { downtime } : {});
+  const planned = await scenario.plan('upgrade', scenario.release('2'), undefined, accepted);
+  if (planned.kind !== 'planned') throw new Error('there is no plan');
+  const killed = scenario.hands({ killAt: { touch: 20, when: 'after' } });
+  expect(await scenario.runOnce(planned.plan, killed)).toEqual({ kind: 'killed' });
+  scenario.world.time.pass(planned.plan.settings.leaseMs);
+  expect(await scenario.runOnce(null)).toMatchObject(end);
+});

@@ -85,7 +85,12 @@ export class Scenario {
   }
 
   /** Waits for stale reads to catch up, plans, and opens a new journal for the plan. */
-  async plan(intent: Intent, release: Release, only?: Selection): Promise<Planned> {
+  async plan(
+    intent: Intent,
+    release: Release,
+    only?: Selection,
+    acceptedDowntime: readonly string[] = [],
+  ): Promise<Planned> {
     this.world.time.pass(2 * this.world.profile.staleMs + this.world.profile.stopMs * 2);
     const before = replay(nothingYet, await this.world.journal.read(0));
     const observation = await this.observe();
@@ -93,6 +98,7 @@ export class Scenario {
       guardLeft: guardLeft(before),
       undosLeft: before.undos,
       roots: knownRoots(before),
+      acceptedDowntime,
       ...(only && { only }),
     };
     const planned = planUpgrade({ intent, release, observation, rules: this.rules, ...left });

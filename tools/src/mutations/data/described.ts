@@ -42,6 +42,20 @@ export const describedInvariants: readonly DataInvariant[] = [
         test: [runs, 'reports no result'],
       },
       {
+        rule: 'the run stops a member only with its downtime accepted',
+        file: `${engine}/decide/gates/safe-to-stop.ts`,
+        find: '!acceptedDowntime.includes(name)',
+        put: 'acceptedDowntime.length === 0',
+        test: [created, 'with the downtime of'],
+      },
+      {
+        rule: 'an unknown list of downtime blocks the stop',
+        file: `${described}/members/sections.ts`,
+        find: ', ...blockers]',
+        put: ']',
+        test: [`${described}/checks.test.ts`, 'downtime'],
+      },
+      {
         rule: 'a silent member is not known to be down',
         file: `${engine}/decide/gates/safe-to-stop.ts`,
         find: "guest.service === 'stopped' ||",
@@ -91,6 +105,13 @@ export const describedInvariants: readonly DataInvariant[] = [
         find: 'withNodeCalls(situation.plan, move, move.rebuild === true ? withRebuild(steps) : steps)',
         put: 'move.rebuild === true ? withRebuild(steps) : withNodeCalls(situation.plan, move, steps)',
         test: [created, 'rebuilds a running member'],
+      },
+      {
+        rule: 'downtime is refused at planning',
+        file: `${operator}/rollout/plan-rollout.ts`,
+        find: 'refuseDowntime(listDowntime(seen, listStopped(planned, request)), acceptedDowntime);',
+        put: '',
+        test: [`${operator}/rollout/accepted-downtime.test.ts`, 'a plan is refused until'],
       },
       {
         rule: 'safeToStop is checked before data is moved',

@@ -11,9 +11,23 @@ export const openSearchInvariants: readonly DataInvariant[] = [
       {
         rule: 'another node has a copy of each shard',
         file,
-        find: 't.all(i, t[i].shards.all(s, t[i].shards[s].exists(c,',
-        put: 't.exists(i, t[i].shards.all(s, t[i].shards[s].exists(c,',
-        test: [tests, 'safeToStop of a node'],
+        find: 't.all(i, t[i].shards.all(s,\n        cel.bind(copies',
+        put: 't.exists(i, t[i].shards.all(s,\n        cel.bind(copies',
+        test: [tests, 'among 3,000 indexes'],
+      },
+      {
+        rule: 'the only copy of a shard is downtime',
+        file,
+        find: 'c.primary && c.?node',
+        put: 'false && c.?node',
+        test: [tests, 'an index without replicas'],
+      },
+      {
+        rule: 'an unassignable replica needs two started copies',
+        file,
+        find: '>= 2 &&\n        why',
+        put: '>= 1 &&\n        why',
+        test: [tests, 'an unassignable replica'],
       },
       {
         rule: 'a missing replica blocks the stop',
@@ -32,8 +46,8 @@ export const openSearchInvariants: readonly DataInvariant[] = [
       {
         rule: 'only versions excuse yellow',
         file,
-        find: 'n.deciders.all(',
-        put: 'n.deciders.exists(',
+        find: 'n.all(d, d ==',
+        put: 'n.exists(d, d ==',
         test: [tests, 'only versions excuse'],
       },
     ],

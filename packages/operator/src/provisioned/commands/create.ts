@@ -39,7 +39,12 @@ export async function create(
   const session = { ...given, operations: cluster.scope };
   sayEmptyCluster(given, action.unfinished);
   if (action.kind === 'resume') return resumeRun(cluster, action.record);
-  const request = { intent: action.intent, last: cluster.last, cautions };
+  const request = {
+    intent: action.intent,
+    last: cluster.last,
+    cautions,
+    acceptedDowntime: given.acceptedDowntime,
+  };
   if (action.intent === 'heal') await checkRollout(cluster, request);
   else {
     await checkAccount(accountCheckOf(session), read.stack, session.say);

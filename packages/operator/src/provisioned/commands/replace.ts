@@ -33,7 +33,12 @@ export async function replace(given: ClusterSession, asked: Selection, confirm: 
     const because = `A repair of ${moves.map(({ node }) => node).join(', ')} is under way.`;
     throw CommandFailed.of('under-way', 4, because, session.typed.other('status'));
   }
-  const request: RolloutRequest = { intent: 'heal', last: cluster.last, only };
+  const request: RolloutRequest = {
+    intent: 'heal',
+    last: cluster.last,
+    only,
+    acceptedDowntime: session.acceptedDowntime,
+  };
   const isLocked = await isLockedOut(session, cluster.stack);
   const stack = isLocked ? await reapplyStack(session, cluster.stack, only) : cluster.stack;
   await restoreSecrets(session, stack);

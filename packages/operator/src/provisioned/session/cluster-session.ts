@@ -72,6 +72,8 @@ export interface ClusterSession {
   readonly writes?: 'tried' | 'left';
   /** The names of the state that the operator has accepted to lose, with `--accept-loss`. */
   readonly acceptedLosses?: readonly string[] | undefined;
+  /** The names of the data that may be unavailable while a node is stopped. */
+  readonly acceptedDowntime?: readonly string[] | undefined;
   /** Whether each run ends with a report in `folder`. Default: `off`. */
   readonly report?: 'on' | 'off';
   readonly interrupts: Interrupts;
@@ -168,6 +170,7 @@ export function runnerOf(session: ClusterSession): Runner {
     report,
     settings: session.config.settings,
     acceptedLosses: session.acceptedLosses,
+    acceptedDowntime: session.acceptedDowntime,
     onEvent,
     frontend,
   };

@@ -2,7 +2,10 @@ import { subjectOf } from '../../journal/progress.js';
 import { closing } from '../../model/step-name.js';
 import { holds, no, notApplicable, notYet, type Verdict } from '../../journal/verdict.js';
 import { isDown } from '../../model/down.js';
+import { describeDowntime } from '../../model/downtime.js';
 import { answerOf } from '../../model/health.js';
+import type { MemberAnswer } from '../../model/observation.js';
+import type { Plan } from '../../plan/plan.js';
 import { rootGuest } from '../root-site.js';
 import type { NodeSite, Situation } from '../site.js';
 
@@ -20,10 +23,21 @@ export function safeToStop(here: NodeSite): Verdict {
       on,
       `${subject} does not answer, so it is unknown whether it may stop${hint}. Reboot its instance if that hangs`,
     );
-  const { stopBlockers = ['it has not been checked yet'] } = answer;
+  const stopBlockers = listBlockers(plan, answer);
   return stopBlockers.length === 0
     ? holds(on, 'it is safe to stop')
     : notYet(on, `${subject} is not safe to stop: ${stopBlockers.join('; ')}${answer.healthy ? '' : hint}`);
+}
+
+/** Safety rule: data becomes unavailable only if the plan accepts it by name. */
+function listBlockers(
+  { acceptedDowntime = [] }: Plan,
+  { stopBlockers = ['it has not been checked yet'], downtime = [] }: MemberAnswer,
+): readonly string[] {
+  const open = downtime.filter(({ name }) => !acceptedDowntime.includes(name));
+  if (open.length === 0) return stopBlockers;
+  const remedy = 'add copies, or abort and start again with --accept-downtime';
+  return [...stopBlockers, `${describeDowntime(open)} would be unavailable: ${remedy}`];
 }
 
 /** Gate: no abort has undone calls of this run. Resuming revokes an abort that has halted, but not its effects. */

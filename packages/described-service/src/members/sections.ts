@@ -1,0 +1,31 @@
+import { reasonOf } from '@moult/member-probe';
+import type { Description, Section } from '../format/description.js';
+import { testCondition } from '../format/expression.js';
+import { type Respondent, toAnswers } from './collect.js';
+import { addVersion, failedChecks, findDowntime } from './conclude.js';
+import type { MemberState } from './state.js';
+
+/** Evaluates a key that has calls of its own. Safety rule: a check whose call has failed does not hold. Pure. */
+export function judgeSection(
+  description: Description,
+  section: Section,
+  respondent: Respondent,
+): Partial<MemberState> {
+  const given = description[section];
+  const failed = respondent.replies.find((reply) => 'error' in reply);
+  if (given === undefined || failed !== undefined) {
+    const because = `${section} could not be checked: ${reasonOf(failed?.error)}`;
+    return section === 'finalize' ? { finalize: because } : { [section]: [because] };
+  }
+  const answers = addVersion(description, toAnswers(respondent));
+  const redact = (text: string): string => respondent.member.redact(text);
+  if ('done' in given) {
+    const result = testCondition(answers, given.done);
+    return { finalize: typeof result === 'string' ? redact(result) : result };
+  }
+  const { items, blockers } = findDowntime(given, answers);
+  return {
+    [section]: [...failedChecks(given, answers), ...blockers].map(redact),
+    ...('downtime' in given && { downtime: items.map((one) => ({ ...one, name: redact(one.name) })) }),
+  };
+}

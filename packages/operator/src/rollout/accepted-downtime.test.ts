@@ -1,0 +1,52 @@
+import { nothingYet } from '@moult/rolling-upgrade';
+import { Scenario, simRules } from '@moult/rolling-upgrade/simulator';
+import { expect, test } from 'vitest';
+import type { RolloutRequest, Target } from './managed-cluster.js';
+import { planRollout } from './plan-rollout.js';
+
+/** Plans for a cluster on version 1, whose node kv-2 has the only copy of two indexes. */
+async function plan(version: string, request: object = {}) {
+  const scenario = new Scenario({ nodes: 3, seed: 1 });
+  scenario.world.time.pass(10_000);
+  const observation = await scenario.observe();
+  const downtime = ['logs', 'Traces'].map((name) => ({ name, because: 'it has no replica' }));
+  Object.assign(observation.service.members[1]?.answer ?? {}, { downtime });
+  const rules = { ...simRules(), wayBack: () => ({ kind: 'allowed' as const }) };
+  const target = {
+    observe: () => Promise.resolve({ release: scenario.release(version), rules, observation }),
+    checkPlan: () => Promise.resolve(),
+    deployment: {},
+  };
+  const last = { progress: nothingYet };
+  return planRollout(target as unknown as Target, { intent: 'upgrade', last, ...request } as RolloutRequest);
+}
+
+const refusal = {
+  exitCode: 4,
+  reasons: ['downtime-not-accepted'],
+  message: expect.stringContaining('--accept-downtime Traces,logs.') as unknown,
+};
+
+test('a plan is refused until all data without a spare copy is accepted, and then records the names', async () => {
+  await expect(plan('2')).rejects.toMatchObject(refusal);
+  await expect(plan('2', { acceptedDowntime: ['logs'] })).rejects.toMatchObject(refusal);
+  expect(await plan('2', { acceptedDowntime: ['logs', 'Traces'] })).toMatchObject({
+    plan: { acceptedDowntime: ['Traces', 'logs'], cautions: ['Downtime is accepted for Traces, logs.'] },
+  });
+});
+
+test('only the nodes that are stopped count, which for a rotation are all', async () => {
+  const replace = (node: string) => plan('1', { intent: 'heal', only: { nodes: [node], rebuild: false } });
+  expect(await replace('kv-1')).toMatchObject({ kind: 'planned' });
+  await expect(replace('kv-2')).rejects.toMatchObject(refusal);
+  expect(await plan('1')).toMatchObject({ kind: 'nothing-to-do' });
+  await expect(plan('1', { replacesLater: true })).rejects.toMatchObject(refusal);
+});
+
+test('only a rollback inherits the names of the last run', async () => {
+  const last = { progress: { ...nothingYet, plan: { acceptedDowntime: ['logs', 'Traces'] } } };
+  expect(await plan('2', { intent: 'rollback', last })).toMatchObject({
+    plan: { acceptedDowntime: ['Traces', 'logs'] },
+  });
+  await expect(plan('2', { last })).rejects.toMatchObject(refusal);
+});

@@ -1,0 +1,27 @@
+import { describeDowntime, type Downtime } from '@moult/rolling-upgrade';
+import { CommandFailed } from '@moult/service';
+import type { RolloutRequest } from './managed-cluster.js';
+
+/** The names that the operator has accepted. A rollback stops the same members as the run before it, and inherits that run's names. Pure. */
+export function listAcceptedDowntime({
+  intent,
+  last,
+  acceptedDowntime = [],
+}: RolloutRequest): readonly string[] {
+  const inherited = intent === 'rollback' ? (last.progress.plan?.acceptedDowntime ?? []) : [];
+  return [...new Set([...inherited, ...acceptedDowntime])].toSorted();
+}
+
+/**
+ * Safety rule: a change that would halt half-way at data without a spare copy is refused before it begins.
+ * @throws {CommandFailed} (4) unless every item is accepted.
+ */
+export function refuseDowntime(items: readonly Downtime[], accepted: readonly string[]): void {
+  const open = items.filter(({ name }) => !accepted.includes(name));
+  if (open.length === 0) return;
+  const names = items.map(({ name }) => name).toSorted();
+  throw CommandFailed.of('downtime-not-accepted', 4, [
+    `This data would be unavailable while a node is stopped: ${describeDowntime(open)}.`,
+    `Give it more copies, or repeat the command with --accept-downtime ${names.join(',')}.`,
+  ]);
+}

@@ -23,6 +23,7 @@ import {
   Sampler,
   shortBakes,
   watchCluster,
+  openTargets,
 } from '@moult/rehearsal';
 import { writeSteadily } from './steady-writes.js';
 import { onAnyMachine } from './any-machine.js';
@@ -128,7 +129,7 @@ async function inEnvironment(
   const roll = isOurs
     ? () => rollOut({ ...session, release: service.to })
     : await (procedure === 'by-hand' ? prepareByHand(plain) : prepare2016(plain));
-  const targets = reach.nodes.map((node) => service.target(node, cluster.reach));
+  const targets = openTargets({ service, reach: cluster.reach });
   const traffic = writeSteadily(targets);
   const sampler = new Sampler(
     reach.nodes.map((node) => service.quorumProbe(node, reach)),

@@ -11,6 +11,7 @@ import {
   type RehearsalCloud,
   type RehearsedService,
   Sampler,
+  openTargets,
 } from '@moult/rehearsal';
 import { OwnersCluster } from '../adopted/owners-cluster.js';
 import { writeSteadily } from './steady-writes.js';
@@ -68,7 +69,7 @@ export async function replaceRootVolumes({
   );
   const settings = ['--settings', JSON.stringify(bakes)];
   const sampler = new Sampler(probes, processClock);
-  const traffic = writeSteadily(reach.nodes.map((node) => service.target(node, reach)));
+  const traffic = writeSteadily(openTargets({ service, reach }));
   const from = processClock.now();
   let samples;
   let writes;

@@ -42,3 +42,13 @@ create:
       --initial-advertise-peer-urls "http://$MOULT_ADDRESS:2380" \
       --listen-client-urls "http://$MOULT_ADDRESS:2379,http://127.0.0.1:2379" \
       --advertise-client-urls "http://$MOULT_ADDRESS:2379"
+
+workload:
+  write: |
+    while read -r key; do
+      if etcdctl --endpoints "$MOULT_ADDRESSES" --command-timeout 1s put "$key" stored >/dev/null; then
+        echo "ok $key"
+      fi
+    done
+  list: etcdctl --endpoints "$MOULT_ADDRESS:2379" get --consistency=s --keys-only --prefix "$MOULT_KEY_PREFIX"
+  listFrom: member

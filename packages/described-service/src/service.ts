@@ -14,6 +14,7 @@ import { listNeeds } from './members/needs.js';
 import { type MemberTrace, type QueryContext, queryMembers, statusOnly } from './members/query.js';
 import { probeOf } from './probe.js';
 import { queryMsOf, rulesOf } from './rules.js';
+import { buildScriptedWorkload } from './workload/scripted-workload.js';
 
 /** Builds a service definition from a YAML service description. `trace` receives every query of a member. */
 export function describedService(
@@ -46,6 +47,7 @@ export function describedService(
     }),
     ...probeOf(description, queryMsOf(description)),
     ...buildCreationCapabilities(loaded),
+    ...buildScriptedWorkload(description),
     adoption: {
       ...discoveryOf(description),
       health: (connection) => healthOf(contextFor(connection), connection),

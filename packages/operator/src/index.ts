@@ -114,6 +114,7 @@ export { clusterStatus } from './rollout/status.js';
 export { upgradeCluster } from './rollout/upgrade.js';
 export { type ClusterDefinition, defineCluster } from './config/define-cluster.js';
 export { checkDefinition, loadClusters, selectCluster, selectClusters } from './definition/load.js';
+export { findDescriptionDigest } from './defined/rehearsal-gate.js';
 export {
   readRehearsalRecord,
   type RehearsalRecord,

@@ -6,6 +6,7 @@ export { provideImage } from './cloud/images.js';
 export { openCloud, type RehearsalCloud } from './cloud/rehearsal-cloud.js';
 export { sourcesEnvironment, toolEnvironment } from './cloud/started-with.js';
 export { imageStore, nodeArgumentsFor, workspace } from './cloud/workspace.js';
+export { openTargets } from './cluster/test-data.js';
 export { watchCluster, type WatchedCluster, watchWithClients } from './cluster/watched-cluster.js';
 export { rehearse } from './rehearse/rehearse.js';
 export { verdictLines } from './rehearse/verdict-lines.js';

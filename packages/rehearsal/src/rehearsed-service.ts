@@ -1,7 +1,8 @@
 import type { ClusterSession, InfraRelease } from '@moult/cli';
 import type { LoadedDefinition, SourceVariant } from '@moult/image-builder';
 import type { ClusterSource, CopySource, ResolvedCluster } from '@moult/operator';
-import type { ClientCredentials, ClusterConnection, Workload } from '@moult/service';
+import type { ClientCredentials, ClusterConnection, ScriptedWorkload, Workload } from '@moult/service';
+import type { DescriptionSource } from './service/load-service.js';
 
 /** An image for a rehearsal to start from, with an older service version than the ready-made release's own image has. */
 export interface OlderImage {
@@ -13,7 +14,13 @@ export interface OlderImage {
 }
 
 /** The subject of a rehearsal: two releases of a service, their images, and the service's workload. */
-export interface RehearsedService extends Omit<Workload, 'prepare'> {
+export interface RehearsedService
+  extends
+    Omit<Workload, 'identify' | 'prepare' | 'target'>,
+    Partial<Pick<Workload, 'target'>>,
+    Pick<ScriptedWorkload, 'identify'> {
+  /** Set instead of `target` for a described service. */
+  readonly scripted?: Pick<ScriptedWorkload, 'sampling' | 'scripts'>;
   readonly name: string;
   /** The name of this rehearsal in `--service`, which the clients' process uses to load it. Null for a cluster from `moult.config.ts`. */
   readonly listedAs: string | null;
@@ -44,6 +51,7 @@ export interface RehearsedService extends Omit<Workload, 'prepare'> {
     readonly settings: Readonly<Record<string, unknown>>;
     /** The `checks` setting for the upgrade, which contains only the hooks. Set only with `--hooks`. */
     readonly checks?: unknown;
+    readonly described?: DescriptionSource | undefined;
   };
   /**
    * Set with `--data-from`: the backup to restore into the cluster, its AWS account, and the two existing images to use instead of building

@@ -6,7 +6,7 @@ import { duration } from './words.js';
 /** The steps that stop a member. Those of a data conversion belong to the cluster, and may stop any. */
 const stoppingSteps = ['take-down', 'remove-member', 'convert-data', 'copy-data', 'restore-data'];
 
-/** An absence is dated from the member's last answer, so it may begin up to one poll's timeout (ms) before the step that caused it. */
+/** An absence is dated from the member's last answer, so it may begin up to one poll's timeout (ms), or two slow polls, before the step that caused it. */
 const pollTimeoutMs = 1_000;
 
 /** The absences of members during a run, by cause. */
@@ -18,7 +18,7 @@ export interface Absences {
 }
 
 /** Separates the absences that a run's steps caused from the others. The verdict does not depend on this. Pure. */
-export function splitAbsences({ nodes }: QuorumSeen, { lanes }: Timeline): Absences {
+export function splitAbsences({ nodes, everyMs }: QuorumSeen, { lanes }: Timeline): Absences {
   const stopped: Stretch[] = [];
   const late: string[] = [];
   for (const { node, out } of nodes) {
@@ -28,7 +28,7 @@ export function splitAbsences({ nodes }: QuorumSeen, { lanes }: Timeline): Absen
       const stop = stops.find((span) => span.from < to && from <= span.to);
       if (stop !== undefined) stopped.push({ from: Math.max(from, stop.from), to });
       if (stop === undefined) lateMs += to - from;
-      else if (stop.from - from > pollTimeoutMs) lateMs += stop.from - from;
+      else if (stop.from - from > Math.max(pollTimeoutMs, 2 * everyMs)) lateMs += stop.from - from;
     }
     if (lateMs > 0) late.push(`${node} for ${duration(lateMs)}`);
   }

@@ -66,6 +66,9 @@ function systemChange(from: ImageFacts | null, to: ImageFacts): string | null {
 const readBackCheck = 'no acknowledged write was lost';
 const historyCheck = 'the history is linearizable';
 
+/** The name of a check that only a workload of scripts has. */
+const scriptCheck = 'workload.write had keys acknowledged';
+
 function lostWrites({ checks, traffic, quorum }: RunReport): LostWrites {
   const result = (name: string) => checks.find((check) => check.name === name)?.held;
   const other = (kind: LostWrites['kind'], value: string, note: string): LostWrites => ({
@@ -78,14 +81,16 @@ function lostWrites({ checks, traffic, quorum }: RunReport): LostWrites {
   if (readBack === 'no') return other('check-failed', 'check failed', 'members hold missing or wrong values');
   const acknowledged = traffic?.writes.acknowledged ?? 0;
   if (acknowledged === 0) return other('unknown', 'not checked', 'no writes to read back');
-  if (readBack !== 'yes') return other('unknown', 'not checked', 'not read back from every member');
-  // The final read-back checks only each key's last write, so earlier losses need the linearizability check. A leaderless service does not
-  // need it, because each key is written only once.
-  if (result(historyCheck) !== 'yes' && quorum?.leaderless !== true)
+  const isScripted = result(scriptCheck) !== undefined;
+  const note = isScripted ? 'read back by workload.list' : 'read back from every member';
+  if (readBack !== 'yes') return other('unknown', 'not checked', `not ${note}`);
+  // The final read-back checks only each key's last write, so earlier losses need the linearizability check. Scripts and the clients of a
+  // leaderless service do not need it, because they write each key only once.
+  if (result(historyCheck) !== 'yes' && quorum?.leaderless !== true && !isScripted)
     return other('unknown', 'not confirmed', 'the history was not shown to be linearizable');
   const value = `0 of ${grouped(acknowledged)}`;
   const sentence = `${value} acknowledged write${acknowledged === 1 ? '' : 's'} lost`;
-  return { kind: 'none', value, note: 'read back from every member', sentence };
+  return { kind: 'none', value, note, sentence };
 }
 
 function writePause({ traffic }: RunReport): Headline['writePause'] {

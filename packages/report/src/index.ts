@@ -12,6 +12,7 @@ export type { Stretch } from './model/instants.js';
 export type { BeforeAfter, NodeRow } from './model/node-row.js';
 export type { PlannedMove, PlanShape } from './model/plan-shape.js';
 export {
+  hasTerms,
   leaderChanges,
   type NodeSampled,
   type QuorumSeen,

@@ -12,6 +12,7 @@ export type Capability = Exclude<
   | 'lostSettings'
   | 'roleNames'
   | 'rules'
+  | 'scriptedWorkload'
   | 'whyMissing'
 >;
 

@@ -9,7 +9,7 @@ import type { Provisioning } from './provisioning.js';
 import type { Rebuild } from './rebuild.js';
 import type { Resize } from './resize.js';
 import type { Rotation } from './rotation.js';
-import type { Workload } from './workload.js';
+import type { ScriptedWorkload, Workload } from './workload.js';
 
 /** The input of a driver. */
 export interface DriverInput {
@@ -75,4 +75,6 @@ export interface ServiceDefinition {
   markerWrites?(connection: ClusterConnection, plan: string): MarkerWrites;
   /** Returns the client workload for `rehearse`. Load it with a dynamic import, so that other commands do not load its client libraries. */
   workload?(): Promise<Workload>;
+  /** For `rehearse`, instead of `workload`: clients that are scripts. */
+  readonly scriptedWorkload?: ScriptedWorkload;
 }

@@ -84,8 +84,11 @@ export type {
   QuorumAnswer,
   QuorumProbe,
   Replicas,
+  Sampling,
+  ScriptedWorkload,
   Workload,
   WorkloadConnection,
+  WorkloadScripts,
 } from './workload.js';
 export type { Rebuild, RebuildContext } from './rebuild.js';
 export type { Resize, ResizeStores } from './resize.js';

@@ -27,7 +27,7 @@ export interface KvTarget {
 
 /** One member's view of itself and its cluster, from its local state. */
 export interface QuorumAnswer {
-  /** The member's election term. A service without a leader omits `term`, `leader` and `lastIndex`, and has the role `replica`. */
+  /** The member's election term. Omit it if the service reports none. A service without a leader omits `term`, `leader` and `lastIndex`, and has the role `replica`. */
   readonly term?: number;
   /** The node that this member considers the leader. */
   readonly leader?: string | null;
@@ -121,4 +121,35 @@ export interface Workload {
     connection: ClusterConnection,
     limits: RequestLimits,
   ) => Promise<MemberIdentity>;
+}
+
+/** How often a rehearsal samples each member, and the deadline of one sample (ms). */
+export interface Sampling {
+  readonly everyMs: number;
+  readonly deadlineMs: number;
+}
+
+/** The programs that a rehearsal runs on its clients' machine, as an application. Each is the text of a script. */
+export interface WorkloadScripts {
+  /** Stores each key on its standard input, and prints `ok KEY` once the service has acknowledged it. */
+  readonly write: string;
+  /** Prints the stored keys, one on each line. */
+  readonly list: string;
+  /** Whether `list` prints the keys of the cluster, or one member's own copy. */
+  readonly listFrom: 'cluster' | 'member';
+  /** The port that applications connect to. */
+  readonly port: number;
+}
+
+/** The capability to be rehearsed, for a service whose clients are programs of its own. */
+export interface ScriptedWorkload extends Pick<Workload, 'bakes' | 'maxOutageMs' | 'quorumProbe'> {
+  /** Omit if the service has none. Its rehearsals then cannot check for lost writes, and never pass. */
+  readonly scripts?: WorkloadScripts;
+  readonly sampling: Sampling;
+  /** Queries a member's version and id, which is null if it has none. Rejects if the member does not respond. */
+  readonly identify: (
+    node: string,
+    connection: ClusterConnection,
+    limits: RequestLimits,
+  ) => Promise<{ readonly nodeId: string | null; readonly version: string }>;
 }

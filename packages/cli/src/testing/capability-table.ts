@@ -8,7 +8,11 @@ type Feature = readonly [title: string, guide: string, select: (service: Service
 const features: readonly Feature[] = [
   ['adopt and upgrade', 'adopt-a-cluster.md', (one) => one.adoption],
   ['create and upgrade', 'own-cluster.md', (one) => one.provisioning],
-  ['rehearse', 'rehearse-a-change.md', (one) => one.workload !== undefined],
+  [
+    'rehearse',
+    'rehearse-a-change.md',
+    (one) => one.workload !== undefined || one.scriptedWorkload !== undefined,
+  ],
   ['finalize', 'own-cluster.md#finalize-an-upgrade', (one) => one.finalization],
   ['rebuild a member', 'replace-a-failed-machine.md#lost-data', (one) => one.rebuild],
   ['resize', 'resize-a-cluster.md', (one) => one.resize],

@@ -1,4 +1,6 @@
 import { z } from 'zod';
+import type { Description } from './description.js';
+import type { Problem } from './references.js';
 import { durationUpTo, script } from './values.js';
 
 /** The key `workload` of a description: the programs with which a rehearsal writes keys and reads them back. */
@@ -25,3 +27,10 @@ export const workloadSchema: z.ZodType<DescribedWorkload> = z.strictObject({
     .exactOptional()
     .describe('The longest time without an acknowledged write that passes a rehearsal. Default: 10s.'),
 });
+
+/** Checks that a workload has a cluster to run against. Pure. */
+export function workloadProblems({ workload, create }: Description): readonly Problem[] {
+  const [port] = create?.ports.clients ?? [];
+  if (workload === undefined || port !== undefined) return [];
+  return [{ at: ['workload'], message: 'needs a port under create.ports.clients' }];
+}

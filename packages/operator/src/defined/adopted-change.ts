@@ -18,6 +18,7 @@ import { decideAction } from '../rollout/admit-action.js';
 import { versionStep } from './change-notes.js';
 import { type DefinedCluster, requireAccount } from './context.js';
 import { type Change, overrideCaution } from './plan-and-apply.js';
+import { findDescriptionDigest } from './rehearsal-gate.js';
 import type { PlanBasis } from './saved-plan.js';
 
 /** An adopted cluster's account and record. */
@@ -88,7 +89,7 @@ export function adoptedChange(cluster: DefinedCluster, adopted: Adopted, managed
 
 /** Runs `check-image` in place of a rehearsal, and writes a rehearsal record if it passes. `copy` is a second path for the record. */
 export async function rehearseAdopted(
-  { definition, home }: DefinedCluster,
+  { definition, home, service }: DefinedCluster,
   { account, record }: Adopted,
   copy?: string,
 ): Promise<ExitCode> {
@@ -107,6 +108,7 @@ export async function rehearseAdopted(
       from: null,
       to: { definition, serviceVersion: definition.service.version },
       adopted,
+      descriptionDigest: findDescriptionDigest(service),
       moult: moultBuild(),
       scenario: 'check-image',
       cloud: account.cloud.kind,

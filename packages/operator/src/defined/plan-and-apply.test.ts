@@ -1,4 +1,6 @@
 import { join } from 'node:path';
+import { consul } from '@moult/consul-probe/service';
+import type { ScriptedWorkload } from '@moult/service';
 import { describe, expect, test } from 'vitest';
 import { type RehearsalRecord, writeRehearsalRecord } from '../definition/rehearsal-record.js';
 import { digestOf } from '../definition/resolved.js';
@@ -36,7 +38,7 @@ function scene(changes: Partial<Change> = {}, factsAtApply = changes.basis ?? ba
     { cluster: 'orders', environment: 'prod' },
   );
   const change: Change = {
-    cluster: { environment: 'prod', hints, home, requireRehearsal: true },
+    cluster: { environment: 'prod', hints, home, requireRehearsal: true, service: consul },
     say: () => undefined,
     basis,
     isResume: false,
@@ -104,6 +106,49 @@ describe('requireRehearsal', () => {
     await expect(applyChange(change, { confirm, skipRehearsal: ' ' })).rejects.toThrow('needs a reason');
     await applyChange(change, { confirm, skipRehearsal: 'security fix' });
     expect(applied).toEqual(['security fix']);
+  });
+});
+
+describe('requireRehearsal for a described service', () => {
+  /** A change of a service whose description has the digest `abc`. */
+  function describedScene(workload: object, changes: Partial<Change> = {}) {
+    const { change, home } = scene(changes);
+    const rules: typeof consul.rules = (...args) => {
+      const own = consul.rules(...args);
+      return { ...own, traits: { ...own.traits, descriptionDigest: 'abc' } };
+    };
+    const service = { ...consul, rules, scriptedWorkload: workload as ScriptedWorkload };
+    return {
+      home,
+      apply: () => applyChange({ ...change, cluster: { ...change.cluster, service } }, { confirm }),
+    };
+  }
+
+  test('a record counts only for the description that it was rehearsed with', async () => {
+    const { home, apply } = describedScene({ scripts: {} });
+    for (const descriptionDigest of ['edited', undefined]) {
+      await writeRehearsalRecord(home, { ...record, descriptionDigest });
+      await expect(apply()).rejects.toThrow('another description');
+    }
+    await writeRehearsalRecord(home, { ...record, descriptionDigest: 'abc' });
+    expect(await apply()).toBe(0);
+  });
+
+  test('no record counts without a workload', async () => {
+    const { home, apply } = describedScene({});
+    await writeRehearsalRecord(home, { ...record, descriptionDigest: 'abc' });
+    await expect(apply()).rejects.toThrow('has no workload');
+  });
+
+  test('the image check of an adopted cluster needs no workload', async () => {
+    const { home, apply } = describedScene({}, { upgrade: { from: null, to, adopted: '1/r/prod' } });
+    await writeRehearsalRecord(home, {
+      ...record,
+      from: null,
+      adopted: '1/r/prod',
+      descriptionDigest: 'abc',
+    });
+    expect(await apply()).toBe(0);
   });
 });
 

@@ -10,7 +10,7 @@ import { ignoreMovedSsh, type PlanBasis, readSavedPlan, refuseStalePlan, savePla
 
 /** The change from the definition that an environment runs to that of the working tree. Provisioned and adopted clusters implement it. */
 export interface Change {
-  readonly cluster: Pick<DefinedCluster, 'environment' | 'hints' | 'home' | 'requireRehearsal'>;
+  readonly cluster: Pick<DefinedCluster, 'environment' | 'hints' | 'home' | 'requireRehearsal' | 'service'>;
   readonly say: (line: string) => void;
   /** The caller of the command. Default: this process. */
   readonly frontend?: Frontend | undefined;
@@ -126,10 +126,10 @@ export function overrideCaution(reason: string): string {
 }
 
 function readRehearsalStatus(
-  { upgrade, cluster }: Change,
+  { upgrade, cluster: { service, home } }: Change,
   file: string | undefined,
 ): Promise<RehearsalStatus | null> {
-  return upgrade === null ? Promise.resolve(null) : rehearsalStatus(upgrade, { home: cluster.home, file });
+  return upgrade === null ? Promise.resolve(null) : rehearsalStatus(upgrade, { service, home, file });
 }
 
 function sayStatus({ say, cluster }: Change, status: RehearsalStatus | null): void {

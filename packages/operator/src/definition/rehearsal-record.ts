@@ -19,6 +19,8 @@ export interface RehearsalRecord {
   readonly to: RehearsedSide;
   /** The adopted cluster on whose data the image was checked: `ACCOUNT/REGION/NAME`. */
   readonly adopted?: string | undefined;
+  /** The digest of the service's description, if it has one. */
+  readonly descriptionDigest?: string | undefined;
   /** The build of Moult that ran the rehearsal. */
   readonly moult: string;
   /** The name of the scenario, or `check-image`. */
@@ -44,6 +46,7 @@ const schema: z.ZodType<RehearsalRecord> = z.object({
   from: side.nullable(),
   to: side,
   adopted: z.string().optional(),
+  descriptionDigest: z.string().optional(),
   moult: z.string(),
   scenario: z.string(),
   cloud: z.enum(['aws', 'local']),

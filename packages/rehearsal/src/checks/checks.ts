@@ -1,5 +1,5 @@
-import { type Check, intervalsOf, type QuorumSeen, type TrafficSeen } from '@moult/report';
-import type { Plan } from '@moult/rolling-upgrade';
+import { type Check, hasTerms, intervalsOf, type QuorumSeen, type TrafficSeen } from '@moult/report';
+import { hasLeader, type Plan } from '@moult/rolling-upgrade';
 import type { Evidence } from './evidence.js';
 import { samplingCheck, clientsActiveCheck } from './clients-active.js';
 import { configurationCheck } from './configuration.js';
@@ -7,6 +7,7 @@ import { dataChecks } from './data.js';
 import { detachCheck } from './detach.js';
 import { hostCheck } from './host.js';
 import { handoverCheck } from './leadership.js';
+import { checkListedKeys, noWorkloadCheck } from './listed-keys.js';
 import { loadedCheck } from './loaded.js';
 import { checkOneAtATime } from './one-at-a-time.js';
 import { outageCheck } from './outage.js';
@@ -21,7 +22,8 @@ import { versionChecks } from './versions.js';
 export interface SummedUp {
   readonly plan: Plan;
   readonly quorum: QuorumSeen | null;
-  readonly traffic: TrafficSeen;
+  /** Null without a workload. */
+  readonly traffic: TrafficSeen | null;
 }
 
 /**
@@ -29,24 +31,24 @@ export interface SummedUp {
  * the host is. The report's `verdictOf` combines all checks. Pure.
  */
 export function safetyChecks(evidence: Evidence, { plan }: Pick<SummedUp, 'plan'>): readonly Check[] {
-  const { watched, run, loaded, readBack: held, replicationFactor: factor } = evidence;
-  const { operations } = watched.record;
+  const { watched, run, scripted } = evidence;
+  const everyMs = scripted?.sampling.everyMs;
   const whole = [...run.entries, ...(evidence.followed?.entries ?? [])];
   return [
-    ...(factor === undefined
-      ? [...dataChecks(operations, held), loadedCheck(loaded)]
-      : replicaChecks({ operations, held, factor, loaded: loaded.values, unsynced: evidence.unsynced })),
-    clientsActiveCheck(watched.record, whole),
+    ...(hasWorkload(evidence)
+      ? [...writeChecks(evidence), clientsActiveCheck(watched.record, whole)]
+      : [noWorkloadCheck]),
     samplingCheck({
       nodes: listSampledNodes(plan),
       samples: watched.samples,
       entries: whole,
       maxGapMs: evidence.maxOutageMs,
+      everyMs,
     }),
     ...(plan.resize === undefined
       ? [
-          checkOneAtATime({ entries: whole, samples: watched.samples, plan }),
-          ...(factor === undefined ? [configurationCheck(watched.samples)] : []),
+          checkOneAtATime({ entries: whole, samples: watched.samples, plan, everyMs }),
+          ...(hasLeader(plan.service) ? [configurationCheck(watched.samples)] : []),
         ]
       : checkMemberChanges(watched.samples, plan.resize)),
     ...(evidence.expected === 'done' ? versionChecks(watched.samples, plan.serviceVersion) : []),
@@ -54,6 +56,21 @@ export function safetyChecks(evidence: Evidence, { plan }: Pick<SummedUp, 'plan'
     ...hostCheck(watched.host, watched.record.schedule),
     ...evidence.scenario,
   ];
+}
+
+/** The checks of the clients' writes, for each kind of workload. */
+function writeChecks(evidence: Evidence): readonly Check[] {
+  const { watched, loaded, readBack: held, replicationFactor: factor, scripted } = evidence;
+  const { operations } = watched.record;
+  if (scripted !== undefined) return checkListedKeys(watched.record, held);
+  return factor === undefined
+    ? [...dataChecks(operations, held), loadedCheck(loaded)]
+    : replicaChecks({ operations, held, factor, loaded: loaded.values, unsynced: evidence.unsynced });
+}
+
+/** Whether clients wrote during the rehearsal. Those of a description without a workload did not. Pure. */
+export function hasWorkload({ scripted }: Pick<Evidence, 'scripted'>): boolean {
+  return scripted === undefined || scripted.scripts !== undefined;
 }
 
 /** The speed checks, which may be undecided on an overloaded host. Pure. */
@@ -77,10 +94,15 @@ export function speedChecks(evidence: Evidence, { plan, quorum, traffic }: Summe
   return [
     ...sized(successCheck(record, rules), asked.rest),
     ...sized(outageCheck({ record, traffic, intervals }, by(hasOutageBudget)), hasOutageBudget),
-    ...(isHandedOver ? handoverCheck(quorum, rules) : []),
+    ...(isHandedOver && quorum !== null && hasTerms(quorum) ? handoverCheck(quorum, rules) : []),
     ...(quorum === null || quorum.leaderless === true
       ? []
-      : [quorumCheck({ quorum, plan, runs, record }, rules)]),
+      : [
+          quorumCheck(
+            { quorum, plan, runs, record, deadlineMs: evidence.scripted?.sampling.deadlineMs },
+            rules,
+          ),
+        ]),
   ];
 }
 

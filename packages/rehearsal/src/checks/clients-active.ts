@@ -11,11 +11,14 @@ const asked = 'every member was sampled throughout the run';
  * unmeasured. Pure.
  */
 export function clientsActiveCheck(
-  { schedule, operations, groups }: TrafficRecord,
+  { schedule, operations, groups, scriptStatus }: TrafficRecord,
   entries: readonly Entry[],
 ): Check {
   const ended = entries.at(-1)?.at ?? schedule.to;
-  if (!operations.some(({ kind, client }) => kind !== 'read' && groups.get(client) === 'in-place')) {
+  const hasWrites = operations.some(
+    ({ kind, client }) => kind !== 'read' && groups.get(client) === 'in-place',
+  );
+  if (!hasWrites && scriptStatus === undefined) {
     return { name: atWork, held: 'undecided', evidence: 'no write was sent to an in-service member' };
   }
   if (schedule.to < ended) {
@@ -43,14 +46,19 @@ export interface SamplingParts {
    * during it.
    */
   readonly maxGapMs: number;
+  /** The interval between samples (ms), if it is not the default. */
+  readonly everyMs?: number | undefined;
 }
 
 /** Checks that members were sampled often enough for no outage to go unnoticed. A lost or skipped sample is not evidence. Pure. */
-export function samplingCheck({ nodes, samples, entries, maxGapMs }: SamplingParts): Check {
+export function samplingCheck(parts: SamplingParts): Check {
+  const { nodes, samples, entries, everyMs = defaultSampling.everyMs } = parts;
+  // The sampler's own interval is no gap.
+  const maxGapMs = Math.max(parts.maxGapMs, 2 * everyMs);
   const [first, last] = [entries[0]?.at, entries.at(-1)?.at];
   if (first === undefined || last === undefined)
     return { name: asked, held: 'undecided', evidence: 'no run was started' };
-  const due = (last - first) / defaultSampling.everyMs;
+  const due = Math.floor((last - first) / everyMs);
   const seen = nodes.map((node) => {
     const own = samples.filter((one) => one.node === node && one.asked >= first && one.asked <= last);
     const heard = own.filter(({ answer }) => answer.kind !== 'not-sampled').map((one) => one.asked);

@@ -7,6 +7,7 @@ import type {
   TerraformCall,
   TerraformChange,
 } from '@moult/report';
+import type { ScriptedWorkload } from '@moult/service';
 import type { AskedSpeed } from './speed.js';
 import type { ReadBack } from '../traffic/read-back.js';
 import type { ClientsResult } from '../clients/messages.js';
@@ -36,6 +37,8 @@ export interface Evidence {
   readonly faults: ReportParts['faults'];
   readonly watched: ClientsResult;
   readonly readBack: ReadBack;
+  /** Set for a described service. */
+  readonly scripted?: Pick<ScriptedWorkload, 'sampling' | 'scripts'> | undefined;
   /** For a leaderless service: how many nodes hold each key. If set, `readBack` lists all keys that each node stores. */
   readonly replicationFactor?: number;
   readonly unsynced?: UnsyncedSpan | undefined;

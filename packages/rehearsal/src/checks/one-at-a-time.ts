@@ -1,6 +1,6 @@
 import type { Check } from '@moult/report';
 import { type Entry, hasLeader, type Plan } from '@moult/rolling-upgrade';
-import { absencesOf } from '../traffic/absences.js';
+import { absencesOf, computeToleranceMs } from '../traffic/absences.js';
 import type { QuorumSample } from '../traffic/sampler.js';
 
 /** The inputs of the check that only one node is down at a time. */
@@ -8,6 +8,8 @@ export interface TakenDown {
   readonly entries: readonly Entry[];
   readonly samples: readonly QuorumSample[];
   readonly plan: Plan;
+  /** The interval between samples (ms), if it is not the default. */
+  readonly everyMs?: number | undefined;
 }
 
 /**
@@ -15,7 +17,7 @@ export interface TakenDown {
  * must have passed its health check (the step `prove`). An unrelated outage that began less than `freshMs` before the stop is tolerated,
  * because the engine may act on observations of that age. Pure.
  */
-export function checkOneAtATime({ entries, samples, plan }: TakenDown): Check {
+export function checkOneAtATime({ entries, samples, plan, everyMs }: TakenDown): Check {
   const acts = entries.flatMap(({ at, fact }) =>
     fact.kind === 'effect-intended' && fact.step === 'take-down' ? [{ at, node: fact.subject }] : [],
   );
@@ -36,10 +38,12 @@ export function checkOneAtATime({ entries, samples, plan }: TakenDown): Check {
   }
   const window = { from: first.asked, to: Math.max(...samples.slice(-50).map(({ answered }) => answered)) };
   const out = plan.nodes.map(({ name: node }) => ({ node, absences: absencesOf(samples, node, window) }));
+  const toleranceMs = computeToleranceMs(plan, everyMs);
   const wrong = acts.flatMap((act) =>
     out
       .filter(
-        ({ node, absences }) => areApart(node, act.node) && absences.some((one) => covers(one, act.at, plan)),
+        ({ node, absences }) =>
+          areApart(node, act.node) && absences.some((one) => covers(one, act.at, toleranceMs)),
       )
       .map(
         ({ node }) => `${act.node} was taken down at ${new Date(act.at).toISOString()} while ${node} was out`,
@@ -72,7 +76,7 @@ function findEarlyTakeDowns(
 function covers(
   { from, to }: { readonly from: number; readonly to: number },
   at: number,
-  plan: Plan,
+  toleranceMs: number,
 ): boolean {
-  return from < at - plan.settings.freshMs && at < to;
+  return from < at - toleranceMs && at < to;
 }

@@ -7,7 +7,7 @@ import { judgeOverBudget, type SpeedRules, type Timed } from './speed.js';
 /** The clients' traffic, and the time spans of the upgrade steps that ran meanwhile. */
 export interface OutageParts {
   readonly record: TrafficRecord;
-  readonly traffic: TrafficSeen;
+  readonly traffic: TrafficSeen | null;
   readonly intervals: readonly Interval[];
 }
 
@@ -19,10 +19,12 @@ export function outageCheck(
   { record, traffic, intervals }: OutageParts,
   rules: SpeedRules,
 ): readonly Check[] {
+  if (traffic === null) return [];
   const { verdict, maxGapMs, writes } = traffic;
   const isMeasured = verdict.kind === 'within' || verdict.kind === 'exceeded';
   if (!isMeasured || writes.acknowledged === 0) return [];
   const name = `at most ${seconds(maxGapMs)} passed without an acknowledged write`;
+  const script = record.scriptStatus === undefined ? '' : `; ${record.scriptStatus}`;
   const gaps = longestGaps(silences(record.operations, record.schedule), Infinity, intervals);
   const [first, ...rest] = gaps
     .filter(({ ms }) => ms > maxGapMs)
@@ -31,7 +33,7 @@ export function outageCheck(
       return {
         from,
         to,
-        says: `no write was acknowledged for ${seconds(ms)} (${seconds(maxGapMs)} allowed), ${meanwhile}`,
+        says: `no write was acknowledged for ${seconds(ms)} (${seconds(maxGapMs)} allowed), ${meanwhile}${script}`,
       };
     });
   if (first === undefined) return [{ name, held: 'yes', evidence: `${seconds(gaps[0]?.ms ?? 0)} at most` }];

@@ -150,17 +150,25 @@ export function withApplication(
   };
 }
 
-/** Dials the service addresses from the clients' instance, over one SSH session that takes the operator's route. */
-function createDialer(
+/** Opens an SSH session to the clients' instance, which takes the operator's route. */
+export function connectToClients(
   { addresses, hostKeys }: ClientsPlace,
+  asked: SshRouteRequest,
+): Promise<SshSession> {
+  const { reachedAt, login } = sshRoute(asked);
+  const host = reachedAt === 'public' ? (addresses.public ?? addresses.private) : addresses.private;
+  return dial({ ...login, name: 'the clients', host, hostKeys }, { deadlineMs: bootMs });
+}
+
+/** Dials the service addresses from the clients' instance, over one SSH session. */
+function createDialer(
+  place: ClientsPlace,
   asked: SshRouteRequest,
   { nodes }: Pick<ClusterDescription, 'nodes'>,
 ): (node: string, port: number) => Promise<Duplex> {
-  const { reachedAt, login } = sshRoute(asked);
-  const host = reachedAt === 'public' ? (addresses.public ?? addresses.private) : addresses.private;
   let session: Promise<SshSession> | undefined;
   return async (node, port) => {
-    session ??= dial({ ...login, name: 'the clients', host, hostKeys }, { deadlineMs: bootMs });
+    session ??= connectToClients(place, asked);
     const address = nodes.find(({ name }) => name === node)?.serviceAddress ?? '';
     return withTimeout((await session).forward(address, port), {
       limitMs: connectMs,

@@ -1,18 +1,17 @@
 import { writeFileSync } from 'node:fs';
 import { setPriority } from 'node:os';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { closeClients, newClients } from '@moult/aws';
 import { openForObservation, type ObservedCluster, sshRoute } from '@moult/operator';
 import { errorMessage } from '@moult/rolling-upgrade';
-import type { Answer, KvTarget, QuorumProbe } from '@moult/service';
-import { HostWatch } from '../host/host-watch.js';
+import type { ServiceDefinition } from '@moult/service';
+import { type HostOrder, HostWatch } from '../host/host-watch.js';
 import { nothingMeasured } from '../host/waits.js';
 import { loadWorkload } from '../service/rehearsals.js';
 import { processClock } from '../traffic/clock.js';
 import { defaultSampling, Sampler } from '../traffic/sampler.js';
 import { defaultTraffic } from '../traffic/slots.js';
-import { Traffic } from '../traffic/traffic.js';
 import { LiveWatch } from '../watch/live-status.js';
+import { beginKeyValueTraffic, beginScriptedTraffic } from './begin-traffic.js';
 import { withApplication } from './clients-machine.js';
 import type { ClientsOrder, FromClients, ToClients } from './messages.js';
 
@@ -25,9 +24,6 @@ const pulseMs = 100;
  */
 const priority = -10;
 
-/** Timeout (ms) for connecting to every member of a cluster that was just verified. */
-const connectMs = 20_000;
-
 // Exit when the parent process disconnects, either because it has read the result or because it died.
 process.once('disconnect', () => process.exit());
 process.on('message', (message: ToClients) => {
@@ -35,7 +31,8 @@ process.on('message', (message: ToClients) => {
 });
 
 /** Runs the client traffic and the health polling of the members until the parent process sends the stop message. */
-async function begin({ way, seed, prefix, longestMs, host: measured }: ClientsOrder): Promise<void> {
+async function begin(order: ClientsOrder): Promise<void> {
+  const { way, longestMs = defaultTraffic.longestMs } = order;
   raisePriority();
   const { service, workload } = await loadWorkload(way);
   const clients = newClients(way.client);
@@ -48,23 +45,20 @@ async function begin({ way, seed, prefix, longestMs, host: measured }: ClientsOr
   const reach = withApplication(cluster.reach, way);
   const live = new LiveWatch(processClock);
   let inPlace = reach.nodes;
-  const targets = reach.nodes.map((node) => live.observeWrites(workload.target(node, reach)));
   const probes = reach.nodes.map((node) => live.observeSamples(workload.quorumProbe(node, reach)));
-  await connectClients(targets, probes, `${prefix}nothing`);
-  // Scales the limits on recorded operations and samples with the requested duration.
-  const scale = (longestMs ?? defaultTraffic.longestMs) / defaultTraffic.longestMs;
-  const settings = {
-    ...defaultTraffic,
-    seed,
-    prefix,
-    writesOnce: workload.replicas !== undefined,
-    longestMs: scale * defaultTraffic.longestMs,
-    mostOperations: scale * defaultTraffic.mostOperations,
-  };
-  const sampling = { ...defaultSampling, mostSamples: scale * defaultSampling.mostSamples };
-  const traffic = new Traffic(settings, { clock: processClock, targets, inPlace: () => inPlace });
-  const sampler = new Sampler(probes, processClock, sampling);
-  const host = measured === null ? null : new HostWatch(measured, processClock);
+  const inputs = { order, reach, probes, live, inPlace: () => inPlace };
+  const traffic =
+    'target' in workload
+      ? await beginKeyValueTraffic(workload, inputs)
+      : await beginScriptedTraffic(workload, inputs).catch(reportWorkloadFailure);
+  if (traffic === undefined) return;
+  const sampler = new Sampler(probes, processClock, {
+    ...defaultSampling,
+    ...service.scriptedWorkload?.sampling,
+    mostSamples: (longestMs / defaultTraffic.longestMs) * defaultSampling.mostSamples,
+  });
+  const host =
+    order.host === null ? null : new HostWatch(withServerProcess(order.host, service), processClock);
   const beat = setInterval(() => tell({ kind: 'pulse', live: live.seen() }), pulseMs);
   tell({ kind: 'begun' });
   await listenUntilStopped((message) => {
@@ -77,30 +71,14 @@ async function begin({ way, seed, prefix, longestMs, host: measured }: ClientsOr
   tell({ kind: 'ended', watched: { record, samples, host: seen ?? nothingMeasured } });
 }
 
-/**
- * Connects the clients before their schedule starts, so that connecting does not count as an outage. `key` is any key that they may read. Rejects if one
- * cannot connect.
- */
-async function connectClients(
-  targets: readonly KvTarget[],
-  probes: readonly QuorumProbe[],
-  key: string,
-): Promise<void> {
-  const limit = AbortSignal.timeout(connectMs);
-  await Promise.all([
-    ...targets.map((target) => retryUntilConnected(() => target.get(key, 'own', limit), limit)),
-    ...probes.map((quorumProbe) => retryUntilConnected(() => quorumProbe.look(limit), limit)),
-  ]);
+function reportWorkloadFailure(error: unknown): undefined {
+  tell({ kind: 'workload-failed', because: errorMessage(error) });
 }
 
-/** Retries, because a client's own timeout may be too short for the first connection on a busy host. */
-async function retryUntilConnected(ask: () => Promise<Answer<unknown>>, limit: AbortSignal): Promise<void> {
-  for (;;) {
-    const answer = await ask();
-    if (answer.kind === 'ok') return;
-    if (limit.aborted) throw new Error(answer.because);
-    await sleep(pulseMs);
-  }
+/** Also measures the CPU waits of a described service's server, whose process need not have the service's name. */
+function withServerProcess(host: HostOrder, { scriptedWorkload, adoption }: ServiceDefinition): HostOrder {
+  if (scriptedWorkload === undefined || adoption === undefined) return host;
+  return { ...host, programs: [...host.programs, adoption.server.process] };
 }
 
 /**

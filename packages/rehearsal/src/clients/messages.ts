@@ -1,6 +1,7 @@
 import type { CloudAccess, ClusterTarget, SshRouteRequest } from '@moult/cli';
 import type { HostOrder } from '../host/host-watch.js';
 import type { HostSeen } from '../host/waits.js';
+import type { DescriptionSource } from '../service/load-service.js';
 import type { QuorumSample } from '../traffic/sampler.js';
 import type { TrafficRecord } from '../traffic/traffic.js';
 import type { Application } from './clients-machine.js';
@@ -20,6 +21,7 @@ export interface ClusterRoute extends Omit<ClusterTarget, 'clients' | 'login' | 
   readonly service: string;
   /** The name of the built-in rehearsal, as given to `--service`; null for a cluster from `moult.config.ts`. */
   readonly listedAs: string | null;
+  readonly described?: DescriptionSource | undefined;
   /** The instance and credentials of the clients; null if they connect with the operator's credentials. */
   readonly application: Application | null;
   readonly client: CloudAccess['client'];
@@ -48,5 +50,7 @@ export type ToClients =
 /** Messages from the clients' process. */
 export type FromClients =
   | { readonly kind: 'begun' }
+  /** A workload of scripts could not begin. */
+  | { readonly kind: 'workload-failed'; readonly because: string }
   | { readonly kind: 'pulse'; readonly live: LiveStatus }
   | { readonly kind: 'ended'; readonly watched: ClientsResult };

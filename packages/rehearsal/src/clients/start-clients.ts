@@ -1,9 +1,11 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { on } from 'node:events';
 import { text } from 'node:stream/consumers';
+import { CommandFailed } from '@moult/service';
 import { sourcesEnvironment } from '../cloud/started-with.js';
 import { nodeArgumentsFor, workspace } from '../cloud/workspace.js';
 import { noLiveStatus, type LiveStatus } from '../watch/live-status.js';
+import { firstWriteMs } from '../workload/script-writer.js';
 import type { ClientsOrder, FromClients, ToClients, ClientsResult } from './messages.js';
 
 /** Returns the prefix of the keys that the clients write, nested under the rehearsal's key prefix. Pure. */
@@ -64,7 +66,7 @@ export async function startClients(
   });
   try {
     tell(child, { kind: 'begin', order });
-    await Promise.race([hear(child, 'begun'), died]);
+    await Promise.race([hear(child, 'begun', patienceMs + firstWriteMs), died]);
   } catch (error) {
     sent[Symbol.dispose]();
     throw error;
@@ -76,25 +78,28 @@ export async function startClients(
     machines: (containers) => tell(child, { kind: 'machines', containers }),
     stop: async () => {
       tell(child, { kind: 'stop' });
-      const { watched } = await Promise.race([hear(child, 'ended'), died]);
+      const { watched } = await Promise.race([hear(child, 'ended', patienceMs), died]);
       return watched;
     },
   };
 }
 
-/** The next message of a kind; rejects when it does not come in time. */
+/** The next message of a kind. Rejects if it does not come in time (ms), or if the workload fails. */
 async function hear<Kind extends FromClients['kind']>(
   child: ChildProcess,
   kind: Kind,
+  limitMs: number,
 ): Promise<Extract<FromClients, { readonly kind: Kind }>> {
   try {
-    const messages = on(child, 'message', { signal: AbortSignal.timeout(patienceMs) });
+    const messages = on(child, 'message', { signal: AbortSignal.timeout(limitMs) });
     for await (const [message] of messages as AsyncIterable<[FromClients]>) {
       if (message.kind === kind) return message as Extract<FromClients, { readonly kind: Kind }>;
+      if (message.kind === 'workload-failed') throw CommandFailed.of('workload-failed', 1, message.because);
     }
     throw new Error('the clients sent no further message');
   } catch (cause) {
-    throw new Error(`the clients did not report "${kind}" within ${String(patienceMs / 1000)} s`, { cause });
+    if (cause instanceof CommandFailed) throw cause;
+    throw new Error(`the clients did not report "${kind}" within ${String(limitMs / 1000)} s`, { cause });
   }
 }
 

@@ -17,14 +17,15 @@ export interface WatchedCluster extends AsyncDisposable {
 export async function watchWithClients(
   session: ClusterSession,
   description: ClusterDescription,
-  { listedAs, admit }: Pick<RehearsedService, 'listedAs' | 'admit'>,
+  { listedAs, admit, own }: Pick<RehearsedService, 'admit' | 'listedAs' | 'own'>,
 ): Promise<WatchedCluster> {
   const cluster = await watchCluster(session, description);
-  if (admit === undefined) return { ...cluster, way: { ...cluster.way, listedAs } };
+  const route = { ...cluster.way, listedAs, described: own?.described };
+  if (admit === undefined) return { ...cluster, way: route };
   try {
     const credentials = await admit(session, cluster.reach);
     const machine = await launchClientsMachine(session, description);
-    const way = { ...cluster.way, listedAs, application: { place: machine.place, credentials } };
+    const way = { ...route, application: { place: machine.place, credentials } };
     const close = async (): Promise<void> => {
       try {
         await cluster[Symbol.asyncDispose]();

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { builtInServices, rehearseAdoptedCluster } from '@moult/cli';
+import { listServices, rehearseAdoptedCluster } from '@moult/cli';
 import { BuildRefused } from '@moult/image-builder';
 import {
   ConfigUnreadable,
@@ -15,6 +15,7 @@ import {
 } from '@moult/operator';
 import { findProjectFolder } from '@moult/operator/flags';
 import { CommandFailed } from '@moult/service';
+import { hasWorkload } from '../checks/checks.js';
 import type { RehearsalRequest } from '../request/request.js';
 import { plainUpgrade } from '../scenario/upgrade.js';
 import { requireScenario } from '../scenario/scenarios.js';
@@ -22,7 +23,7 @@ import { loadDefinedService, type Layout } from '../service/defined-service.js';
 import { isolateCopy } from './data-copy.js';
 import { rehearsedChecks } from './rehearsed-checks.js';
 import { recordResult } from './record.js';
-import { readScriptSubstitutions, refuseChange } from './review-change.js';
+import { readScriptSubstitutions, refuseChange, refuseScenario } from './review-change.js';
 import { loadCopySource, type Start, chooseStart } from './start.js';
 import { rehearsedRollout, substitute, type Substituted, substituteForCopy } from './substitutions.js';
 
@@ -121,7 +122,7 @@ async function chooseCluster(
   // `--cloud` and `--region` are not passed on, because they choose where the rehearsal runs and must not override the environment's
   // settings.
   const line = { args: ['rehearse', ...args], options: yes ? { yes } : {}, environment: variables };
-  return definedCluster({ ...line, services: builtInServices, folder }, written, environment ?? null);
+  return definedCluster({ ...line, services: listServices(folder), folder }, written, environment ?? null);
 }
 
 function refuseOwnOptions({ environment, cluster, from, record, hooks }: TypedOptions, remedy: string): void {
@@ -145,6 +146,7 @@ async function buildOwnRequest(
     copy === null ? undefined : () => Promise.resolve(copy.running),
   );
   refuseChange(start, cluster);
+  refuseScenario(requireScenario(request.scenario), cluster);
   const overrides = overridesOf(request, typed, start.source.definition.nodes !== cluster.definition.nodes);
   const [from, to] = [
     { ...start.source.definition, ...overrides },
@@ -162,7 +164,7 @@ async function buildOwnRequest(
     settings,
     ...rehearsedChecks(cluster, typed),
   });
-  if (!request.quiet) for (const line of startLines(start, cluster.definition, to)) say(line);
+  if (!request.quiet) for (const line of startLines(start, cluster, to)) say(line);
   const recording = {
     from,
     to,
@@ -170,6 +172,7 @@ async function buildOwnRequest(
     scenario: request.scenario,
     completesUpgrade: requireScenario(request.scenario).expected === 'done',
     substitutions: [...new Set([first, second, rollout, scripts].flatMap((one) => one.substitutions))],
+    descriptionDigest: service.own?.described?.digest,
     moult: moultBuild(),
     home: cluster.home,
     copy: recordCopy(invoked),
@@ -229,7 +232,11 @@ function overridesOf(
   };
 }
 
-function startLines(start: Start, written: ResolvedCluster, rehearsed: ResolvedCluster): readonly string[] {
+function startLines(
+  start: Start,
+  { definition: written, service }: DefinedCluster,
+  rehearsed: ResolvedCluster,
+): readonly string[] {
   const edits = differences(start.source.definition, written);
   return [
     `${written.name}: the rehearsal starts from ${start.origin}`,
@@ -239,6 +246,11 @@ function startLines(start: Start, written: ResolvedCluster, rehearsed: ResolvedC
     ...differences(written, rehearsed).map(
       (line) => `overridden: ${line}; the record will not count for the definition as it is written`,
     ),
+    ...(hasWorkload({ scripted: service.scriptedWorkload })
+      ? []
+      : [
+          `the description of ${service.name} has no workload, so lost writes are not checked and the rehearsal cannot pass`,
+        ]),
   ];
 }
 

@@ -10,7 +10,7 @@ import type { RehearsalResult } from '../report/result.js';
 /** A rehearsed change to a cluster definition, and where to write the record of the rehearsal that `apply` can require. */
 export interface RecordRequest extends Pick<
   RehearsalRecord,
-  'cloud' | 'moult' | 'scenario' | 'substitutions'
+  'cloud' | 'descriptionDigest' | 'moult' | 'scenario' | 'substitutions'
 > {
   /** The old and new cluster definitions as written, before the rehearsal substituted any value. */
   readonly from: ResolvedCluster;
@@ -35,7 +35,7 @@ export async function recordResult(
   const isPassed = result.kind === 'judged' && result.outcome.verdict.kind === 'passed';
   if (!isPassed) await removeRehearsalRecord(request.home, request, request.copy);
   if (result.kind !== 'judged') return result;
-  const { cloud, moult, scenario, completesUpgrade } = request;
+  const { cloud, descriptionDigest, moult, scenario, completesUpgrade } = request;
   const [before, after] = [
     versionOf(result.report, 'before', request.from),
     versionOf(result.report, 'after', request.to),
@@ -51,7 +51,17 @@ export async function recordResult(
   const substitutions = [...new Set([...versions, ...request.substitutions])];
   if (!isComplete) return { ...result, outcome: { ...result.outcome, substitutions, record: null } };
   const passed = now.toISOString();
-  const record = { version: 1, from, to, moult, scenario, cloud, substitutions, passed } as const;
+  const record = {
+    version: 1,
+    from,
+    to,
+    descriptionDigest,
+    moult,
+    scenario,
+    cloud,
+    substitutions,
+    passed,
+  } as const;
   const path = await writeRehearsalRecord(request.home, record, request.copy);
   const written = { path, counts: versions.length === 0 };
   return { ...result, outcome: { ...result.outcome, substitutions, record: written } };

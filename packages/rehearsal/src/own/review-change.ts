@@ -5,7 +5,8 @@ import {
   noMembersSeen,
   refusedEdits,
 } from '@moult/operator';
-import { CommandFailed } from '@moult/service';
+import { CommandFailed, requireCapability } from '@moult/service';
+import type { Scenario } from '../scenario/scenario.js';
 import type { Start } from './start.js';
 
 /**
@@ -27,6 +28,7 @@ export function refuseChange(
   ];
   const remedy = `The rehearsal starts from ${origin}. For a cluster that does not exist yet, commit the definition first.`;
   if (refused.length > 0) throw CommandFailed.of('setting-refused', 4, [...refused, remedy]);
+  if (from.nodes !== to.nodes) requireCapability(service, 'resize');
   const [before, after] = [from.service.version, to.service.version];
   const path = service.rules(noMembersSeen, after).versionPath(before, after, []);
   // Whether the data can be converted depends on the image, which the planner checks.
@@ -36,6 +38,16 @@ export function refuseChange(
     `${service.name} ${before} → ${after} is refused: ${path.because}.${next}`,
     remedy,
   ]);
+}
+
+/**
+ * Refuses a scenario that stops several nodes at once for a described service, whose nodes are always replaced one at a time.
+ * @throws {CommandFailed} (1)
+ */
+export function refuseScenario({ name, leaderless }: Scenario, { service }: DefinedCluster): void {
+  if (leaderless !== true || service.scriptedWorkload === undefined) return;
+  const because = `The scenario ${name} does not apply to ${service.name}: a described service is upgraded one node at a time.`;
+  throw CommandFailed.of('not-supported', 1, because);
 }
 
 /** A rehearsal builds its images with this Moult's guest scripts. Returns a sentence for each real image that may have others. */

@@ -1,3 +1,4 @@
+import { listServices } from '@moult/cli';
 import {
   type ClusterSession,
   type ClusterSource,
@@ -75,7 +76,12 @@ async function loadSourceAt(
   const written = (await loadClusters(folder)).find(({ name }) => name === definition.name);
   if (written === undefined) return null;
   if (environment !== null && !Object.hasOwn(written.environments, environment)) return null;
-  return await definedCluster({ ...invocation, folder }, written, environment);
+  // The revision's own description has the recipe of the old image.
+  return await definedCluster(
+    { ...invocation, folder, services: listServices(folder) },
+    written,
+    environment,
+  );
 }
 
 function readRunningDefinition(cluster: DefinedCluster): Promise<ClusterSource | null> {

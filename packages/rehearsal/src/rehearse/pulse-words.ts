@@ -6,10 +6,10 @@ import { type LiveStatus, rateMs } from '../watch/live-status.js';
 /** A member's response is stale after this time (ms). */
 const freshMs = 1_000;
 
-/** The current voters and leader, according to the members' own responses of the last second. */
-export function votersBy(live: () => LiveStatus, now: () => number): Voters {
+/** The current voters and leader, according to the members' own recent responses. `everyMs` is the interval between samples. */
+export function votersBy(live: () => LiveStatus, now: () => number, everyMs = 0): Voters {
   const fresh = (): readonly (readonly [string, QuorumAnswer])[] => {
-    const since = now() - freshMs;
+    const since = now() - Math.max(freshMs, 2 * everyMs);
     return [...live().said].flatMap(([node, { at, answer }]) =>
       answer === null || at < since || answer.role === 'learner' ? [] : [[node, answer] as const],
     );
@@ -41,7 +41,7 @@ function nodeStatus({ said }: LiveStatus, node: string, replaced: ReadonlySet<st
 }
 
 function termStatus({ said }: LiveStatus): string {
-  if ([...said.values()].some(({ answer }) => answer?.role === 'replica')) return '';
+  if ([...said.values()].some(({ answer }) => answer !== null && answer.term === undefined)) return '';
   const terms = [...said.values()].map(({ answer }) => answer?.term ?? 0);
   const term = Math.max(0, ...terms);
   return term === 0 ? 'term unknown' : `term ${String(term)}`;

@@ -4,11 +4,8 @@ import { prepareForBackup } from '@moult/operator';
 import type { NodeFacts, NodeSeen } from '@moult/report';
 import type { ClientsResult } from '../clients/messages.js';
 import { type ClientsProcess, forkClients, trafficKeyPrefix } from '../clients/start-clients.js';
-import { load } from '../cluster/load.js';
 import { type NodeQuery, observeNodes } from '../cluster/node-facts.js';
-import { readEverything } from '../cluster/read-everything.js';
-import { readReplicas } from '../cluster/read-replicas.js';
-import { acknowledgedValues } from '../checks/replicas.js';
+import { loadData, readData } from '../cluster/test-data.js';
 import { watchMembers, watchWithClients, type WatchedCluster } from '../cluster/watched-cluster.js';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import type { Evidence } from '../checks/evidence.js';
@@ -20,7 +17,7 @@ import {
   type ScenarioContext,
 } from '../scenario/scenario.js';
 import type { RehearsedService } from '../rehearsed-service.js';
-import { loadService } from '../service/rehearsals.js';
+import { loadService } from '../service/load-service.js';
 import type { Show } from '../show/show.js';
 import { computeRemainingQuietMs, findLastChange } from './quiet-period.js';
 import type { RunWatch } from '../watch/run-watch.js';
@@ -74,10 +71,9 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
   const { description } = await readSessionStack(parts, throwaway);
   await using cluster = await watchWithClients(session, description, service);
   const { reach } = cluster;
-  const targets = reach.nodes.map((node) => service.target(node, reach));
   const prefix = keyPrefix(service, description.environment);
   show.phase('load data');
-  const values = await load(targets, seed, prefix);
+  const values = await loadData({ service, reach }, seed, prefix);
   const questions: NodeQuery = { clients: place.clients, service, description, reach };
   const before = await observeNodes(questions);
   show.phase(isResize(service) ? 'resize' : `${scenario.name} to ${to.name}`, 'upgrade');
@@ -102,7 +98,11 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
     run.plan.resize === undefined ? null : (await readSessionStack(parts, throwaway)).description;
   await using members = resized && (await watchMembers(session, cluster, resized));
   const last = { ...questions, description: resized ?? description, reach: (members ?? cluster).reach };
-  const held = await readBack(last, { ...watched.record, loaded: values }, prefix);
+  const held = await readData(
+    last,
+    { ...watched.record, loaded: values },
+    { prefix, way: cluster.way, signal: session.interrupts.first },
+  );
   const query = wrapOptionalQueries(session, stage.say);
   const after = await query('the nodes', () => observeNodes(last));
   return {
@@ -115,6 +115,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
     ...terraform.read(),
     leadership: scenario.leadership ?? 'disturbed',
     readBack: held.traffic,
+    scripted: service.scripted,
     ...(replicas && {
       replicationFactor: replicas.factor,
       unsynced: await addOwnedKeys(played.unsynced, last, query),
@@ -128,23 +129,6 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
     asked: { outage: request.maxOutage !== undefined, rest: request.speedDecides },
     environment: await describeEnvironment(request, session, place),
   };
-}
-
-/** Reads the clients' keys and the loaded ones from every member. */
-async function readBack(
-  { service, reach }: NodeQuery,
-  written: Parameters<typeof acknowledgedValues>[0],
-  prefix: string,
-): ReturnType<typeof readEverything> {
-  const { replicas } = service;
-  if (replicas === undefined)
-    return readEverything(
-      reach.nodes.map((node) => service.target(node, reach)),
-      [...written.loaded.keys()],
-      prefix,
-    );
-  const copies = await readReplicas(replicas, reach, acknowledgedValues(written));
-  return { traffic: copies, loaded: copies };
 }
 
 /** Adds the keys of which the killed member is a replica, if they can be read. */
@@ -183,7 +167,10 @@ async function createCluster(
     session.say(line);
   };
   if (service.copy !== undefined) {
-    const { previous: _, ...release } = { ...session.release, service: await loadService(service.name) };
+    const { previous: _, ...release } = {
+      ...session.release,
+      service: await loadService(service.name, service.own?.described),
+    };
     await prepareForBackup({ ...session, release }, service.copy.backup);
   }
   const code = await create({ ...session, say });
@@ -231,7 +218,14 @@ async function runUnderTraffic(
     prefix: trafficKeyPrefix(keyPrefix(service, way.description.environment)),
     ...(service.copy === undefined ? {} : { longestMs: copyLimits.trafficMs }),
   };
-  using watching = await startWatching(way, { watch, traffic, clients, local: place.local });
+  using watching = await startWatching(way, {
+    watch,
+    traffic,
+    clients,
+    local: place.local,
+    everyMs: service.scripted?.sampling.everyMs,
+    signal,
+  });
   try {
     show.watch(watching.now);
     // The clients measure the undisturbed cluster while Terraform plans, which every scenario begins with.

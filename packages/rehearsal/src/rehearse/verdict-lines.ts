@@ -1,5 +1,6 @@
 import {
   copyDurations,
+  hasTerms,
   type Headline,
   headlineOf,
   type ReportVerdict,
@@ -69,7 +70,8 @@ function quorumLine({ quorum, timeline }: RunReport): readonly string[] {
   const { members, leaderChanges, termIncrements } = quorum;
   const { takenDown, late } = splitAbsences(quorum, timeline);
   const count = (many: number, noun: string): string => `${many} ${noun}${many === 1 ? '' : 's'}`;
-  const elections = `${count(leaderChanges, 'leader change')}, ${count(termIncrements, 'new term')}`;
+  const terms = hasTerms(quorum) ? `, ${count(termIncrements, 'new term')}` : '';
+  const elections = `${count(leaderChanges, 'leader change')}${terms}`;
   const down = `Moult took down at most ${takenDown} of ${members}`;
   const others = late.length === 0 ? '' : `; otherwise late or unavailable: ${late.join(', ')}`;
   return [

@@ -1,3 +1,4 @@
+import { addAbortListener } from 'node:events';
 import { dirname } from 'node:path';
 import type { LocalCloud } from '@moult/local-cloud';
 import type { ClientsOrder, ClientsResult, ClusterRoute } from '../clients/messages.js';
@@ -27,19 +28,26 @@ export interface WatchingParts {
   readonly clients: ClientsProcess;
   /** The local cloud; null on AWS, where the load of the members' hosts cannot be measured. */
   readonly local: LocalCloud | null;
+  /** The interval between samples (ms), if it is not the default. */
+  readonly everyMs?: number | undefined;
+  /** Ends the wait for the clients. */
+  readonly signal: AbortSignal;
 }
 
 /** Starts the clients, tells them which nodes are being replaced, and starts sampling the members and the host. */
 export async function startWatching(
   way: ClusterRoute,
-  { watch, traffic, clients, local }: WatchingParts,
+  { watch, traffic, clients, local, everyMs, signal }: WatchingParts,
 ): Promise<Watching> {
   const nodes = way.description.nodes.map(({ name }) => name);
-  const sent = await startClients({ way, ...traffic, host: hostOrder(way, local) }, clients);
+  const interrupt = addAbortListener(signal, () => clients[Symbol.dispose]());
+  const sent = await startClients({ way, ...traffic, host: hostOrder(way, local) }, clients).finally(() =>
+    interrupt[Symbol.dispose](),
+  );
   const machines = local === null ? null : followMachines(local, way.description, sent.machines);
   watch.onReplaced = (replaced) => sent.inPlace(nodes.filter((node) => !replaced.has(node)));
   return {
-    voters: votersBy(sent.live, () => processClock.now()),
+    voters: votersBy(sent.live, () => processClock.now(), everyMs),
     live: sent.live,
     now: { lines: () => statusLines(sent.live(), nodes, watch.replaced) },
     stop: () => sent.stop(),

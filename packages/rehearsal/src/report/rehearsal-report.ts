@@ -6,17 +6,15 @@ import {
   type ReportParts,
   type RunReport,
 } from '@moult/report';
-import { safetyChecks, speedChecks } from '../checks/checks.js';
+import { hasWorkload, safetyChecks, speedChecks } from '../checks/checks.js';
 import { leftoversCheck } from '../checks/leftovers.js';
 import { listSampledNodes } from '../checks/resize.js';
 import type { Leftovers } from '../leftovers/leftovers.js';
 import type { PhaseTime } from '../show/show.js';
 import { summariseQuorum } from '../traffic/quorum-summary.js';
+import { defaultSampling } from '../traffic/sampler.js';
 import { summariseTraffic } from '../traffic/summary.js';
 import type { Evidence } from '../checks/evidence.js';
-
-/** The interval between two health polls of one member (ms). */
-const everyMs = 100;
 
 /**
  * Runs the checks on a rehearsal's observations. The linearizability check is slow, so this runs only once, and the check for leftover
@@ -29,8 +27,11 @@ export function judgeEvidence(evidence: Evidence): ReportParts {
   const intervals = [...intervalsOf(entries), ...intervalsOf(followed?.entries ?? [])];
   const nodes = listSampledNodes(plan);
   const replacements = replacementsOf(entries);
+  const { everyMs } = evidence.scripted?.sampling ?? defaultSampling;
   const quorum = summariseQuorum(watched.samples, { nodes, everyMs, replacements });
-  const traffic = summariseTraffic(watched.record, { maxGapMs: maxOutageMs, intervals });
+  const traffic = hasWorkload(evidence)
+    ? summariseTraffic(watched.record, { maxGapMs: maxOutageMs, intervals })
+    : null;
   const speed = speedChecks(evidence, { plan, quorum, traffic });
   // With `--speed-decides`, an undecided speed check prevents a pass.
   const decides = ({ held }: Check): boolean => asked.rest && held === 'undecided';

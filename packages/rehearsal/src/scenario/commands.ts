@@ -65,8 +65,9 @@ function deriveStart(
   from: InfraRelease,
   imageId: string,
 ): DerivedDefinition {
+  const { contents, described } = own;
   // Safety rule: on a copy of real data, both definitions are isolated, so that neither opens a route to production.
-  return { contents: own.contents, isolation: from.stack?.isolation, definition: own.from, imageId };
+  return { contents, described, isolation: from.stack?.isolation, definition: own.from, imageId };
 }
 
 function applyDefinition(cluster: ClusterCommands): Promise<unknown> {

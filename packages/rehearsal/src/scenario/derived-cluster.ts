@@ -5,7 +5,7 @@ import type { ClusterSource, Config, DefinedCluster } from '@moult/operator';
 import { ClusterError } from '@moult/operator/api';
 import { type ClusterCommands, createClusterCommands, processFrontend } from '@moult/operator/cluster';
 import type { ExitCode } from '@moult/service';
-import { loadService } from '../service/rehearsals.js';
+import { type DescriptionSource, loadService } from '../service/load-service.js';
 
 /** A definition as a rehearsal applies it, with its own pinned image. The user's lock file is neither read nor written. */
 export interface DerivedDefinition extends ClusterSource {
@@ -14,6 +14,7 @@ export interface DerivedDefinition extends ClusterSource {
   readonly variant?: string;
   /** Set for a copy of real data. */
   readonly isolation?: StackExtras['isolation'];
+  readonly described?: DescriptionSource | undefined;
 }
 
 /** The parts of the throwaway environment's session that its commands need. */
@@ -39,7 +40,7 @@ export type ThrowawayAccess = Pick<
  * from the user's definition or variables, and only the checks of the session apply.
  */
 export async function deriveCluster(
-  { definition, contents, imageId, variant, isolation }: DerivedDefinition,
+  { definition, contents, imageId, variant, isolation, described }: DerivedDefinition,
   { config, account = '', stateBucket, checks, typed, folder }: ThrowawayAccess,
 ): Promise<DefinedCluster> {
   const { cloud, environment, region, keyPair, settings: rollout = {} } = config;
@@ -61,7 +62,7 @@ export async function deriveCluster(
     imageFolder: home,
     pinned: { imageId, account, region, serviceVersion: definition.service.version, base: '' },
     invocation: { args: [], options: { cloud }, environment: {}, services: builtInServices, folder: home },
-    service: await loadService(definition.service.name),
+    service: await loadService(definition.service.name, described),
     images: null,
     hints: typed,
     home,

@@ -115,7 +115,7 @@ async function loseOne(
     },
     { what: 'the canary to vote again', everyMs: 50, deadlineMs: canaryMs, signal: over },
   );
-  await sleep(apartMs);
+  await sleep(Math.max(apartMs, 2 * (service.scripted?.sampling.everyMs ?? 0)));
   const victim = names.filter((name) => !watch.touched.has(name)).find((name) => name !== voters.leader());
   const volume = description.nodes.find(({ name }) => name === victim)?.volumeId ?? '';
   const machine = cloud.machines().find(({ volumes }) => volumes.includes(volume));

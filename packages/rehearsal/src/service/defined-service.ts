@@ -5,15 +5,16 @@ import {
   type DefinedCluster,
   definedCluster,
   definedRelease,
+  findDescriptionDigest,
   imageDefinition,
   noMembersSeen,
   type ResolvedCluster,
 } from '@moult/operator';
-import { requireCapability } from '@moult/service';
+import { requireCapability, type ServiceDefinition } from '@moult/service';
 import { home } from '../cloud/workspace.js';
 import type { RehearsedService, VersionRehearsal } from '../rehearsed-service.js';
 import { rehearsals } from './built-in.js';
-import { issueAccess } from './issue-access.js';
+import { issueAccess, issueSharedAccess } from './issue-access.js';
 import { breakService } from './never-healthy.js';
 
 /** The old and new cluster definitions as a rehearsal runs them, and the engine's settings. */
@@ -49,8 +50,9 @@ export async function loadDefinedService(
 ): Promise<RehearsedService> {
   const { service, images, imageFolder: folder } = cluster;
   if (images === null) throw new Error('an adopted cluster has no image recipe');
-  const { prepare, ...workload } = await requireCapability(service, 'workload')();
   const [before, after] = [change.from.definition, change.to.definition];
+  const workload = await loadClients(service, before);
+  const digest = findDescriptionDigest(service);
   const first = await imageDefinition(change.from, images, { folder, substitute: true });
   const second = await imageDefinition(change.to, images, { folder, substitute: true });
   const broken = breakService(change.to);
@@ -67,10 +69,6 @@ export async function loadDefinedService(
   // These releases open the throwaway environment and name the phases. The cluster itself runs the definitions in `own`.
   const suffix = before.service.version === after.service.version ? '-next' : '';
   const name = `${after.name}-${after.service.version}${suffix}`;
-  // Clients need credentials only if the starting definition has authentication, because an upgrade does not enable it.
-  const login = before.authentication ? issueAccess : undefined;
-  const admit: RehearsedService['admit'] =
-    prepare === undefined ? login : (_, connection) => prepare(connection);
   return {
     ...workload,
     name: service.name,
@@ -81,7 +79,6 @@ export async function loadDefinedService(
     maxOutageMs: Math.max(workload.maxOutageMs, ...conversionLimits(cluster, change)),
     definition: (wanted) =>
       Promise.resolve([first, second].find((one) => one.definition.version === wanted) ?? unhealthy),
-    ...(admit === undefined ? {} : { admit }),
     own: {
       from: before,
       to: after,
@@ -89,8 +86,23 @@ export async function loadDefinedService(
       contents: new Map([...change.from.contents, ...broken.contents]),
       settings: change.settings,
       checks: change.checks,
+      described: digest === undefined ? undefined : { folder: cluster.invocation.folder, digest },
     },
   };
+}
+
+/** Loads the clients and probes of a service, with the way in which the clients get their credentials. */
+async function loadClients(
+  service: ServiceDefinition,
+  start: ResolvedCluster,
+): Promise<Pick<RehearsedService, 'admit' | 'identify' | 'maxOutageMs' | 'quorumProbe' | 'scripted'>> {
+  const { scriptedWorkload: scripted } = service;
+  if (scripted !== undefined)
+    return { ...scripted, scripted, ...(scripted.scripts !== undefined && { admit: issueSharedAccess }) };
+  const { prepare, ...workload } = await requireCapability(service, 'workload')();
+  if (prepare !== undefined) return { ...workload, admit: (_, connection) => prepare(connection) };
+  // Clients need credentials only if the starting definition has authentication, because an upgrade does not enable it.
+  return start.authentication ? { ...workload, admit: issueAccess } : workload;
 }
 
 /**

@@ -1,12 +1,18 @@
 import { join } from 'node:path';
-import { builtInServices, type InfraRelease, serviceDefinition } from '@moult/cli';
+import { type InfraRelease, serviceDefinition } from '@moult/cli';
 import { type LoadedDefinition, loadDefinition } from '@moult/image-builder';
-import { requireCapability, type ServiceDefinition, type Workload } from '@moult/service';
+import {
+  requireCapability,
+  type ScriptedWorkload,
+  type ServiceDefinition,
+  type Workload,
+} from '@moult/service';
 import { workspace } from '../cloud/workspace.js';
 import type { Rehearsal, RehearsedService } from '../rehearsed-service.js';
 import { rehearsals, versionRehearsals } from './built-in.js';
 import { type Layout, loadServiceBetween } from './defined-service.js';
 import { issueAccess } from './issue-access.js';
+import { type DescriptionSource, loadService } from './load-service.js';
 import { deriveUnhealthyImage } from './never-healthy.js';
 
 /** The values of `--service`. */
@@ -27,23 +33,17 @@ export function withReleasedImages(name: string): string {
   return rehearsals.find((one) => one.release === release && one.olderImage === undefined)?.name ?? name;
 }
 
-/** Loads a built-in service by name. */
-export function loadService(name: string): Promise<ServiceDefinition> {
-  const entry = builtInServices.find((one) => one.name === name);
-  if (entry === undefined) throw new Error(`there is no service ${name}`);
-  return entry.load();
-}
-
 /** Loads the service and its workload for the clients' process. For a defined cluster, it loads no release and no definition. */
 export async function loadWorkload(way: {
   readonly service: string;
   readonly listedAs: string | null;
-}): Promise<{ readonly service: ServiceDefinition; readonly workload: Workload }> {
+  readonly described?: DescriptionSource | undefined;
+}): Promise<{ readonly service: ServiceDefinition; readonly workload: ScriptedWorkload | Workload }> {
   const service =
     way.listedAs === null
-      ? await loadService(way.service)
+      ? await loadService(way.service, way.described)
       : serviceDefinition((await loadRehearsal(way.listedAs)).from.service);
-  return { service, workload: await requireCapability(service, 'workload')() };
+  return { service, workload: service.scriptedWorkload ?? (await requireCapability(service, 'workload')()) };
 }
 
 /** Loads a built-in rehearsal by name. `layout` sets the node count and strategy, and applies only to a service without ready-made releases. */

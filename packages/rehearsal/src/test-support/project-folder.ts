@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { builtInServices } from '@moult/cli';
+import { listServices } from '@moult/cli';
 import { type DefinedCluster, definedCluster, loadClusters, selectCluster } from '@moult/operator';
 import { execa } from 'execa';
 import { onTestFinished } from 'vitest';
@@ -55,7 +55,7 @@ export class ProjectFolder {
 
   async cluster(environment: string | null = null): Promise<DefinedCluster> {
     const { folder } = this;
-    const invocation = { args: [], options: {}, environment: {}, services: builtInServices, folder };
+    const invocation = { args: [], options: {}, environment: {}, services: listServices(folder), folder };
     return definedCluster(invocation, selectCluster(await loadClusters(folder), {}), environment);
   }
 }

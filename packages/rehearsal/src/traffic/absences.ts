@@ -1,4 +1,5 @@
 import type { Stretch } from '@moult/report';
+import type { Plan } from '@moult/rolling-upgrade';
 import type { QuorumSample } from './sampler.js';
 
 /**
@@ -54,6 +55,14 @@ export function absencesOf(
   }
   endAt(window.to);
   return absences;
+}
+
+/**
+ * How long (ms) before a stop another node's absence may seem to begin without counting against the run. The engine may act on observations
+ * of the age `freshMs`, and an absence is dated from the last sample before it. Pure.
+ */
+export function computeToleranceMs({ settings }: Pick<Plan, 'settings'>, everyMs = 0): number {
+  return Math.max(settings.freshMs, everyMs);
 }
 
 function reportsItselfLeader({ node, answer }: QuorumSample): boolean {

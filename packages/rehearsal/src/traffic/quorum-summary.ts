@@ -1,4 +1,5 @@
 import {
+  hasTerms,
   leaderChanges,
   type QuorumSeen,
   type LeaderTerm,
@@ -24,7 +25,8 @@ export function summariseQuorum(samples: readonly QuorumSample[], run: SampledRu
     from: samples.reduce((least, { asked }) => Math.min(least, asked), first.asked),
     to: samples.reduce((most, { answered }) => Math.max(most, answered), first.answered),
   };
-  const reigns = leaderTerms(samples, window);
+  const terms = leaderTerms(samples, window);
+  const reigns = terms.length > 0 ? terms : listLeaders(samples, window);
   const absences = run.nodes.map((node) => ({ node, out: absencesOf(samples, node, window) }));
   const voters = voterCounts(
     run.nodes.flatMap((node) => absencesOf(samples, node, window, 'vote')),
@@ -46,13 +48,13 @@ export function summariseQuorum(samples: readonly QuorumSample[], run: SampledRu
     termIncrements: countNewTerms(reigns, window) ?? 0,
     nodes: absences.map(({ node, out }) => {
       const during = run.replacements.find((one) => one.node === node);
-      const terms = during === undefined ? null : countNewTerms(reigns, during);
+      const begun = during === undefined ? null : countNewTerms(reigns, during);
       return {
         node,
         out,
         outMs: out.reduce((sum, { from, to }) => sum + to - from, 0),
-        termIncrements: terms,
-        leaderChanges: during === undefined || terms === null ? null : leaderChanges(reigns, during),
+        termIncrements: hasTerms({ reigns }) ? begun : null,
+        leaderChanges: during === undefined || begun === null ? null : leaderChanges(reigns, during),
       };
     }),
   };
@@ -111,6 +113,18 @@ function leaderTerms(samples: readonly QuorumSample[], window: Stretch): readonl
     }
   }
   return reigns.filter(({ from, to }) => to > from);
+}
+
+/** The leaders of a service that reports no terms. Only a member's claim for itself counts, because followers keep naming a dead leader. */
+function listLeaders(samples: readonly QuorumSample[], window: Stretch): readonly LeaderTerm[] {
+  const claims = samples.filter(({ node, answer }) => answer.kind === 'answered' && answer.leader === node);
+  const changes = claims.filter(({ node }, index) => node !== claims[index - 1]?.node);
+  return changes.map(({ node, asked }, index) => ({
+    from: index === 0 ? window.from : asked,
+    to: changes[index + 1]?.asked ?? window.to,
+    leader: node,
+    term: 0,
+  }));
 }
 
 /** The highest term known at an instant; null before the first answer. */

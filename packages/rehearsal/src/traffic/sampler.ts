@@ -1,4 +1,4 @@
-import type { Answer, QuorumAnswer, QuorumProbe } from '@moult/service';
+import type { Answer, QuorumAnswer, QuorumProbe, Sampling } from '@moult/service';
 import type { TrafficClock } from './clock.js';
 import { graceMs, runWithDeadline } from './within.js';
 
@@ -15,10 +15,7 @@ export interface QuorumSample {
 }
 
 /** How members are sampled. */
-export interface SamplerSettings {
-  /** Interval between queries to one member, in milliseconds. */
-  readonly everyMs: number;
-  readonly deadlineMs: number;
+export interface SamplerSettings extends Sampling {
   /** The maximum number of samples, limited because all are kept in memory until they are summarised. */
   readonly mostSamples: number;
 }

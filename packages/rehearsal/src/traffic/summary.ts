@@ -50,7 +50,10 @@ export function summariseTraffic(record: TrafficRecord, by: JudgedBy): TrafficSe
     perSecond: seconds > 0 ? measured.acknowledged / seconds : 0,
     latency: latenciesOf(acknowledged.map(({ due, start, end }) => end - (due ?? start))),
     gaps: longestGaps(silences(operations, schedule), mostGaps, by.intervals),
-    groups: groupNames.map(([group, name]) => groupOf(record, group, name)),
+    groups:
+      record.scriptStatus === undefined
+        ? groupNames.map(([group, name]) => groupOf(record, group, name))
+        : [],
     series: seriesOf(operations, schedule),
   };
 }

@@ -16,10 +16,12 @@ export interface TrafficParts {
 export interface TrafficRecord {
   readonly schedule: Schedule;
   readonly operations: readonly Operation[];
-  /** The group of each client, by its name in the operations. */
+  /** The group of each client, by its name in the operations. Empty for a script, which chooses its members itself. */
   readonly groups: ReadonlyMap<string, GroupName>;
   /** Operations that were due but not sent, because too many were pending. */
   readonly withheld: readonly Withheld[];
+  /** Set for a workload of scripts: how often `workload.write` ended, and its last output. */
+  readonly scriptStatus?: string;
 }
 
 /** An operation that was never sent, with its time (epoch ms), kind and client group. */

@@ -58,12 +58,12 @@ export class LiveWatch {
       member: target.member,
       put: async (key, value, signal) => {
         const answer = await target.put(key, value, signal);
-        if (answer.kind === 'ok') this.#written();
+        if (answer.kind === 'ok') this.noteWrite();
         return answer;
       },
       cas: async (key, value, expected, signal) => {
         const answer = await target.cas(key, value, expected, signal);
-        if (answer.kind === 'ok' && answer.result) this.#written();
+        if (answer.kind === 'ok' && answer.result) this.noteWrite();
         return answer;
       },
       get: (key, whose, signal) => target.get(key, whose, signal),
@@ -100,7 +100,8 @@ export class LiveWatch {
     };
   }
 
-  #written(): void {
+  /** Records an acknowledged write. */
+  noteWrite(): void {
     const now = this.#clock.now();
     if (this.#last !== null) this.#longestMs = Math.max(this.#longestMs, now - this.#last);
     this.#recordPause(now);

@@ -1,4 +1,5 @@
 import { splitAbsences } from '../absences.js';
+import { hasTerms } from '../model/quorum.js';
 import type { RunReport } from '../model/report.js';
 import type { Lane } from '../model/timeline.js';
 import { duration, plural, sinceStart } from '../words.js';
@@ -20,7 +21,8 @@ function describeQuorum({ quorum, timeline }: RunReport): readonly string[] {
   if (quorum === null) return [];
   const { takenDown, late } = splitAbsences(quorum, timeline);
   const down = `Moult took down at most ${takenDown} of ${quorum.members}`;
-  const elections = `${plural(quorum.leaderChanges, 'change')} of leader, ${plural(quorum.termIncrements, 'new term')}.`;
+  const terms = hasTerms(quorum) ? `, ${plural(quorum.termIncrements, 'new term')}` : '';
+  const elections = `${plural(quorum.leaderChanges, 'change')} of leader${terms}.`;
   return [
     quorum.leaderless === true ? `${down} nodes at once.` : `${elections} ${down} voters at once.`,
     ...(late.length === 0 ? [] : [`Otherwise late or unavailable: ${late.join(', ')}.`]),

@@ -1,4 +1,4 @@
-import type { QuorumSeen, LeaderTerm } from '../model/quorum.js';
+import { hasTerms, type LeaderTerm, type QuorumSeen } from '../model/quorum.js';
 import type { RunReport } from '../model/report.js';
 import { html, type Markup } from '../markup.js';
 import { duration, memberWords, sinceStart } from '../words.js';
@@ -13,8 +13,8 @@ export function quorumTracks(report: RunReport, frame: Frame): readonly Track[] 
   if (quorum === null) return [];
   const tracks = [
     {
-      label: 'leader, term',
-      note: `${quorum.termIncrements} new`,
+      label: hasTerms(quorum) ? 'leader, term' : 'leader',
+      note: `${hasTerms(quorum) ? quorum.termIncrements : quorum.leaderChanges} new`,
       height: termHeight + 12,
       drawn: html`<g data-track="leader"
         >${quorum.reigns.map((reign, index) => drawLeaderTerm(report, frame, reign, index))}</g
@@ -33,10 +33,11 @@ export function quorumTracks(report: RunReport, frame: Frame): readonly Track[] 
 function drawLeaderTerm(report: RunReport, frame: Frame, reign: LeaderTerm, index: number): Markup {
   const { x, width } = extent(frame, reign);
   const who = reign.leader ?? 'no leader';
-  const texts = [`${who}, term ${reign.term}`, who, `${reign.term}`];
+  const title = reign.term === 0 ? who : `${who}, term ${reign.term}`;
+  const texts = reign.term === 0 ? [who] : [title, who, `${reign.term}`];
   const text = texts.find((one) => textWidth(one) + 6 <= width) ?? null;
   const kind = reign.leader === null ? 'none' : index % 2 === 0 ? 'even' : 'odd';
-  const says = `${who}, term ${reign.term}: ${sinceStart(report, reign.from)} to ${sinceStart(report, reign.to)} (${duration(reign.to - reign.from)})`;
+  const says = `${title}: ${sinceStart(report, reign.from)} to ${sinceStart(report, reign.to)} (${duration(reign.to - reign.from)})`;
   return html`<g class="reign ${kind}"
     ><title>${says}</title><rect x="${at(x)}" y="2" width="${at(width)}" height="${termHeight}" />${
       text === null ? null : html`<text x="${at(x + width / 2)}" y="17" text-anchor="middle">${text}</text>`

@@ -1,5 +1,6 @@
 import { headlineOf } from '../headline.js';
 import type { Gate } from '../model/gate.js';
+import { hasTerms } from '../model/quorum.js';
 import type { RunReport } from '../model/report.js';
 import { duration, short, unknown } from '../words.js';
 
@@ -154,7 +155,7 @@ function figureRows(a: RunReport, b: RunReport): readonly DiffRow[] {
   });
   const member = isLeaderless(a, b) ? 'node' : 'voter';
   const terms = text('new terms', ({ quorum }) =>
-    quorum === null ? unknown : String(quorum.termIncrements),
+    quorum === null || !hasTerms(quorum) ? unknown : String(quorum.termIncrements),
   );
   return [
     measured('longest write pause', gap(a), gap(b)),

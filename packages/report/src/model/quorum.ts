@@ -4,6 +4,7 @@ import { count, length, stretch, type Stretch } from './instants.js';
 /** The leader of a term. `leader` is null if no member named one. */
 export interface LeaderTerm extends Stretch {
   readonly leader: string | null;
+  /** 0 if the service reports no terms. */
   readonly term: number;
 }
 
@@ -12,6 +13,11 @@ export function leaderChanges(reigns: readonly LeaderTerm[], { from, to }: Stret
   const led = reigns.filter(({ leader }) => leader !== null);
   const begun = led.filter(({ leader }, index) => index > 0 && leader !== led[index - 1]?.leader);
   return begun.filter((reign) => reign.from > from && reign.from <= to).length;
+}
+
+/** Whether the members reported election terms. A described service reports only its leader. */
+export function hasTerms({ reigns }: Pick<QuorumSeen, 'reigns'>): boolean {
+  return reigns.length === 0 || reigns.some(({ term }) => term > 0);
 }
 
 /** The number of members that reported being voters during a time span. */

@@ -1,6 +1,7 @@
 import { splitAbsences } from '../absences.js';
 import { type Headline, headlineOf } from '../headline.js';
 import { findResolution } from '../model/observed.js';
+import { hasTerms } from '../model/quorum.js';
 import type { RunReport } from '../model/report.js';
 import { html, type Markup } from '../markup.js';
 import { duration, plural } from '../words.js';
@@ -74,7 +75,8 @@ function latency({ traffic }: RunReport): readonly Tile[] {
 function quorum({ quorum: seen, timeline }: RunReport): readonly Tile[] {
   if (seen === null) return [];
   const { takenDown, late } = splitAbsences(seen, timeline);
-  const elections = `${plural(seen.leaderChanges, 'leader change')}, ${plural(seen.termIncrements, 'new term')}`;
+  const terms = hasTerms(seen) ? `, ${plural(seen.termIncrements, 'new term')}` : '';
+  const elections = `${plural(seen.leaderChanges, 'leader change')}${terms}`;
   const [members, note] = seen.leaderless === true ? ['Nodes', ''] : ['Voters', elections];
   const down: Tile = {
     name: `${members} taken down at once`,

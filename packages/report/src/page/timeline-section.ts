@@ -54,7 +54,9 @@ function lanesTable(report: RunReport): Markup {
 function leaderTermsTable(report: RunReport): Markup | null {
   if (report.quorum === null || report.quorum.leaderless === true) return null;
   const rows = report.quorum.reigns.map(({ leader, term, from, to }) => [
-    ...[leader ?? 'no leader', String(term), sinceStart(report, from)],
+    leader ?? 'no leader',
+    term === 0 ? '–' : String(term),
+    sinceStart(report, from),
     duration(to - from),
   ]);
   const head = ['Leader', 'Term', 'Start', 'Duration'];

@@ -49,11 +49,14 @@ function testWrites({ observed }: RunReport): Markup {
     ${table({ caption: 'Test writes', head, rows, figures: [1, 2, 3, 4] })}`;
 }
 
-function schedule({ due, everyMs, minimumPerSecond, maxGapMs, perSecond }: TrafficSeen): Markup {
+function schedule({ due, everyMs, minimumPerSecond, maxGapMs, perSecond, groups }: TrafficSeen): Markup {
+  // Only a workload of scripts has no groups of clients.
+  const pace =
+    groups.length === 0 ? ' on average, at the pace of workload.write' : ', without waiting for earlier ones';
   return html`<p>
-    A write was scheduled every ${duration(everyMs)}, without waiting for earlier ones: ${grouped(due)} in
-    all. ${perSecond.toFixed(1)} per second were acknowledged. A verdict requires at least ${minimumPerSecond}
-    writes sent per second over any ${duration(Math.max(1000, maxGapMs))}.
+    A write was scheduled every ${duration(everyMs)}${pace}: ${grouped(due)} in all. ${perSecond.toFixed(1)}
+    per second were acknowledged. A verdict requires at least ${minimumPerSecond} writes sent per second over
+    any ${duration(Math.max(1000, maxGapMs))}.
   </p>`;
 }
 

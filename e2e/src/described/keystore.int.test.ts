@@ -76,7 +76,10 @@ test('an edited script needs a new image', { timeout: stepMs }, async () => {
 
 test('apply upgrades it, and a terminated instance is repaired', { timeout: stepMs }, async () => {
   await team.edit("version: '3.4.23'", "version: '3.5.16'");
+  // The new version needs a secret that the running cluster lacks.
+  await team.write(file, description.replace('[TOKEN]', '[TOKEN, SALT]'));
   await cluster.build();
+  expect(await team.moult('plan dev', 2)).not.toContain('missing');
   await team.moult('apply dev --yes');
   await cluster.terminate('keystore-1');
   await team.moult('repair dev --yes');

@@ -99,6 +99,13 @@ describe('a created ensemble', () => {
     await expectWhole();
   });
 
+  test('rolls back', { timeout }, async () => {
+    await team.moult('rollback dev');
+    await team.edit(after, before);
+    expect((await team.moult('status dev')).match(/zookeeper-\d .*3\.8\.6/g)).toHaveLength(3);
+    await expectWhole();
+  });
+
   test('repairs a terminated instance', { timeout }, async () => {
     await cluster.terminate('zookeeper-2');
     await team.moult('repair dev --yes');
@@ -111,7 +118,9 @@ describe('a created ensemble', () => {
     async () => {
       await cluster.deleteVolume('zookeeper-3');
       await team.moult('replace dev zookeeper-3 --yes');
-      expect(await team.moult('logs dev zookeeper-3 --since 15m')).toContain('Unexpected empty data tree');
+      const log = await team.moult('logs dev zookeeper-3 --since 15m');
+      expect(log).toContain('Unexpected empty data tree');
+      expect(log).not.toContain('as a member of a new cluster');
       await expectWhole();
     },
   );

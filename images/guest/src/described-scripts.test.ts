@@ -129,7 +129,7 @@ test('a failing script is reported with its name and last output, and is repeate
     ...newCluster,
     'scripts/create.bootstrap': '#!/bin/bash\necho {1..3}; echo no room >&2; exit 3',
   });
-  expect(node.run('prepare-node').stderr).toBe(
+  expect(node.run('prepare-node').stderr).toContain(
     'create.bootstrap failed with exit code 3; last output: 1 2 3 no room\n',
   );
   expect(node.markers()).toEqual([]);

@@ -79,6 +79,8 @@ export interface Provisioning {
   initialize?(connection: ClusterConnection, cluster: ClusterLayout): Promise<void>;
   /** The nodes' secrets that the driver needs. */
   readonly operatorSecrets: readonly string[];
+  /** Further secrets of the nodes, which the driver gets if they exist. */
+  readonly optionalSecrets?: readonly string[];
   /** The operator-only secrets that the driver needs if members require authentication. */
   readonly operatorOnlySecrets?: readonly string[];
   /**

@@ -93,8 +93,11 @@ export class ClusterSecrets {
    * Decrypts these secrets, by name, for the operator's own clients. Callers must keep them in memory and never log or store them. Rejects
    * with SSM's error, or with an Error that names the missing secrets.
    */
-  async read(names: readonly string[]): Promise<ReadonlyMap<string, string>> {
-    const values = await this.#decrypt(names);
+  async read(
+    names: readonly string[],
+    optional: readonly string[] = [],
+  ): Promise<ReadonlyMap<string, string>> {
+    const values = await this.#decrypt([...names, ...optional]);
     const absent = () => names.filter((name) => !values.has(name));
     if (absent().length > 0) await sleep(secretLagMs);
     for (const [name, value] of await this.#decrypt(absent())) values.set(name, value);

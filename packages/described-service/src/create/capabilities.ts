@@ -7,7 +7,7 @@ import { buildAccess, buildClient } from './applications.js';
 import { buildBackup } from './backup.js';
 import { buildDiagnostics } from './diagnostics.js';
 import { buildRebuild } from './rebuild.js';
-import { createSecretGenerator, listOperatorSecrets } from './secrets.js';
+import { createSecretGenerator, listSecrets } from './secrets.js';
 
 type Capabilities = Pick<
   ServiceDefinition,
@@ -55,7 +55,7 @@ function buildProvisioning(name: string, create: Creation): Provisioning {
       'moult:peers': nodes.map(({ serviceAddress }) => serviceAddress).join(','),
     }),
     ensureSecrets: createSecretGenerator(name, create),
-    operatorSecrets: listOperatorSecrets(create),
+    ...listSecrets(create),
     inspectCommand: { anonymous: `sudo journalctl -u ${name} -n 50` },
   };
 }

@@ -1,15 +1,25 @@
 import { randomBytes } from 'node:crypto';
 import { generateServerCertificates } from '@moult/member-probe/certificates';
 import { CommandFailed, type Provisioning, type SecretStore } from '@moult/service';
+import { z } from 'zod';
 import type { Creation } from '../format/creation.js';
 import { toStoredName } from './secret-names.js';
 
 /** Lists the secrets that were stored completely. It tells a lost secret from one that a description has gained since. */
 const inventory = 'generated';
 
-/** The names of the secrets that Moult needs to query the members. */
-export function listOperatorSecrets({ secrets = [], certificates }: Creation): readonly string[] {
-  return [...secrets.map(toStoredName), ...(certificates === true ? ['ca'] : [])];
+/**
+ * The secrets that Moult reads to query the members. A generated one may be missing, because a description can gain it before `apply` has
+ * stored it.
+ */
+export function listSecrets({
+  secrets = [],
+  certificates,
+}: Creation): Pick<Provisioning, 'operatorSecrets' | 'optionalSecrets'> {
+  return {
+    operatorSecrets: [inventory, ...(certificates === true ? ['ca'] : [])],
+    optionalSecrets: secrets.map(toStoredName),
+  };
 }
 
 /** Creates the function that generates a cluster's missing secrets and certificates. */
@@ -32,8 +42,8 @@ export function createSecretGenerator(service: string, creation: Creation): Prov
       for (const [name, text] of await generateServerCertificates(stores, service, nodes, now))
         await store.replace(name, text);
     }
-    if (wanted.some((name) => !generated.includes(name)))
-      await store.replace(inventory, [...new Set([...generated, ...wanted])].join(' '));
+    if (!present.includes(inventory) || wanted.some((name) => !generated.includes(name)))
+      await store.replace(inventory, JSON.stringify({ names: [...new Set([...generated, ...wanted])] }));
   };
 }
 
@@ -44,7 +54,8 @@ function generateSecret(): string {
 
 async function readInventory(store: SecretStore, present: readonly string[]): Promise<readonly string[]> {
   if (!present.includes(inventory)) return [];
-  return ((await store.read([inventory])).get(inventory) ?? '').split(' ');
+  const text = (await store.read([inventory])).get(inventory) ?? '';
+  return z.object({ names: z.array(z.string()) }).parse(JSON.parse(text)).names;
 }
 
 /** Safety rule: a lost secret is never generated again, because the members and their data depend on its value. */

@@ -193,7 +193,10 @@ function connectCluster(way: ClusterTarget, readMemberMs = () => way.memberMs) {
     readSecrets: () => readKnownSecrets(reach),
   });
   const readSecrets = (): Promise<ReadonlyMap<string, string>> =>
-    new ClusterSecrets(clients.ssm, description).read(provisioning.operatorSecrets);
+    new ClusterSecrets(clients.ssm, description).read(
+      provisioning.operatorSecrets,
+      provisioning.optionalSecrets,
+    );
   let secrets = memoize(readSecrets);
   const reach: ClusterConnection = {
     nodes: description.nodes.map(({ name }) => name),

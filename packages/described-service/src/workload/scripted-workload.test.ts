@@ -34,6 +34,10 @@ test('slow status calls are sampled less often, and nodes are monitored for seve
   });
 });
 
+test('a node is monitored for two election timeouts, as the planner requires', () => {
+  expect(build({ electionTimeout: '5s' }).bakes).toEqual({ bakeMs: 10_000, canaryBakeMs: 11_000 });
+});
+
 test('a description can be rehearsed without a workload, but not without create', () => {
   expect(build({ workload: undefined })).not.toHaveProperty('scripts');
   expect(describedService(described())).not.toHaveProperty('scriptedWorkload');

@@ -1,6 +1,7 @@
 import { goDurationMs } from '@moult/member-probe';
 import type {
   Answer,
+  Bakes,
   ClusterConnection,
   QuorumAnswer,
   Sampling,
@@ -19,6 +20,9 @@ const samplesPerTimeout = 4;
 /** A node is monitored for this many intervals, so that samples show it back before the next node stops. */
 const bakeIntervals = 3;
 
+/** The bake time (ms) in the rehearsals of most services. */
+const minBakeMs = 3_000;
+
 /** Builds the capability to be rehearsed, which every description with the key `create` has. */
 export function buildScriptedWorkload(description: Description): Pick<ServiceDefinition, 'scriptedWorkload'> {
   const { create, workload } = description;
@@ -26,11 +30,10 @@ export function buildScriptedWorkload(description: Description): Pick<ServiceDef
   const [port] = create.ports.clients ?? [];
   const sampling = chooseSampling(description);
   const query = createStatusQuery(description);
-  const bakeMs = bakeIntervals * Math.max(sampling.everyMs, 1_000);
   const scriptedWorkload: ScriptedWorkload = {
     maxOutageMs: goDurationMs(workload?.maxWritePause ?? '10s') ?? 0,
     sampling,
-    bakes: { bakeMs, canaryBakeMs: bakeMs + sampling.everyMs },
+    bakes: chooseBakes(description, sampling),
     ...(workload !== undefined &&
       port !== undefined && {
         scripts: {
@@ -57,6 +60,12 @@ function chooseSampling(description: Description): Sampling {
     // A shared call follows the plain ones, and may be repeated on a second member.
     deadlineMs: hasSharedCall(description) ? 3 * timeoutMs : timeoutMs,
   };
+}
+
+/** The planner refuses a bake time below two election timeouts. */
+function chooseBakes({ electionTimeout = '0s' }: Description, { everyMs }: Sampling): Bakes {
+  const bakeMs = Math.max(minBakeMs, bakeIntervals * everyMs, 2 * (goDurationMs(electionTimeout) ?? 0));
+  return { bakeMs, canaryBakeMs: bakeMs + everyMs };
 }
 
 function hasSharedCall({ ask }: Description): boolean {

@@ -26,6 +26,10 @@ const formatTarget = () => `own --image ${owner.images.v2} --service-version 4.1
 const listStopped = (said: string) =>
   [...said.matchAll(/ip-\S+(\d) +take-down +✓/g)].map(([, id]) => Number(id));
 
+/** Creates a topic with two replicas, which inherits the brokers' min.insync.replicas of 2. */
+const createFragileTopic = () =>
+  client.administer('TopicCommand', '--create --topic fragile --replica-assignment 2:3');
+
 beforeAll(async () => {
   owner = await OwnersCluster.make('kafka', say);
   moult = moultWith(owner, { KAFKA_PASSWORD: owner.token });
@@ -55,18 +59,32 @@ test(
 );
 
 test(
-  'controllers go first, and a partition at min.insync.replicas halts the run before its broker is stopped',
+  'a topic without a spare replica is refused at planning',
   async () => {
-    // The topic inherits the brokers' min.insync.replicas of 2.
-    await client.administer('TopicCommand', '--create --topic fragile --replica-assignment 2:3');
+    await createFragileTopic();
+    const refused = await moult(`cluster upgrade ${formatTarget()}`, 4);
+    expectReasons(refused, ['downtime-not-accepted']);
+    expect(refused.said).toContain('--accept-downtime fragile');
+    await client.administer('TopicCommand', '--delete --topic fragile');
+  },
+  timeoutMs,
+);
+
+test(
+  'controllers go first, and such a topic that is created during the run halts it before its broker is stopped',
+  async () => {
     const readStarts = () =>
       owner.onNodes('systemctl show -p InvocationID -p ActiveState kafka-broker', ['kafka-b', 'kafka-c']);
     const starts = await readStarts();
-    expect((await moult(`cluster plan ${formatTarget()}`, 2)).said).toContain('fragile-0');
     const [, active] =
       /LeaderId:\s+(\d)/.exec(await client.administer('MetadataQuorumCommand', 'describe --status')) ?? [];
 
-    const halted = await moult(`cluster upgrade ${formatTarget()}`, 3);
+    let created: Promise<string> | undefined;
+    const halted = await owner.moult(`cluster upgrade ${formatTarget()}`.split(' '), (line) => {
+      say(line);
+      if (listStopped(line).length > 0) created ??= createFragileTopic();
+    });
+    await created;
     expectHalt(halted, { subject: /-12$/, step: 'before-stop', gate: 'safe-to-stop' });
     const standbys = [4, 5, 6].filter((id) => id !== Number(active));
     expect(listStopped(halted.said)).toEqual([...standbys, Number(active), 1]);
@@ -102,6 +120,18 @@ test(
 );
 
 test(
+  "finalize is refused while only the brokers' files have min.insync.replicas",
+  async () => {
+    const refused = await moult('cluster finalize own --yes', 4);
+    expectReasons(refused, ['call-refused']);
+    expect(refused.said).toContain('from 2 to 1');
+    expect(await client.administer('FeatureCommand', 'describe')).toContain('FinalizedVersionLevel: 3.9-');
+    await client.setClusterDefault('min.insync.replicas=2');
+  },
+  timeoutMs,
+);
+
+test(
   'finalize raises metadata.version, after which a rollback is refused',
   async () => {
     const readLevels = () => client.administer('FeatureCommand', 'describe');
@@ -109,6 +139,9 @@ test(
     await moult('cluster finalize own --yes');
     // The client's tool is of 3.9, and has no name for level 27, which is 4.1-IV1.
     expect(await readLevels()).toContain('FinalizedVersionLevel: UNKNOWN 27');
+    expect(await client.administer('TopicCommand', '--describe --topic orders')).toContain(
+      'min.insync.replicas=2',
+    );
     expectReasons(await moult('cluster rollback own', 4), ['no-way-back']);
   },
   timeoutMs,

@@ -2,7 +2,7 @@ import { done } from '@moult/rolling-upgrade';
 import type { ClusterConnection, Finalization } from '@moult/service';
 import type { Description } from './format/description.js';
 import { fill } from './format/placeholders.js';
-import { isRejected } from './members/answer.js';
+import { CallRefused, isRejected } from './members/answer.js';
 import { ChangeSender } from './members/changes.js';
 import { splitVersion } from './members/conclude.js';
 import type { QueryContext } from './members/query.js';
@@ -13,7 +13,7 @@ const spreadMs = 120_000;
 
 /** Builds the capability `finalization` from a description's `finalize`. */
 export function buildFinalization(
-  { call, change }: NonNullable<Description['finalize']>,
+  { call, change, refusalExitCode }: NonNullable<Description['finalize']>,
   contextFor: (connection: ClusterConnection) => QueryContext,
 ): Finalization {
   const senders = new WeakMap<ClusterConnection, ChangeSender>();
@@ -42,6 +42,12 @@ export function buildFinalization(
             member.send(call, { ...input, values }).then(
               () => done(),
               (error: unknown) => {
+                if (
+                  error instanceof CallRefused &&
+                  error.exit !== undefined &&
+                  error.exit === refusalExitCode
+                )
+                  return { kind: 'refused', because: error.says } as const;
                 attempt.hasFailed = !isRejected(error);
                 throw error;
               },

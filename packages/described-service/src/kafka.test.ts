@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { loadDescription } from './format/load.js';
+import { rulesOf } from './rules.js';
 import { describedService } from './service.js';
 import { connectToRecordings, type KafkaScene, readRecording } from './test-support/recorded-kafka.js';
 
@@ -12,9 +13,9 @@ const loaded = await loadDescription({
 const [quorum, topics] = [await readRecording('quorum'), await readRecording('topics')];
 
 /** Observes the given nodes, of which one must be a broker. */
-async function observe(nodes: readonly string[], scene: KafkaScene = {}, file = loaded) {
+async function observe(nodes: readonly string[], scene: KafkaScene = {}) {
   await using connection = await connectToRecordings(scene);
-  const seen = await describedService(file).observer?.(connection).look(nodes);
+  const seen = await describedService(loaded).observer?.(connection).look(nodes);
   return { ...seen, answers: seen?.members.map(({ answer }) => answer) };
 }
 
@@ -39,43 +40,52 @@ test.each(['controller', 'controller, broker'])(
   },
 );
 
-test('a partition at min.insync.replicas blocks only the brokers that hold it', async () => {
-  expect((await observe(['1', '3', '4'])).answers).toMatchObject([
-    blockedBy(/: fragile-0$/),
-    blockedBy(/: fragile-1$/),
-    { stopBlockers: [] },
-  ]);
-  const other = withTopics(topics.replaceAll(': 1,2\t', ': 11,2\t'));
-  expect((await observe(['1'], other)).answers).toMatchObject([{ stopBlockers: [] }]);
+/** One partition of the topic `orders`, as the tool prints it. */
+const withPartition = (leader: string, replicas: string, inSync: string, minimum = 2): KafkaScene =>
+  withTopics(`Topic: orders\tConfigs: min.insync.replicas=${String(minimum)}
+\tTopic: orders\tPartition: 0\tLeader: ${leader}\tReplicas: ${replicas}\tIsr: ${inSync}\tElr: \tLastKnownElr: \n`);
+const [free, needed] = [{ stopBlockers: [] }, blockedBy(/: orders-0$/)];
+
+test('a partition at min.insync.replicas blocks only the brokers that keep it there', async () => {
+  const { answers } = await observe(['1', '2', '3', '4'], withPartition('2', '11,2,3', '2,3'));
+  expect(answers).toMatchObject([free, needed, needed, free]);
+});
+
+test.each([
+  ['rejects writes', withPartition('2', '1,2,3', '2')],
+  ['is offline', withPartition('none', '1,2,3', '2', 1)],
+  ['has no in-sync replica', withPartition('none', '1,2,3', '')],
+])('a partition that %s blocks every replica, because each may end the outage', async (_, scene) => {
+  expect((await observe(['1', '2', '3', '4'], scene)).answers).toMatchObject([needed, needed, needed, free]);
 });
 
 test('the partitions of a combined node are checked too', async () => {
-  const scene = {
-    ...withTopics(topics.replaceAll(': 1,2\t', ': 4,2\t')),
-    controllerRoles: 'broker,controller',
-  };
-  expect((await observe(['4'], scene)).answers).toMatchObject([blockedBy(/: fragile-0$/)]);
+  const scene = { ...withPartition('2', '4,2,3', '4,2'), controllerRoles: 'broker,controller' };
+  expect((await observe(['4'], scene)).answers).toMatchObject([needed]);
 });
 
-test('without min.insync.replicas only the last replica blocks, also of an internal topic', async () => {
+test('a topic without a spare replica is downtime to accept, and no reason to wait', async () => {
+  const fragile = { ...free, downtime: [{ name: 'fragile' }] };
+  expect((await observe(['1', '2', '4'])).answers).toMatchObject([
+    fragile,
+    fragile,
+    { ...free, downtime: [] },
+  ]);
+});
+
+test('a topic without a spare replica still keeps its last in-sync replica', async () => {
+  expect((await observe(['1', '2'], withPartition('2', '1,2', '2'))).answers).toMatchObject([free, needed]);
+});
+
+test('without min.insync.replicas only a single replica is downtime, also of an internal topic', async () => {
   const text = topics
     .replace(/(Factor: 2\tConfigs: ).*/, '$1')
     .replaceAll(': 1,2\t', ': 1\t')
     .replaceAll('fragile', '__consumer_offsets');
   expect((await observe(['1', '2'], withTopics(text))).answers).toMatchObject([
-    blockedBy(/: __consumer_offsets-0$/),
-    { stopBlockers: [] },
+    { downtime: [{ name: '__consumer_offsets' }] },
+    { ...free, downtime: [] },
   ]);
-});
-
-test.each([
-  ['scratch,fragile', { stopBlockers: [] }],
-  ['fragile-copy', blockedBy(/fragile-0/)],
-])('IGNORED_TOPICS=%s exempts whole names', async (names, expected) => {
-  const own = JSON.parse(
-    JSON.stringify(loaded).replace('"IGNORED_TOPICS":""', `"IGNORED_TOPICS":"${names}"`),
-  ) as typeof loaded;
-  expect((await observe(['1'], {}, own)).answers).toMatchObject([expected]);
 });
 
 test('a broker that is out of sync has not caught up, and blocks its peers, however many partitions there are', async () => {
@@ -132,4 +142,51 @@ test.each([
   expect((await observe(['1', '4'], { tools: { FeatureCommand: await readRecording(name) } })).facts).toEqual(
     { finalized },
   );
+});
+
+const inFiles = await readRecording('configs');
+const override = await readRecording('configs-override');
+const clusterDefault = await readRecording('configs-default');
+const combined = await readRecording('quorum-rebuilt');
+
+/** Finalizes a cluster whose brokers report these settings. Returns the outcome, and whether the feature levels were raised. */
+async function finalize(configs: string | null, { release = '4.1.0', voters = quorum } = {}) {
+  const tools = { ConfigCommand: configs, MetadataQuorumCommand: voters };
+  await using connection = await connectToRecordings({ release, tools });
+  const lease = { token: 't', notAfter: Date.now() + 60_000 };
+  const outcome = await describedService(loaded).finalization?.apply(connection, release, lease);
+  return { ...outcome, isRaised: /FeatureCommand .* upgrade/.test(await connection.readCommands()) };
+}
+
+test.each([
+  ["only in the brokers' files", inFiles, quorum, 'from 2 to 1'],
+  ['set for one broker', override, combined, 'from 3 to 2'],
+  ['unreadable', null, quorum, 'cannot be read'],
+  ['hidden from the principal', 'All configs for broker 1 are:\n', quorum, 'cannot be read'],
+])('finalizing 4.1 is refused if min.insync.replicas is %s', async (_, configs, voters, because) => {
+  expect(await finalize(configs, { voters })).toMatchObject({
+    kind: 'refused',
+    because: expect.stringContaining(because) as unknown,
+    isRaised: false,
+  });
+});
+
+test.each([
+  ['a cluster default', clusterDefault, {}],
+  ['controllers that are brokers', inFiles, { voters: combined }],
+  ['a release that leaves it alone', inFiles, { release: '4.0.1' }],
+])('finalizing keeps min.insync.replicas with %s', async (_, configs, cluster) => {
+  expect(await finalize(configs, cluster)).toMatchObject({ kind: 'done', isRaised: true });
+});
+
+test.each([
+  ['3.8.1', '3.9.1', 'allowed'],
+  ['3.3.2', '4.4.0', 'allowed'],
+  ['3.2.3', '3.9.1', 'refused'],
+])('the upgrade from %s to %s is %s', (from, to, kind) => {
+  expect(rulesOf(loaded).versionPath(from, to, []).kind).toBe(kind);
+});
+
+test('adoption accepts a broker on any port', () => {
+  expect(describedService(loaded).adoption?.ports).toEqual({ usual: [9092], others: [] });
 });

@@ -25,6 +25,7 @@ import { loginInvariants } from './data/logins.js';
 import { logicalSlotInvariants } from './data/logical-slots.js';
 import { membershipInvariants } from './data/membership.js';
 import { mongodbInvariants } from './data/mongodb.js';
+import { kafkaInvariants } from './data/kafka.js';
 import { roleInvariants } from './data/roles.js';
 import { newNodeInvariants } from './data/new-nodes.js';
 import { newerRecordInvariants } from './data/newer-records.js';
@@ -40,6 +41,7 @@ import { secretInvariants } from './data/secrets.js';
 import { terraformInvariants } from './data/terraform.js';
 import { throttlingInvariants } from './data/throttling.js';
 import { volumeInvariants } from './data/volumes.js';
+import { workloadInvariants } from './data/workloads.js';
 import { checkPointRules } from './engine/check-point-rules.js';
 import { checkResultRules } from './engine/check-result-rules.js';
 import { dataRules } from './engine/data-rules.js';
@@ -113,12 +115,14 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...adviceInvariants,
   ...diagnosisInvariants,
   ...distanceInvariants,
+  ...kafkaInvariants,
   ...roleInvariants,
   ...newNodeInvariants,
   ...archiveInvariants,
   ...logicalSlotInvariants,
   ...imageInvariants,
   ...newerRecordInvariants,
+  ...workloadInvariants,
 ];
 
 /** All mutation tests, with their rule names prefixed by `engine: ` or `data/ID: `. */

@@ -20,6 +20,12 @@ export class KafkaClient {
     return this.#run(`${this.#formatCommand(tool)} --command-config ${login} ${args}`);
   }
 
+  /** Sets the dynamic default of all brokers for one `KEY=VALUE`. */
+  async setClusterDefault(setting: string): Promise<void> {
+    await this.#run(`/usr/local/bin/kafka-run-class kafka.admin.ConfigCommand --bootstrap-server ${this.#servers} \
+--command-config ${login} --alter --entity-type brokers --entity-default --add-config ${setting}`);
+  }
+
   /** Starts writing ten numbered records per second with `acks=all`. */
   async startWriting(topic: string): Promise<void> {
     await this.#run(`systemd-run --unit producer -p StandardOutput=file:/root/produced -p StandardError=journal \

@@ -21,7 +21,9 @@ inter.broker.listener.name=CLIENT
 sasl.enabled.mechanisms=PLAIN
 sasl.mechanism.inter.broker.protocol=PLAIN
 listener.name.client.plain.sasl.jaas.config=$login user_admin="${token}";
+%{ if role == "broker" ~}
 min.insync.replicas=2
+%{ endif ~}
 offsets.topic.num.partitions=3
 log.cleaner.dedupe.buffer.size=2097152
 CONF

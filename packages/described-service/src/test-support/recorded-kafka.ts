@@ -6,7 +6,7 @@ import type { ClusterConnection } from '@moult/service';
 
 const recordings = join(import.meta.dirname, '../../testdata/kafka');
 
-/** Reads the output of a Kafka tool, recorded from the cluster of `adopt-kafka.campaign.ts`. */
+/** Reads the output of a Kafka tool, recorded from real clusters of 3.9 and 4.1. */
 export function readRecording(name: string): Promise<string> {
   return readFile(join(recordings, `${name}.txt`), 'utf8');
 }
@@ -17,16 +17,22 @@ export interface KafkaScene {
   readonly tools?: Readonly<Record<string, string | null>>;
   readonly controllerRoles?: string;
   readonly logDirectories?: readonly string[];
+  readonly release?: string;
 }
 
-/** Stands in for `java`: prints the file that is named after the main class. */
-const java =
-  '#!/bin/sh\nfor word; do case $word in *kafka.tools.*) exec cat "${word##*.}" ;; esac; done\nexit 1\n';
+/** Stands in for `java`: records its arguments, and prints the file that is named after the main class. */
+const java = `#!/bin/sh
+echo "$*" >>../../commands
+for word; do
+  case $word in *kafka.tools.* | kafka.admin.*) exec cat "\${word##*.}" ;; esac
+done
+exit 1
+`;
 
 /** Creates the files of a server's process, as `/proc` has them. */
 async function createProcess(folder: string, id: string, scene: KafkaScene): Promise<void> {
-  const { controllerRoles = 'controller', logDirectories = ['data'] } = scene;
-  for (const name of ['fd', 'cwd', 'data']) await mkdir(join(folder, name), { recursive: true });
+  const { controllerRoles = 'controller', logDirectories = ['data'], release = '4.1.0' } = scene;
+  for (const name of ['fd', 'cwd/data', 'cwd/libs']) await mkdir(join(folder, name), { recursive: true });
   const tools: NonNullable<KafkaScene['tools']> = {
     MetadataQuorumCommand: await readRecording('quorum'),
     TopicCommand: await readRecording('topics'),
@@ -42,13 +48,22 @@ async function createProcess(folder: string, id: string, scene: KafkaScene): Pro
     join(folder, 'cwd/server.properties'),
     `#process.roles=broker,controller\r\nprocess.roles = ${roles}\r\n`,
   );
-  await writeFile(join(folder, 'data/meta.properties'), `node.id=${id}\ncluster.id=shop\n`);
-  const open = ['libs/kafka_2.13-4.1.0.jar', ...logDirectories.map((name) => `${name}/.lock`)];
-  for (const [fd, file] of open.entries()) await symlink(join(folder, file), join(folder, 'fd', String(fd)));
+  await writeFile(join(folder, 'cwd/data/meta.properties'), `node.id=${id}\ncluster.id=shop\n`);
+  const jar = `libs/kafka_2.13-${release}.jar`;
+  await writeFile(join(folder, 'cwd', jar), 'kafka/admin/ConfigCommand.class');
+  const open = [jar, ...logDirectories.map((name) => `${name}/.lock`)];
+  // The paths are relative, so only a command that has switched to the server's user and directory can open them.
+  for (const [fd, file] of open.entries()) await symlink(file, join(folder, 'fd', String(fd)));
+}
+
+/** A connection to recorded servers. */
+interface RecordedConnection extends AsyncDisposable, ClusterConnection {
+  /** The arguments of every tool that has run, a line each. */
+  readCommands(): Promise<string>;
 }
 
 /** A connection that runs the description's script on these files, as the current user. Nodes are named by their Kafka ids. */
-export async function connectToRecordings(scene: KafkaScene): Promise<AsyncDisposable & ClusterConnection> {
+export async function connectToRecordings(scene: KafkaScene): Promise<RecordedConnection> {
   const folder = await mkdtemp(join(tmpdir(), 'moult-kafka-'));
   const nodes = ['1', '2', '3', '4', '5', '6'];
   await Promise.all(nodes.map((id) => createProcess(join(folder, id), id, scene)));
@@ -63,16 +78,15 @@ export async function connectToRecordings(scene: KafkaScene): Promise<AsyncDispo
       endpoint: () => Promise.resolve({ address: { scheme: 'http', host: '127.0.0.1', port: 9092 }, dial }),
     },
     run: (node, { text, arguments: words = [] }) => {
-      const local = words.map((word) =>
-        word.replace('/proc/[0-9]*', join(folder, node)).replace(/runuser .*? -- /, ''),
-      );
+      const local = text.replace('/proc/[0-9]*', join(folder, node)).replace(/runuser .*? -- /, '');
       return new Promise((resolve) => {
-        const child = execFile('sh', ['-s', '--', ...local], (_, stdout, stderr) =>
+        const child = execFile('sh', ['-s', '--', ...words], (_, stdout, stderr) =>
           resolve({ code: child.exitCode ?? 1, stdout, stderr }),
         );
-        child.stdin?.end(text);
+        child.stdin?.end(local);
       });
     },
+    readCommands: () => readFile(join(folder, 'commands'), 'utf8'),
     [Symbol.asyncDispose]: () => rm(folder, { recursive: true }),
   };
 }

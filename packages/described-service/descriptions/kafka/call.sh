@@ -1,0 +1,174 @@
+#!/bin/bash
+# Runs one call of kafka.moult.yaml on a node. The first argument names the call.
+#
+# Kafka's tools run with the user, the Java and the class path of the running server, so it does not matter how Kafka was installed.
+set -eo pipefail
+
+# Moult tells a refused finalization from a failed one by this exit code (finalize.refusalExitCode).
+refusal_exit_code=65
+
+# Safety rule: root opens no file that Kafka's user can write.
+as_kafka() {
+  runuser -u "$(stat -c %U "$process")" -- sh -c 'cd "$0/cwd"; exec "$@"' "$process" "$@"
+}
+
+# argument_after PATTERN: prints the word that follows PATTERN on the server's command line.
+argument_after() {
+  tr '\0' '\n' <"$process/cmdline" | grep -xE -A1 -e "$1" | sed -n 2p
+}
+
+find_server() {
+  process=$(grep -lszx 'kafka[.]Kafka' /proc/[0-9]*/cmdline | xargs -r dirname) || true
+  if [ ! -d "$process" ]; then
+    echo 'expected one running Kafka server'
+    exit 1
+  fi
+  # The server closes connections meanwhile, which makes find report an error.
+  open_files=$(as_kafka find "$process/fd" -printf '%l\n' 2>/dev/null | sort -u) || true
+  log_directories=$(sed -n 's,/[.]lock$,,p' <<<"$open_files")
+  server_jar=$(grep -m 1 -oE '.*/kafka_2[^-]*-[0-9.]+[.]jar' <<<"$open_files") || true
+  release=$(sed -E 's/.*-([0-9.]+)[.]jar$/\1/' <<<"$server_jar")
+  meta_properties=$(as_kafka cat "${log_directories%%$'\n'*}/meta.properties")
+  node_id=$(sed -n 's/^node.id=//p' <<<"$meta_properties")
+}
+
+# On a node that Moult created, configure.sh has written the client properties. On an adopted one they are optional.
+find_client_settings() {
+  client_properties=$CLIENT
+  [ -z "$MOULT_CONFIG" ] || client_properties=$MOULT_CONFIG/client.properties
+  [ -e "$client_properties" ] || client_properties=/dev/null
+  bootstrap_servers=$(as_kafka cat "$client_properties" | tr -d ' \r' | sed -n 's/^bootstrap.servers.//p')
+}
+
+# find_class TOOL: release by release, the tools move from the server's jar to the package org.apache.kafka.tools.
+find_class() {
+  local path
+  path=$(as_kafka grep -aoE "kafka/(admin|tools)/$1[.]class" "$server_jar" | sed -n 1p) || true
+  path=${path:-org/apache/kafka/tools/$1.class}
+  tr / . <<<"${path%.class}"
+}
+
+# run_tool TOOL OPTION ARGUMENT...: OPTION is the tool's option for the client properties.
+run_tool() {
+  find_client_settings
+  as_kafka "$process/exe" -Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$(argument_after '-cp|-classpath')" \
+    "$(find_class "$1")" --bootstrap-server "${bootstrap_servers:-$SERVER}" "$2" "$client_properties" "${@:3}"
+}
+
+describe_node() {
+  echo "id=$node_id"
+  echo "release=$release"
+  echo "directories=$(wc -l <<<"$log_directories")"
+  echo "$meta_properties"
+  as_kafka grep '^\s*process.roles' "$(argument_after 'kafka[.]Kafka')" | grep -oE 'broker|controller' | sed 's/$/=yes/'
+}
+
+# Prints three lists about the partitions that have a replica on this broker:
+#   behind        partitions whose replica here is not in sync
+#   needed        partitions that cannot spare this broker now
+#   withoutSpare  topics that can never spare it, because they have no more replicas than min.insync.replicas
+classify_partitions() {
+  run_tool TopicCommand --command-config --describe | awk -F '\t' -v id="${node_id:?}" '
+    function field(name,    i) {
+      for (i = 1; i <= NF; i++) if (index($i, name ": ") == 1) return substr($i, length(name) + 3)
+    }
+    function has_this_broker(ids) { return index("," ids ",", "," id ",") > 0 }
+    function count(ids,    parts) { return split(ids, parts, ",") }
+    # Ten examples are enough for a message, and the size of an answer is limited.
+    function add(kind) { if (added[kind]++ < 10) list[kind] = list[kind] " " topic "-" field("Partition") }
+
+    # The tool may print an error and still exit with 0.
+    /^Error/ { print; exit 1 }
+    /^Topic:/ { minimum = match($0, /[ ,]min.insync.replicas=/) ? int(substr($0, RSTART + RLENGTH)) : 1 }
+    field("Partition") == "" || !has_this_broker(field("Replicas")) { next }
+    {
+      topic = field("Topic")
+      replicas = count(field("Replicas"))
+      in_sync = count(field("Isr"))
+      is_in_sync = has_this_broker(field("Isr"))
+      is_offline = field("Leader") !~ /^[0-9]/
+
+      if (!is_in_sync) add("behind")
+      if (replicas <= minimum) {
+        if (!listed[topic]++) list["withoutSpare"] = list["withoutSpare"] " " topic
+        is_needed = is_in_sync && in_sync < replicas
+      } else if (is_in_sync) {
+        is_needed = in_sync <= minimum
+      } else {
+        # The partition already rejects writes, and this replica may end that by catching up.
+        is_needed = in_sync < minimum
+      }
+      if (is_needed || (is_offline && replicas > 1)) add("needed")
+    }
+    END {
+      print "behind=" list["behind"]
+      print "needed=" list["needed"]
+      print "withoutSpare=" list["withoutSpare"]
+    }'
+}
+
+# Prints the highest min.insync.replicas of the brokers, and the value that they all have once eligible leader replicas are enabled.
+#
+# Enabling that feature deletes the values of single brokers. Unless the cluster has a dynamic default, the active controller also makes
+# the value in its own file the default: https://github.com/apache/kafka/pull/17952. Only a controller that is also a broker reports that
+# value, so any other is assumed to have Kafka's default of 1.
+predict_minimum() {
+  local quorum controllers
+  quorum=$(run_tool MetadataQuorumCommand --command-config describe --replication) || return
+  controllers=$(awk '/Leader|Follower/ { printf "%s ", $1 }' <<<"$quorum")
+  run_tool ConfigCommand --command-config --describe --all --entity-type brokers | awk -v controllers="${controllers:?}" '
+    function value_after(prefix) { return match($0, prefix "min.insync.replicas=") ? int(substr($0, RSTART + RLENGTH)) : 0 }
+
+    /configs for broker/ { broker = $5 }
+    $1 ~ /^min.insync.replicas=/ {
+      if (value_after(" ") > highest) highest = value_after(" ")
+      cluster_default = value_after("DYNAMIC_DEFAULT_BROKER_CONFIG:")
+      in_file[broker] = value_after("STATIC_BROKER_CONFIG:")
+    }
+    END {
+      if (!highest) exit 1
+      lowest_in_file = highest
+      for (i = split(controllers, ids, " "); i > 0; i--) {
+        value = in_file[ids[i]] ? in_file[ids[i]] : 1
+        if (value < lowest_in_file) lowest_in_file = value
+      }
+      print highest, (cluster_default ? cluster_default : lowest_in_file)
+    }'
+}
+
+refuse() {
+  echo "$1"
+  exit "$refusal_exit_code"
+}
+
+# Safety rule: finalizing never lowers min.insync.replicas. From 4.1, it enables eligible leader replicas, which could.
+require_minimum_to_survive() {
+  local prediction before after
+  case $release in 3.* | 4.0.*) return ;; esac
+  prediction=$(predict_minimum 2>/dev/null) ||
+    refuse 'min.insync.replicas of the brokers cannot be read. The principal needs DescribeConfigs on the cluster.'
+  read -r before after <<<"$prediction"
+  [ "$after" -ge "$before" ] ||
+    refuse "min.insync.replicas could fall from $before to $after. First run: kafka-configs.sh --alter --entity-type brokers --entity-default --add-config min.insync.replicas=$before"
+}
+
+finalize() {
+  local option=--release-version
+  [[ $release != 3.* ]] || option=--metadata
+  require_minimum_to_survive
+  run_tool FeatureCommand --command-config upgrade "$option" "${release%.*}"
+}
+
+find_server
+call=$1
+shift
+case $call in
+node) describe_node ;;
+quorum) run_tool MetadataQuorumCommand --command-config describe --replication ;;
+features) run_tool FeatureCommand --command-config describe ;;
+partitions) classify_partitions ;;
+create-topic) run_tool TopicCommand --command-config --create --if-not-exists --topic moult --partitions 6 "$@" ;;
+write) run_tool ConsoleProducer --producer.config --topic moult --sync --request-required-acks all ;;
+finalize) finalize ;;
+*) echo "there is no call $call" && exit 1 ;;
+esac

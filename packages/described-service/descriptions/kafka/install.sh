@@ -1,0 +1,52 @@
+# Installs Java, Kafka, and the client library of the rehearsal's workload.
+mkdir -p /opt/kafka/libs /usr/share/man/man1
+apt-get -q install -y --no-install-recommends default-jre-headless python3-confluent-kafka
+
+# Maven Central has only the jars, so no other script relies on Apache's bin folder.
+if [ "$MOULT_DOWNLOAD_KIND" = maven ]; then
+  tar -xf "$MOULT_DOWNLOAD" -C /opt/kafka/libs --no-same-owner --touch
+else
+  tar -xf "$MOULT_DOWNLOAD" -C /opt/kafka --no-same-owner --strip-components 1
+fi
+
+# The server logs to the journal. Apache's archive uses Log4j 1 before 4.0, and Log4j 2 since.
+cat >/opt/kafka/log4j.properties <<'END'
+log4j.rootLogger=INFO, console
+log4j.appender.console=org.apache.log4j.ConsoleAppender
+log4j.appender.console.layout=org.apache.log4j.PatternLayout
+log4j.appender.console.layout.ConversionPattern=%p %c - %m%n
+END
+cat >/opt/kafka/log4j2.properties <<'END'
+rootLogger.level=INFO
+rootLogger.appenderRef.console.ref=console
+appender.console.type=Console
+appender.console.name=console
+appender.console.layout.type=PatternLayout
+appender.console.layout.pattern=%p %c - %m%n
+END
+chmod -R u=rwX,go=rX /opt/kafka
+chmod -f a+x /opt/kafka/bin/*.sh || [ "$MOULT_DOWNLOAD_KIND" = maven ]
+
+cat >/usr/local/bin/kafka-tool <<'END'
+#!/bin/sh
+# kafka-tool TOOL ARGUMENT...: runs one of Kafka's tools, such as TopicCommand.
+set -eu
+# Release by release, the tools move from the server's jar to the package org.apache.kafka.tools.
+path=$(grep -haoE "kafka/(admin|tools)/$1[.]class" /opt/kafka/libs/kafka_2*.jar | sed -n 1p)
+path=${path:-org/apache/kafka/tools/$1.class}
+shift
+exec java -Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dorg.slf4j.simpleLogger.defaultLogLevel=warn \
+  -cp '/opt/kafka/libs/*' "$(echo "${path%.class}" | tr / .)" "$@"
+END
+
+cat >/usr/local/bin/kafka-admin <<'END'
+#!/bin/sh
+# kafka-admin TOOL ARGUMENT...: runs a tool against this node's cluster as a super user. Run it as the user kafka.
+set -eu
+properties=${MOULT_CONFIG:-/run/moult-service/config}/client.properties
+servers=$(sed -n 's/^bootstrap.servers=//p' "$properties")
+tool=$1
+shift
+exec kafka-tool "$tool" --bootstrap-server "$servers" --command-config "$properties" "$@"
+END
+chmod 755 /usr/local/bin/kafka-tool /usr/local/bin/kafka-admin

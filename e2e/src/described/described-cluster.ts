@@ -4,6 +4,7 @@ import { DeleteVolumeCommand, TerminateInstancesCommand } from '@aws-sdk/client-
 import { asService } from '@moult/cli';
 import { describedService, loadDescription } from '@moult/described-service';
 import { bakerySubnet, imageStore, Laboratory, takeBlock } from '@moult/laboratory';
+import { noMembersSeen } from '@moult/operator';
 import { expect } from 'vitest';
 import { terraformVariables } from '../own-cluster/small-cluster.js';
 import type { TeamFolder } from '../own-cluster/team-folder.js';
@@ -41,6 +42,8 @@ export class DescribedCluster implements AsyncDisposable {
     const lab = await Laboratory.open(asService(service), 3, [], { imageStore });
     team.variables = { ...lab.env('dev'), ...terraformVariables(), MOULT_HOME: '' };
     const cidr = `10.${String(await takeBlock(64, 26))}.0.0/16`;
+    const { electionTimeoutMs = 2_000 } = service.rules(noMembersSeen, version).traits;
+    const bakeMs = String(2 * electionTimeoutMs);
     await team.write(
       'moult.config.ts',
       `import { defineCluster } from '@moult/moult';
@@ -51,7 +54,7 @@ export default defineCluster({
   volume: { sizeGiB: 1 },
   network: { cidr: '${cidr}' },
   clients: ['${cidr}'],
-  rollout: { bakeMs: 4_000, canaryBakeMs: 4_000, pollMs: 500 },
+  rollout: { bakeMs: ${bakeMs}, canaryBakeMs: ${bakeMs}, pollMs: 500 },
   environments: { dev: {} },
 });
 `,

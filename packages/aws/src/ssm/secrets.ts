@@ -91,7 +91,7 @@ export class ClusterSecrets {
 
   /**
    * Decrypts these secrets, by name, for the operator's own clients. Callers must keep them in memory and never log or store them. Rejects
-   * with SSM's error, or with an Error that names the missing secrets.
+   * with SSM's error, or with an Error that names the missing secrets. Those in `optional` may be missing.
    */
   async read(
     names: readonly string[],

@@ -56,6 +56,7 @@ test('the upgrade of a described service passes, and leaves a record', async () 
   const said = await rehearse(example, '', 0);
   expect((await readOutcome(said)).acknowledged).toBeGreaterThan(100);
   expect(said).toMatch(/^0 of [\d,]+ acknowledged writes lost$/m);
+  expect(said).not.toContain('term 0');
   expect(await readRecord()).toMatchObject({
     from: { serviceVersion: '3.4.23' },
     to: { serviceVersion: '3.5.16' },

@@ -120,5 +120,5 @@ export {
 } from './deprecated.js';
 export { type ClusterDefinition, defineCluster } from '@moult/operator/define';
 export { builtInServices } from './built-in.js';
-export { listServices } from './command-line/services.js';
+export { listServices, readOwnDescription } from './command-line/services.js';
 export { rehearseAdoptedCluster } from './command-line/run-defined-command.js';

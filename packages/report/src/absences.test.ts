@@ -12,6 +12,7 @@ const restart = (node: string, stopped: number, started: number) => ({
   spans: [...stop(node, stopped).spans, ...stop(node, started, 'start-service').spans],
 });
 const quorum = {
+  everyMs: 100,
   nodes: [
     { node: 'a', out: [{ from: 900, to: 5_000 }] },
     { node: 'b', out: [{ from: 1_200, to: 8_000 }] },
@@ -27,4 +28,9 @@ test.each([
   ['a data conversion', [stop(null, 1_000, 'convert-data')], 2, []],
 ])('absences are split by cause for %s', (_, lanes, takenDown, late) => {
   expect(splitAbsences(quorum, { lanes, marks: [] })).toEqual({ takenDown, late });
+});
+
+test('with slow samples, an absence may begin at the last one before its stop', () => {
+  const lanes = [stop('a', 1_000), stop('b', 6_000)];
+  expect(splitAbsences({ ...quorum, everyMs: 7_500 }, { lanes, marks: [] }).late).toEqual([]);
 });

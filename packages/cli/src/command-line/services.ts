@@ -47,6 +47,12 @@ async function loadDescribedImages(file: DescriptionFile, isOwn: boolean): Promi
   throw CommandFailed.of('invalid-definition', 1, because);
 }
 
+/** Reads a folder's own description of a service as one text, which contains its script files. Undefined if the folder has none. */
+export async function readOwnDescription(folder: string, name: string): Promise<string | undefined> {
+  const file = descriptionsIn(folder).find((one) => one.name === name);
+  return file && (await import('@moult/described-service')).inlineDescription(file);
+}
+
 /** Adds the descriptions in a project's folder, for a command in one of its subfolders. They replace services of the same name. */
 export function withProjectDescriptions(
   services: readonly ServiceEntry[],

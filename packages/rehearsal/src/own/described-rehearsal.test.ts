@@ -1,5 +1,7 @@
 // @module-tag programs
-import { readRehearsalRecord } from '@moult/operator';
+import { join } from 'node:path';
+import type { OpenThrowaway } from '@moult/cli';
+import { findDescriptionDigest, readRehearsalRecord } from '@moult/operator';
 import { expect, test, vi } from 'vitest';
 import { readRequest, type RehearsalRequest } from '../request/request.js';
 import { chooseCommands } from '../scenario/commands.js';
@@ -8,6 +10,7 @@ import { loadWorkload } from '../service/rehearsals.js';
 import { buildJudgedResult } from '../test-support/judged-result.js';
 import { ProjectFolder } from '../test-support/project-folder.js';
 import { chooseSubject } from './own-rehearsal.js';
+import { withOwnName } from './own-sessions.js';
 
 // A longer timeout, because each test starts git several times.
 vi.setConfig({ testTimeout: 60_000 });
@@ -93,6 +96,21 @@ test('the clients and the runner load the description, and refuse one that was e
   await define(project, '1.0.2');
   for (const attempt of [derive, load])
     await expect(attempt()).rejects.toMatchObject({ reasons: ['invalid-definition'] });
+});
+
+test('a kept environment gets a copy of the description, which its commands need', async () => {
+  const { service } = await choose(await createProject());
+  const kept = await ProjectFolder.create();
+  const opened = {
+    session: {
+      config: { region: 'eu-west-1', keyPair: 'test-1' },
+      stateBucket: 'bucket',
+      folder: kept.folder,
+    },
+    keep: () => Promise.resolve({ environment: 'test-1', identity: join(kept.folder, 'key') }),
+  } as unknown as OpenThrowaway;
+  await withOwnName(opened, service).keep();
+  expect(findDescriptionDigest((await kept.cluster()).service)).toBe(service.own?.described?.digest);
 });
 
 test('the scenario waves and a resize are refused before anything starts', async () => {

@@ -6,9 +6,9 @@ import {
   commandHints,
   type KeptEnvironment,
   type OpenThrowaway,
+  readOwnDescription,
   shellWord,
 } from '@moult/cli';
-import type { ResolvedCluster } from '@moult/operator';
 import { nodeArgumentsFor } from '../cloud/workspace.js';
 import type { RehearsedService } from '../rehearsed-service.js';
 import { formatCommand, type RehearsalRequest, rehearseAs } from '../request/request.js';
@@ -25,7 +25,7 @@ export function withOwnName(opened: OpenThrowaway, { own }: Pick<RehearsedServic
   };
   const keep = async (): Promise<KeptEnvironment> => {
     const kept = await opened.keep();
-    return { ...kept, commands: await defineKept(session, own.to, kept) };
+    return { ...kept, commands: await defineKept(session, own, kept) };
   };
   // Deletes the environment by its tags, because `destroy` would look for the cluster under the service's name and miss it.
   return { ...opened, session, keep, remove: () => opened.remove('by-tags') };
@@ -66,7 +66,7 @@ export function ownHints(again: string, cleanUp?: string): CommandHints {
 /** Writes a `moult.config.ts` for an environment that was kept for inspection, next to its SSH key, and returns the commands that use it. */
 async function defineKept(
   { config, stateBucket }: ClusterSession,
-  { name, service }: ResolvedCluster,
+  { to: { name, service }, described }: NonNullable<RehearsedService['own']>,
   { environment, identity }: KeptEnvironment,
 ): Promise<KeptEnvironment['commands']> {
   const folder = dirname(identity);
@@ -76,6 +76,8 @@ async function defineKept(
     join(folder, 'moult.config.ts'),
     `import { defineCluster } from '@moult/moult';\n\nexport default defineCluster(${JSON.stringify(definition, null, 2)});\n`,
   );
+  const description = described && (await readOwnDescription(described.folder, service.name));
+  if (description !== undefined) await writeFile(join(folder, `${service.name}.moult.yaml`), description);
   // The commands start Moult by its file path, because `npx moult` would not find the installed package from a folder outside the project.
   const { execArgv, file } = nodeArgumentsFor('packages/cli/src/embedded-main');
   const line = (...args: readonly string[]): string =>

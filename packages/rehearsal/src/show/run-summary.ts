@@ -57,8 +57,13 @@ export class RunSummary {
     if (!this.#isUpgrade) return [];
     if (isElecting) return wasElecting ? [] : ['electing a leader'];
     const isNews = wasElecting || (previous !== null && leader !== previous);
-    return leader !== null && isNews ? [`${leader} is the leader (term ${String(term)})`] : [];
+    return leader !== null && isNews ? [describeLeader(leader, term)] : [];
   }
+}
+
+/** `term` is 0 for a service that reports no terms. */
+function describeLeader(leader: string, term: number | null): string {
+  return term === 0 ? `${leader} is the leader` : `${leader} is the leader (term ${String(term)})`;
 }
 
 function subjectName(subject: string): string {

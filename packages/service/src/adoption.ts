@@ -14,6 +14,8 @@ export interface ServerPattern {
   readonly openFile: string;
   /** Prefix of the server's environment variables, whose values may name files that it needs. */
   readonly environmentPrefix?: string;
+  /** Further files or directories that it needs. A relative path is looked up in each directory on its command line. */
+  readonly files?: readonly string[];
 }
 
 /** Where a member's API listens, as seen from its own machine. */

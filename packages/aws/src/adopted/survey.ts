@@ -45,6 +45,10 @@ export interface ServerFacts {
   readonly dataOnRoot: boolean;
   /** Whether the write-ahead log is outside the data directory, on the root volume. */
   readonly logsOnRoot: boolean;
+  /** Files that match the server's pattern, but are neither in `data` nor on a data volume with it. At most five. */
+  readonly otherData?: readonly string[];
+  /** Files in such places that the server has open for reading and writing, except logs. At most five. */
+  readonly otherOpen?: readonly string[];
   /** Device of the file system with the data. */
   readonly device: string;
   readonly mount: {
@@ -67,7 +71,7 @@ export interface ServerFacts {
    * all files outside the data volume that the data directory links to.
    */
   readonly needed: readonly string[];
-  /** The server's unit file, drop-ins, environment files and executable, if they were changed after the first boot. */
+  /** The server's unit file, drop-ins, environment files and executable, and an `/etc/hosts` with other machines, if they were changed after the first boot. */
   readonly own: readonly string[];
   /** All paths on the root volume that the owner may have changed after the first boot. A directory ends in a slash. */
   readonly changed: readonly string[];
@@ -141,6 +145,8 @@ export const surveySchema: z.ZodType<MachineFacts> = z.object({
         unit: z.string(),
       }),
       listens: names.transform((all) => all.flatMap((one) => listeningAt(one) ?? [])),
+      otherData: names.exactOptional(),
+      otherOpen: names.exactOptional(),
       configuration: names,
       needed: names,
       own: names,
@@ -181,7 +187,8 @@ export function surveyArguments({ patterns, wanted, companions = {} }: ServerSea
   ];
   const prefixes = all.flatMap(([, { environmentPrefix }]) => environmentPrefix ?? []);
   const servers = all.flatMap(([name, one]) => [name, one.process, one.openFile]);
-  return ['', '', '', wanted ?? '', ['SSL_', ...prefixes].join(' '), ...servers];
+  const named = all.flatMap(([name, { files = [] }]) => files.map((file) => `${name} ${file}`));
+  return ['', '', '', wanted ?? '', ['SSL_', ...prefixes].join(' '), named.join('\n'), ...servers];
 }
 
 /** Finds and describes the server on a machine. Changes nothing. Rejects with an Error that quotes the machine. */

@@ -57,7 +57,8 @@ elif [ "$label" != moult-copy ]; then
 fi
 mkdir -p "$copy" "$root"
 mount "$device" "$copy"
-find "$copy" -mindepth 1 -maxdepth 1 ! -name lost+found -exec rm -rf {} +
+# This also removes lost+found, because some servers refuse to start with a foreign directory among their data.
+find "$copy" -mindepth 1 -maxdepth 1 -exec rm -rf {} +
 enter_directory "$data"
 cp -a . "$copy/"
 chown --reference=. "$copy"

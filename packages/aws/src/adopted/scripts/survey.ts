@@ -11,7 +11,8 @@ import { preamble } from './preamble.js';
 export const surveyScript: string = `${preamble}${readNodeFiles}${findServers}
 wanted=$4
 prefixes=$5
-shift 5
+named_files=$6
+shift 6
 
 # A companion's service has a plus sign in front.
 found=$(find_servers "$@")
@@ -63,6 +64,27 @@ has_logs_on_root() { # data directory
     exit 1
   }
 }
+# Filters the paths on standard input to files that would not stay with the data: outside its directory, and not on its own volume.
+apart_from_data() {
+  sort -u | while IFS= read -r one; do
+    case $one in "\${data%/}"/*) continue ;; esac
+    [ -f "$one" ] || continue
+    [ "$at" != / ] && [ "$(findmnt -nro TARGET -T "$one" | tail -n 1)" = "$at" ] || printf '%s\\n' "$one"
+  done | head -n 5
+}
+# Prints the open files that match the server's pattern. The first match has decided which directory counts as its data.
+matching_files() { # the arguments of find_servers
+  while [ $# -ge 3 ]; do
+    [ "$1" != "$service" ] || [ "$3" = . ] || open_files "$pid" "*/$3"
+    shift 3
+  done
+}
+# Prints the files that the server has open for reading and writing, as databases are. The mode of a descriptor's link shows its access.
+updated_files() {
+  as_owner "$pid" find "/proc/$pid/fd" -type l -perm -600 ! -name '[012]' -printf '%l\\n' | while IFS= read -r one; do
+    case $one in /dev/* | /proc/* | /run/* | */hsperfdata_*/* | */log/* | */logs/* | *.pid) ;; /*) printf '%s\\n' "$one" ;; esac
+  done
+}
 storage=$(
   # https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/ssd-instance-store.html
   lsblk -nrso TYPE,MODEL "$source" 2>/dev/null |
@@ -86,6 +108,14 @@ environment_files() {
   printf '%s\\n' "/etc/default/$unit" "/etc/sysconfig/$unit"
   grep -E '^([^#]*[[:space:]])?([.]|source) ' "$init_script" | files_in - | grep '^/etc/' | grep -v /init.d/
 }
+# Prints those of the service's own list of files that exist: the relative ones in a directory, or the absolute ones.
+listed_files() { # directory, or nothing
+  printf '%s\\n' "$named_files" | while read -r owner listed; do
+    [ "$owner" = "$service" ] || continue
+    case $listed in /*) [ -z "$1" ] ;; *) [ -n "$1" ] ;; esac || continue
+    find -H "\${1:+$1/}$listed" \\( -type f -o -type l \\) 2>/dev/null
+  done
+}
 # Prints the files named in the unit's command lines and environment. It also reads ExecStart, as some servers rewrite their own.
 arguments_of() {
   program=$(program_of)
@@ -95,14 +125,20 @@ arguments_of() {
       as_owner "$one" cat "/proc/$one/environ" | tr '\\0' '\\n' | with_prefix
     done
     property ExecStart
+    listed_files ''
   } 2>/dev/null | files_in - | while read -r one; do
     case $one in "$program") continue ;; "$data" | "$data"/*) is_configuration "$one" || continue ;; esac
-    if [ -f "$one" ]; then printf '%s\\n' "$one"; elif [ -d "$one" ]; then find "$one" -maxdepth 1 \\( -name '*.json' -o -name '*.hcl' \\) 2>/dev/null; fi
+    if [ -f "$one" ]; then
+      printf '%s\\n' "$one"
+    elif [ -d "$one" ]; then
+      find "$one" -maxdepth 1 \\( -name '*.json' -o -name '*.hcl' \\) 2>/dev/null
+      listed_files "\${one%/}"
+    fi
   done | sort -u
 }
 named_in() { # file
   files_in -h "$1"
-  grep -aoE '[[:alnum:]_./-]+[.](conf|acl|pem|crt|key)' "$1" 2>/dev/null | grep -v '^/' | sort -u | while read -r two; do
+  grep -aoE '[[:alnum:]_./-]+[.](conf|acl|pem|crt|key|p12|pfx|jks)' "$1" 2>/dev/null | grep -v '^/' | sort -u | while read -r two; do
     [ ! -f "\${1%/*}/$two" ] || realpath -ms "\${1%/*}/$two"
   done
 }
@@ -168,7 +204,9 @@ needed=$(
   # A companion without a database rewrites its configuration and the member's at every failover, even if none has happened yet.
   if for_companions eval 'echo "$kind"' | grep -qx directory; then { configuration_of; for_companions configuration_of; } | inputs | on_root; fi
 )
-own=$({ own_of; for_companions own_of; } | awk NF | sort -u | later | from_owner)
+# Members may know each other only by the names in /etc/hosts. Loopback, link-local and multicast entries are in every image.
+hosts_file() { awk '$1 ~ /^[0-9a-fA-F]*[.:]/ && $1 !~ /^(127[.]|169[.]254[.]|0[.]|::|[fF][eEfF])/ { print FILENAME; exit }' /etc/hosts 2>/dev/null; }
+own=$({ own_of; for_companions own_of; hosts_file; } | awk NF | sort -u | later | from_owner)
 describe_companion() {
   printf '{"unit":"%s","state":"%s","kind":"%s","data":"%s","dataOn":"%s","logsOnRoot":"%s","container":"%s","user":"%s"}\\n' "$(text "$unit")" \\
     "$(systemctl is-enabled "$unit.service" 2>/dev/null | head -n 1)" "$kind" "$(text "$folder")" "$(text "$(data=$folder; data_on)")" \\
@@ -204,6 +242,10 @@ printf ',"dataOn":"%s","device":"%s","logsOnRoot":"%s"' "$(text "$(data_on)")" "
 printf ',"storage":"%s","container":"%s","companions":[%s]' "$storage" "$(yes_no in_container)" "$(for_companions describe_companion | paste -sd ,)"
 printf ',"mount":{"at":"%s","uuid":"%s","type":"%s","options":"%s","fstab":"%s","unit":"%s"}' "$(text "$at")" "$(text "$uuid")" "$(findmnt -nro FSTYPE -T "$data" | tail -n 1)" \\
   "$(text "$(findmnt -nro VFS-OPTIONS -T "$data" | tail -n 1)")" "$(text "$fstab")" "$(text "$mount_unit")"
+printf ',"otherData":'
+matching_files "$@" | apart_from_data | lines
+printf ',"otherOpen":'
+updated_files | apart_from_data | lines
 printf ',"listens":'
 printf '%s\\n' "$listens" | awk NF | lines
 printf ',"configuration":'

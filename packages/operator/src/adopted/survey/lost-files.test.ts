@@ -31,6 +31,7 @@ test('a unit, drop-in, program or environment file from after the first boot is 
 
 test('other changed files are listed once for all nodes, without system-generated ones', () => {
   const changed = [
+    '/etc/hosts',
     '/etc/hostname',
     '/var/lib/dhcp/',
     '/root/.bash_history',
@@ -41,7 +42,11 @@ test('other changed files are listed once for all nodes, without system-generate
     files: 'unknown',
   });
   expect(found?.kind).toBe('warning');
-  expect(found?.next?.split('\n').slice(0, -1)).toEqual(['/etc/cron.d/backup', '/opt/agent/']);
+  expect(found?.next?.split('\n').slice(0, -1)).toEqual([
+    '/etc/hostname',
+    '/etc/cron.d/backup',
+    '/opt/agent/',
+  ]);
   expect(more).toBeUndefined();
 });
 
@@ -76,6 +81,14 @@ test.each([
 ] as const)('with %j a node carries %j', (options, files, kinds) => {
   expect(carriedFiles(provisioned, options)).toEqual(files);
   expect(judgeLostFiles([provisioned, node('b')], options).map(({ kind }) => kind)).toEqual(kinds);
+});
+
+test('an /etc/hosts that names other machines is carried, or else refused', () => {
+  const own = ['/etc/hosts'];
+  expect(carriedFiles({ ...provisioned, own }, { files: 'unknown' })).toContain('/etc/hosts');
+  expect(judgeLostFiles([node('a', { own })], { files: 'unknown' })).toMatchObject([
+    { reason: 'files-missing' },
+  ]);
 });
 
 test('--yes-missing-programs does not cover a file that is too large to carry', () => {

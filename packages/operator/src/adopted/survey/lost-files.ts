@@ -22,7 +22,7 @@ const most = 40;
 
 /** Files that every machine generates or maintains itself. */
 const systemFiles = [
-  /^\/etc\/(hostname|hosts|machine-id|mtab|resolv\.conf|ld\.so\.cache|localtime|timezone|adjtime|\.updated|\.pwd\.lock)$/,
+  /^\/etc\/(hosts|machine-id|mtab|resolv\.conf|ld\.so\.cache|localtime|timezone|adjtime|\.updated|\.pwd\.lock)$/,
   /^\/etc\/(passwd|group|shadow|gshadow|subuid|subgid)-$/,
   /^\/etc\/(ssh\/ssh_host_|ssl\/certs\/(ca-certificates\.crt|ca-bundle\.|java\/|[\da-f]{8}\.\d+$)|pki\/ca-trust\/|udev\/hwdb|apparmor\.d\/cache|cloud\/|mailcap|fonts\/|ca-certificates\.conf)/,
   /^\/(root|home\/[^/]+)\/\.(bash_history|viminfo|lesshst|wget-hsts|sudo_as_admin_successful|local\/|ssh\/known_hosts)/,
@@ -35,12 +35,17 @@ const neverCarried =
 
 const isSystemFile = (file: string): boolean => systemFiles.some((pattern) => pattern.test(file));
 
+/** The files without which the member does not start. `own` has `/etc/hosts` only if that names other machines. */
+function listRequired({ own, needed }: Pick<NodeFiles, 'needed' | 'own'>): readonly string[] {
+  return [...own, ...needed.filter((file) => !isSystemFile(file))];
+}
+
 /** The paths to copy to each new root volume: the files that the member needs, unless the new image has them, and those of `--carry`. Pure. */
 export function carriedFiles(
   { own, needed, carriable = {} }: Omit<NodeFiles, 'node'>,
   { files, carry = [] }: FileOptions,
 ): readonly string[] {
-  const proposed = files === 'given' ? [] : [...own, ...needed].filter((file) => !isSystemFile(file));
+  const proposed = files === 'given' ? [] : listRequired({ own, needed });
   const all = [...new Set([...proposed, ...carry])];
   return all.filter((file) => carriable[file] === 'yes' && !neverCarried.test(file)).toSorted();
 }
@@ -52,16 +57,16 @@ export function carriedFiles(
 export function judgeLostFiles(nodes: readonly NodeFiles[], options: FileOptions): readonly Finding[] {
   const lost = (node: NodeFiles, files: readonly string[]): readonly string[] => {
     const paths = carriedFiles(node, options);
-    return files.filter(
-      (file) => !isSystemFile(file) && !paths.some((path) => `${file}/`.startsWith(`${path}/`)),
-    );
+    return files.filter((file) => !paths.some((path) => `${file}/`.startsWith(`${path}/`)));
   };
   const carried = nodesByFile(nodes, (node) => carriedFiles(node, options));
-  const needed = nodesByFile(nodes, (node) => lost(node, [...node.own, ...node.needed]));
-  const others = nodesByFile(nodes, (node) => lost(node, node.changed).filter((file) => !needed.has(file)));
+  const needed = nodesByFile(nodes, (node) => lost(node, listRequired(node)));
+  const others = nodesByFile(nodes, (node) =>
+    lost(node, node.changed).filter((file) => !isSystemFile(file) && !needed.has(file)),
+  );
   const isConfirmed = (node: NodeFiles): boolean =>
     options.files === 'given' ||
-    lost(node, [...node.own, ...node.needed]).every(
+    lost(node, listRequired(node)).every(
       (file) => options.files === 'programs' && node.carriable?.[file] === 'program',
     );
   const advice = 'Put them into the new image, or create them in user data.';

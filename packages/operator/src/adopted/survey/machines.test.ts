@@ -42,6 +42,19 @@ test.each([
   ]);
 });
 
+test('data outside its directory and volume is refused, and so is the move of a part of the data', () => {
+  const otherOpen = ['/var/lib/ledger/messages.db'];
+  const judgeMove = (server: Partial<ServerFacts>) =>
+    obstacleReasons(
+      judgeMachine(surveyed(machineSurvey({ ...server, dataOnRoot: true, volumes: [] })), any, 'to-move'),
+    );
+  expect(judged({ otherData: ['/second/nodes/0/node.lock'] })).toMatchObject([
+    { reason: 'data-volume-unsupported' },
+  ]);
+  expect(judged({ otherOpen })).toMatchObject([{ kind: 'warning' }]);
+  expect([judgeMove({ otherOpen }), judgeMove({})]).toEqual([['data-volume-unsupported'], []]);
+});
+
 test('a unit that is not enabled causes a warning', () => {
   expect(judged({ state: 'disabled' })).toMatchObject([{ kind: 'warning' }]);
 });

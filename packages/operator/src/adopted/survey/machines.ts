@@ -3,6 +3,7 @@ import { unitName } from '../cluster/record.js';
 import type { AdoptableService } from '../cluster/services.js';
 import { judgeCompanionData } from './companions.js';
 import type { Finding } from './finding.js';
+import { judgeOtherData } from './other-data.js';
 import { judgeOtherServers } from './other-servers.js';
 import { userDataText } from './user-data-text.js';
 import { judgeUserData } from './user-data.js';
@@ -53,7 +54,7 @@ export function judgeMachine(
   // The data directory is not checked if the systemd unit is unsupported, because the paths may be wrong, as for a server in a container.
   const data = unit.some(({ kind }) => kind === 'refused')
     ? []
-    : (judgeStorage(server) ?? judgeData(server, instance, rootData));
+    : (judgeStorage(server) ?? [...judgeData(server, instance, rootData), ...judgeOtherData(server)]);
   const ofCompanions = companions.flatMap((one) => [
     ...judgeUnit({ ...one, service: `the companion service with data in ${one.data}`, stop: '' }),
     ...(one.container ? [] : judgeCompanionData(one, server)),

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expectHalt, expectReasons } from '@moult/laboratory';
+import { expectReasons } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
 import {
@@ -73,8 +73,8 @@ function upgradeLine(settings: object = {}): string {
   return `cluster upgrade own --image ${owner.images.v2} --service-version 3.5.0 --settings ${all}`;
 }
 
-/** The only node that cannot be a manager. It is last by name, and first by role. */
-const dataNode = (): string => `ip-${(addresses[3] ?? '').replaceAll('.', '-')}`;
+/** The index without replicas stays through all runs. */
+const accepting = ['--accept-downtime', 'unreplicated'];
 
 beforeAll(async () => {
   owner = await OwnersCluster.make('opensearch', say);
@@ -96,7 +96,7 @@ afterAll(async () => {
 }, timeoutMs);
 
 test(
-  'a node with the only started copy of a shard halts the run before it is stopped',
+  'an index without replicas is refused before any node is stopped, unless its downtime is accepted',
   async () => {
     const readProcesses = () => call('GET', '/_nodes/jvm?filter_path=nodes.*.jvm.start_time_in_millis');
     const before = [await readProcesses(), await readSettings()];
@@ -104,13 +104,16 @@ test(
       settings: { number_of_replicas: 0, 'routing.allocation.require._name': 'opensearch-d' },
     });
 
-    const halted = await moult(upgradeLine({ deadlinesMs: { 'before-stop': 10_000 } }), 3);
-    expectHalt(halted, { subject: new RegExp(dataNode()), step: 'before-stop', gate: 'safe-to-stop' });
-    expect(halted.said).toContain('unreplicated');
+    const refused = await moult(upgradeLine(), 4);
+    expectReasons(refused, ['downtime-not-accepted']);
+    expect(refused.said).toContain('--accept-downtime unreplicated');
     expect([await readProcesses(), await readSettings()]).toEqual(before);
 
-    expectReasons(await moult('cluster abort own --because unreplicated', 3), ['aborted']);
-    await call('DELETE', '/unreplicated');
+    const planned = await moult(
+      `${upgradeLine().replace('upgrade', 'plan')} --accept-downtime unreplicated`,
+      2,
+    );
+    expect(planned.said).toContain('Downtime is accepted for unreplicated');
   },
   timeoutMs,
 );
@@ -124,7 +127,7 @@ test.each([
     await call('PUT', '/_cluster/settings', { transient: { [allocation]: value } });
     const before = await readSettings();
     const killed = await owner.moult(
-      upgradeLine({ leaseMs: 30_000, callMs: 15_000 }).split(' '),
+      [...upgradeLine({ leaseMs: 30_000, callMs: 15_000 }).split(' '), ...accepting],
       (line, stop) => {
         say(line);
         if (new RegExp(` ${step} +✓`).test(line)) stop('SIGKILL');
@@ -150,7 +153,7 @@ test(
       .parse(await call('GET', '/_cat/cluster_manager?format=json'));
     let created: Promise<unknown> | undefined;
     let health: Promise<unknown> | undefined;
-    const ended = await owner.moult(upgradeLine().split(' '), (line) => {
+    const ended = await owner.moult([...upgradeLine().split(' '), ...accepting], (line) => {
       say(line);
       // Some primaries of this index are on the only new node, so their replicas must wait for a second one.
       if (/ after-start +✓/.test(line))

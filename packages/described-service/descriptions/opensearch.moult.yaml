@@ -1,26 +1,32 @@
 # OpenSearch, following https://docs.opensearch.org/latest/migrate-or-upgrade/rolling-upgrade/
-server: { process: java, openFile: nodes/0/node.lock, port: 9200, otherPorts: [] }
-upgrades: ['2.0+ -> +99', '2.19 -> 3.x']
+server:
+  process: java
+  openFile: nodes/0/node.lock
+  port: 9200
+  otherPorts: []
+  files: [opensearch.yml, jvm.options.d]
+upgrades: ['1.3 -> 2.x', '2.0+ -> +99', '2.19 -> 3.x']
 timeout: 15s
 http:
   headers: { Authorization: 'Basic {secret.OPENSEARCH_BASIC_AUTH}' }
   tls: { ca: OPENSEARCH_CACERT, cert: OPENSEARCH_CLIENT_CERT, key: OPENSEARCH_CLIENT_KEY }
 ask:
   self: { get: '/_nodes/_local/process?filter_path=nodes.*.version,nodes.*.roles' }
-  state:
-    { get: '/_cluster/state/nodes,cluster_manager_node?local&filter_path=cluster_*,**.transport_address' }
+  state: # Version 1 calls the cluster manager master.
+    get: /_cluster/state/nodes,cluster_manager_node,master_node?local&filter_path=cluster_*,master_node,**.transport_address
   settings: { get: '/_cluster/settings?local&filter_path=*.cluster.routing.allocation.enable' }
 version: self.nodes[*].version
 member: self.nodes.map(id, id)[0]
 members: # A node without a manager has not joined, although it lists itself.
-  - state.nodes.filter(id, has(state.cluster_manager_node)).map(id, state.nodes[id].transport_address)
+  - state.nodes.filter(id, has(state.cluster_manager_node) || has(state.master_node)).map(id,
+    state.nodes[id].transport_address)
 same: state.cluster_uuid
-healthy: [has(state.cluster_manager_node)]
+healthy: [has(state.cluster_manager_node) || has(state.master_node)]
 roles: # An old node cannot join once all managers are new.
   data: self.nodes.all(id, self.nodes[id].roles.join().matches('^(?!.*(manager|master)).*data'))
   other: self.nodes.all(id, !self.nodes[id].roles.join().matches('manager|master'))
-  manager: self.nodes.all(id, id != state.?cluster_manager_node.orValue(''))
-  elected: state.cluster_manager_node in self.nodes
+  manager: self.nodes.all(id, id != state.?cluster_manager_node.orValue(state.?master_node.orValue('')))
+  elected: state.?cluster_manager_node.orValue(state.?master_node.orValue('')) in self.nodes
 requires:
   - value: settings.?persistent.cluster.routing.allocation.enable.orValue('all').lowerAscii() +
       settings.?transient.cluster.routing.allocation.enable.orValue('').lowerAscii().extract('^(n.*|)')
@@ -76,6 +82,18 @@ caughtUp:
         nodes.exists(n, n.all(d, d == 'node_version')) ||
         size(nodes.filter(n, 'same_shard' in n)) >= 2 && !nodes.exists(n, 'enable' in n))
       otherwise: shards are recovering or unassigned (see /_cluster/allocation/explain)
+safeToUpgrade: # A node does not start with an index from two major versions before its own.
+  ask:
+    indexes: { shared: true, get: '/_all/_settings/index.version.created?expand_wildcards=all' }
+  checks:
+    - steps: ['1.3 -> 2.x'] # 7000099 is the id of Elasticsearch 7.0.0.
+      that: indexes.all(i, int(indexes[i].settings.index.version.created) >= 7000099)
+      otherwise: reindex or delete the indexes that Elasticsearch 6 has created
+      show: indexes.filter(i, int(indexes[i].settings.index.version.created) < 7000099)
+    - steps: ['2.19 -> 3.x'] # 136217827 is the id of OpenSearch 2.0.0.
+      that: indexes.all(i, int(indexes[i].settings.index.version.created) >= 136217827)
+      otherwise: reindex or delete the indexes that were created before OpenSearch 2.0
+      show: indexes.filter(i, int(indexes[i].settings.index.version.created) < 136217827)
 beforeRun: # 400: the index exists
   createIndex: { put: /moult-marker, json: { settings: { number_of_replicas: 1 } }, status: [200, 400] }
 beforeStop:
@@ -93,4 +111,3 @@ marker:
   read: { get: '/moult-marker/_source/marker?preference=_local', value: marker }
 cautions:
   - OpenSearch cannot be downgraded, so take a snapshot first. The new image needs the same plugins.
-  - OpenSearch 3 does not start with an index that was created before 2.0. Reindex or delete those first.

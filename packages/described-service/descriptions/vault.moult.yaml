@@ -32,6 +32,17 @@ needs:
     list: { get: /v1/sys/audit }
     items: [list.data.*.options.file_path, list.data.*.options.path]
     test: { program: image, run: [audit, '{item}'] }
+  - name: audit socket
+    list: { get: /v1/sys/audit }
+    items:
+      - answer.data.filter(path, answer.data[path].type == 'syslog').map(path, '/dev/log')
+      - answer.data.map(path, answer.data[path]).filter(device, device.type == 'socket' &&
+        !device.options.?socket_type.orValue('tcp').startsWith('udp')).map(device, device.options.address)
+    test: { program: image, run: [socket, '{item}'] }
+  - name: edition
+    list: { get: /v1/sys/health }
+    items: ["answer.version.contains('+ent') ? ['Enterprise'] : []"]
+    test: { program: image, run: [edition, '{item}'] }
   - name: secrets plugin
     list: { get: /v1/sys/mounts }
     items: [list.data.*.running_sha256]
@@ -58,6 +69,20 @@ programs:
           nsenter --mount="$server/ns/mnt" --wd="$server/cwd" setpriv --reuid "$user" --regid "$group" --groups "$groups" "$@"
         }
         lacks() { as_server true || exit 2; echo "$1"; exit 1; }
+        if [ "$1" = edition ]; then
+          version=$(as_server "$server/exe" version) || exit 2
+          case $version in *+ent*) exit 0 ;; *) lacks "it runs $version" ;; esac
+        fi
+        if [ "$1" = socket ]; then
+          case $2 in
+            /*) as_server test -S "$2" -a -w "$2" || lacks "the user of Vault cannot write to the socket $2" ;;
+            *)
+              host=$(printf %s "${2%:*}" | tr -d '[]')
+              as_server timeout 10 bash -c ': <"/dev/tcp/$0/$1"' "${host:-localhost}" "${2##*:}" || lacks "$2 accepts no connection"
+              ;;
+          esac
+          exit 0
+        fi
         if [ "$1" = plugin ]; then
           folder=$(tr '\0=' '\n\n' <"$server/cmdline" | sed -n '/^--\?config$/ { n; p; }' | as_server xargs -r -d '\n' grep -Rhs plugin_directory |
             sed -n 's/^[^#]*plugin_directory"\? *[=:] *"\([^"]*\)".*/\1/p' | tail -n 1)

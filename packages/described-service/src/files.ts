@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 
 /** A description file. Its name is `SERVICE.moult.yaml`. */
 export interface DescriptionFile {
@@ -20,24 +20,44 @@ export function locateSkeleton(): string {
   return join(import.meta.dirname, '../descriptions/skeleton.yaml');
 }
 
+/** The description at a path; undefined unless the file's name is `SERVICE.moult.yaml`. */
+export function descriptionAt(path: string): DescriptionFile | undefined {
+  const [, name] = fileName.exec(basename(path)) ?? [];
+  return name === undefined ? undefined : { name: name.toLowerCase(), path };
+}
+
 /** Lists the service description files in a folder, by name. It does not read them, so importing this module loads no YAML parser. */
 export function descriptionsIn(folder: string): readonly DescriptionFile[] {
   return readdirSync(folder)
     .toSorted()
-    .flatMap((file) => {
-      const [, name] = fileName.exec(file) ?? [];
-      return name === undefined ? [] : [{ name: name.toLowerCase(), path: join(folder, file) }];
-    });
+    .flatMap((file) => descriptionAt(join(folder, file)) ?? []);
 }
 
-/** The digests of the descriptions that commit eb48edb5 shipped. Today's files keep all of their checks. */
-const releasedDigests: Readonly<Record<string, string>> = {
-  nomad: '4ee38398d9fd55aee6024129433bd0e9afdf8e581fe5c06dcf927e219416fde7',
-  valkey: 'd75679a97b5c51080fce7dc097910494f16646ff87a89a5247e6dc37cf77bd2c',
-  vault: '4af4e810239d2830ec6d6f0687cef73115687d1c5eda1351814076111398df80',
+/**
+ * The digests of the descriptions that released commits shipped: that of eb48edb5, if it had one, and that of 5c8f9523. Today's files keep
+ * all of their checks and calls.
+ */
+const releasedDigests: Readonly<Record<string, readonly string[]>> = {
+  kafka: ['047fcc8da82ace365d9401b246d07cd85092bec6edafc3fec41badd3ff8bae60'],
+  nomad: [
+    '4ee38398d9fd55aee6024129433bd0e9afdf8e581fe5c06dcf927e219416fde7',
+    'df4e2fe04b5b2b3bcd8c2c77db010eee94b3e8a5ed5c34546fffa2c2d298c1f1',
+  ],
+  opensearch: ['abfe74cae312c38090665def87b51a949f68355efd6839059a56df020df52868'],
+  valkey: [
+    'd75679a97b5c51080fce7dc097910494f16646ff87a89a5247e6dc37cf77bd2c',
+    'aecd2cb3940a994ed6f9aa152110123454091cda1be8f42fd58bb0fe6c507af5',
+  ],
+  vault: [
+    '4af4e810239d2830ec6d6f0687cef73115687d1c5eda1351814076111398df80',
+    '9308a95c6d0e61d395e1480316e7d5d2228ae97ee60befe4f848502d7a0363ba',
+  ],
+  zookeeper: ['e0794a34c4542034ceb479c49f76dd5fef82e3714e09b78dcda4bc4d8b933f1c'],
 };
 
 /** Whether a file is the shipped successor of the description with this digest, and so may continue its runs. */
 export function succeeds({ name, path }: DescriptionFile, digest = ''): boolean {
-  return releasedDigests[name] === digest && shippedDescriptions().some((one) => one.path === path);
+  return (
+    releasedDigests[name]?.includes(digest) === true && shippedDescriptions().some((one) => one.path === path)
+  );
 }

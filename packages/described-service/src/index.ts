@@ -9,4 +9,5 @@ export {
 export { descriptionJsonSchema } from './format/schema.js';
 export { explainMember, explainUnusedRows } from './members/explain.js';
 export type { MemberTrace } from './members/query.js';
+export { checkRecorded, loadAnswers } from './recorded.js';
 export { describedService } from './service.js';

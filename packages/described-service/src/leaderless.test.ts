@@ -120,7 +120,7 @@ describe('observing', () => {
     });
     expect(returning).toMatchObject({ waitsFor: ['it lags: 10.0.0.2'] });
     expect(returning).not.toHaveProperty('stopBlockers');
-    expect([sentTo('/more').length, sentTo('/marker')]).toEqual([2, ['10.0.0.2']]);
+    expect([sentTo('/more').length, sentTo('/marker').toSorted()]).toEqual([2, ['10.0.0.1', '10.0.0.2']]);
     expect((await driver(changes).look(nodes)).cautions).toContain(
       `${second} is not safe to stop now: it lags: 10.0.0.2.`,
     );

@@ -7,10 +7,11 @@ import type {
   UnsafeSetting,
 } from '@moult/rolling-upgrade';
 import { succeeds } from './files.js';
+import type { Description } from './format/description.js';
 import type { LoadedDescription } from './format/load.js';
 import { type QueryContext, queryMembers } from './members/query.js';
 import type { MemberState } from './members/state.js';
-import { cautionsOf } from './rules.js';
+import { cautionsOf, nameUpgradeFact } from './rules.js';
 
 /** Observes the members of a described service. `traits` are those of the plan. */
 export async function observeService(
@@ -44,8 +45,7 @@ export async function observeService(
         waitsFor: ['the members report different clusters'],
       }),
     }),
-    ...(description.finalize !== undefined &&
-      focus === undefined && { facts: { finalized: summarizeFinalized(answered) } }),
+    ...(focus === undefined && listFacts(description, answered)),
   };
 }
 
@@ -66,6 +66,20 @@ function listWarnings(states: readonly MemberState[], nodes: readonly string[]):
       safeToStop.length === 0 ? [] : `${node} is not safe to stop now: ${safeToStop.join('; ')}.`,
     ),
   ];
+}
+
+/** The facts that the rules for upgrades and rollbacks read. */
+function listFacts({ finalize }: Description, states: readonly MemberState[]): Pick<ServiceSeen, 'facts'> {
+  const failed = states.flatMap(({ version, safeToUpgrade = [] }) =>
+    safeToUpgrade.flatMap((because, check) =>
+      because === null ? [] : [[nameUpgradeFact(check, version), because] as const],
+    ),
+  );
+  const facts = {
+    ...Object.fromEntries(failed),
+    ...(finalize !== undefined && { finalized: summarizeFinalized(states) }),
+  };
+  return Object.keys(facts).length === 0 ? {} : { facts };
 }
 
 function summarizeFinalized(states: readonly MemberState[]): 'no' | 'unknown' | 'yes' {

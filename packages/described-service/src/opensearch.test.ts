@@ -11,8 +11,14 @@ const loaded = await loadDescription({
   name: 'opensearch',
   path: join(import.meta.dirname, '../descriptions/opensearch.moult.yaml'),
 });
-const { ask, safeToStop, caughtUp, marker, beforeStop } = loaded.description;
-const calls = Object.entries({ ...ask, ...safeToStop?.ask, ...caughtUp?.ask, read: marker?.read });
+const { ask, safeToStop, caughtUp, safeToUpgrade, marker, beforeStop } = loaded.description;
+const calls = Object.entries({
+  ...ask,
+  ...safeToStop?.ask,
+  ...caughtUp?.ask,
+  ...safeToUpgrade?.ask,
+  read: marker?.read,
+});
 
 /**
  * Answers of OpenSearch 2.19.1 and 3.5.0 by situation, where they differ from `green`. The cluster has two managers, of which only the
@@ -24,7 +30,7 @@ const recorded = JSON.parse(
 
 /** Observes a member that gives the recorded answers, after `edit` has changed their JSON. */
 async function observe(situation: string, edit = (json: string, _call: string) => json) {
-  const answers = { ...recorded['green'], ...recorded[situation] };
+  const answers: Record<string, unknown> = { indexes: {}, ...recorded['green'], ...recorded[situation] };
   await using cluster = new LedgerCluster();
   cluster.intercept = (response) => {
     const [name = ''] = calls.find(([, call]) => call?.get === response.req.url) ?? [];
@@ -33,10 +39,10 @@ async function observe(situation: string, edit = (json: string, _call: string) =
   };
   const description = { ...loaded.description, http: { headers: { 'X-Token': '{secret.LEDGER_TOKEN}' } } };
   const input = { connection: await cluster.connect(), rules: rulesOf(loaded), snapshots: '' };
-  const { members, unsafe } = await describedService({ ...loaded, description })
+  const { members, unsafe, facts } = await describedService({ ...loaded, description })
     .driver(input)
     .look([nodes[1]]);
-  return { ...members[0]?.answer, unsafe };
+  return { ...members[0]?.answer, unsafe, facts };
 }
 
 const only = (start: string): unknown => [expect.stringMatching(new RegExp(`^${start}`))];
@@ -206,6 +212,9 @@ test.each([
 });
 
 test.each([
+  ['1.3.20', '2.19.1', 'allowed'],
+  ['1.2.4', '2.19.1', 'refused'],
+  ['1.3.20', '3.0.0', 'refused'],
   ['2.4.0', '2.19.1', 'allowed'],
   ['2.19.1', '3.5.0', 'allowed'],
   ['3.0.0', '3.5.0', 'allowed'],
@@ -213,4 +222,23 @@ test.each([
   ['2.19.1', '4.0.0', 'refused'],
 ])('an upgrade from %s to %s is %s', (from, to, kind) => {
   expect(rulesOf(loaded).versionPath(from, to, []).kind).toBe(kind);
+});
+
+test.each([
+  ['136217827', 'allowed'],
+  ['135249827', 'refused'],
+  ['7100299', 'refused'],
+])('with an index that the version %s has created, an upgrade to 3 is %s', async (created, kind) => {
+  const indexes = JSON.stringify({ logs: { settings: { index: { version: { created } } } } });
+  const { facts } = await observe('green', (json, call) => (call === 'indexes' ? indexes : json));
+  expect(rulesOf(loaded).versionPath('2.19.1', '3.5.0', [], facts).kind).toBe(kind);
+});
+
+test('version 1 calls its manager master', async () => {
+  const rename = (json: string): string => json.replace('"cluster_manager_node"', '"master_node"');
+  expect(await observe('elected', rename)).toMatchObject({
+    healthy: true,
+    sees: nodes,
+    role: { name: 'elected' },
+  });
 });

@@ -29,7 +29,12 @@ export function rulesOf({ name, path, description, digest }: LoadedDescription):
   };
   return {
     traits: { name, descriptionDigest: digest, ...traitsOf(description) },
-    versionPath: (from, to) => ruling('upgrades', from, to),
+    versionPath: (from, to, _, facts) => {
+      const listed = ruling('upgrades', from, to);
+      return listed.kind === 'refused'
+        ? listed
+        : (refuseUnprepared(description, { from, to, facts }) ?? listed);
+    },
     wayBack: (way) => refuseFinalized(way) ?? ruling('rollbacks', way.from, way.to),
   };
 }
@@ -85,6 +90,24 @@ function refuseFinalized({ from, to, spread, facts }: WayBack): Ruling | undefin
     kind: 'refused',
     because: finalized === 'yes' ? `${from} is finalized` : `it is unknown whether ${from} is finalized`,
   };
+}
+
+/** The name of the fact that says why a check of `safeToUpgrade` fails on the members with this version. Pure. */
+export function nameUpgradeFact(check: number, version: string): string {
+  return `safeToUpgrade.${String(check)} on ${version}`;
+}
+
+/** Safety rule: a member changes its series only if the checks for that step hold. Those of a member that is upgraded already do not count. */
+function refuseUnprepared(
+  { safeToUpgrade }: Description,
+  { from, to, facts = {} }: Record<'from' | 'to', string> & { readonly facts: WayBack['facts'] },
+): Ruling | undefined {
+  const [old, next] = [readVersion(from), readVersion(to)];
+  if (old === null || next === null || seriesOf(old) === seriesOf(next)) return undefined;
+  const reasons = (safeToUpgrade?.checks ?? []).flatMap(({ steps }, check) =>
+    steps.some((step) => covers(step, old, next)) ? (facts[nameUpgradeFact(check, from)] ?? []) : [],
+  );
+  return reasons.length === 0 ? undefined : { kind: 'refused', because: reasons.join('; ') };
 }
 
 /** Whether a listed step covers a change. `1.9+` is that series or a later one, and `+2` at most two series ahead in the same major version. */

@@ -4,6 +4,7 @@ import { exampleText } from './examples.js';
 import type { ExitCode } from '@moult/service';
 import { withConfigFlags } from '@moult/operator/flags';
 import { eventsOption } from './output-options.js';
+import { acceptDowntimeOption } from './release-commands.js';
 
 /** The options of `moult adopt`, as Commander parses them. */
 export interface AdoptOptions {
@@ -19,6 +20,7 @@ export interface AdoptOptions {
   readonly yesMissingPrograms?: true;
   readonly carry?: readonly string[];
   readonly moveData?: true;
+  readonly acceptDowntime?: readonly string[];
   readonly yes?: true;
   readonly json?: true;
 }
@@ -55,6 +57,7 @@ const options: readonly Option[] = [
     'confirm that the new image has all files that members need; carry only those of --carry',
   ),
   new Option('--move-data', 'first move data from root volumes to new data volumes, one node at a time'),
+  acceptDowntimeOption,
   new Option('--yes', 'accept the listed files and write the record without confirmation'),
   new Option('--json', 'print the findings as JSON'),
   eventsOption,

@@ -32,7 +32,7 @@ export const acceptLossOption: Option = new Option(
 /** Lets a run stop a node although the named data is unavailable meanwhile. */
 export const acceptDowntimeOption: Option = new Option(
   '--accept-downtime <names>',
-  'data without a spare copy that may be unavailable while a node is stopped, separated by commas; recorded in the plan',
+  'data without a spare copy that may be unavailable while a node is stopped, separated by commas',
 ).argParser((text, earlier: readonly string[] | undefined) => [
   ...(earlier ?? []),
   ...text.split(',').map((name) => name.trim()),

@@ -62,7 +62,12 @@ export async function runAdoptCommand(
     if (options.moveData === true) {
       const before = await surveyCluster(account, { ...asked, rootData: 'to-move' });
       const checked = await checkBeforeMove(account, adoption, before);
-      const moved = await moveRootData(account, { name, survey: checked.survey, confirm });
+      const moved = await moveRootData(account, {
+        name,
+        survey: checked.survey,
+        confirm,
+        acceptedDowntime: options.acceptDowntime,
+      });
       if (moved !== 0) return moved;
       // Reuses the user's answer to whether Terraform manages the instances, so that the adoption does not prompt again. The given
       // Terraform state is not checked again either, because it predates the new volumes.

@@ -1,13 +1,18 @@
+import { resolve } from 'node:path';
 import {
+  checkRecorded,
   describedService,
   type DescriptionFile,
   descriptionJsonSchema,
   explainMember,
   explainUnusedRows,
   inlineDescription,
+  loadAnswers,
   loadDescription,
+  type LoadedDescription,
   type MemberTrace,
 } from '@moult/described-service';
+import { descriptionAt } from '@moult/described-service/files';
 import { terminalLine } from '@moult/image-builder';
 import { findingLines, hintsFor, printJson, say, surveyCluster, withAccount } from '@moult/operator';
 import { printText, recordResult, reportOutcome } from '@moult/operator/errors';
@@ -22,9 +27,10 @@ export interface CheckOptions extends Pick<
   'instances' | 'names' | 'reachedAt' | 'tag' | 'user'
 > {
   readonly full?: true;
+  readonly answers?: string;
 }
 
-/** The requested service's name or file name, and the YAML service descriptions to search. */
+/** The requested service's name or the path of its file, and the YAML service descriptions to search. */
 interface Wanted {
   readonly name: string;
   readonly files: readonly DescriptionFile[];
@@ -38,10 +44,14 @@ export async function checkDescription(
   wanted: Wanted,
   { options, args, environment }: MoultInvocation & { readonly options: CheckOptions },
 ): Promise<ExitCode> {
-  const loaded = await loadDescription(fileOf(wanted));
+  const isPath = /[\\/]/.test(wanted.name);
+  const loaded = await loadDescription(
+    (isPath ? descriptionAt(resolve(wanted.name)) : undefined) ?? fileOf(wanted),
+  );
   const { name, path, digest } = loaded;
   say(`${path} is valid (digest ${digest.slice(0, 12)}).`);
   recordResult({ service: name, path, digest });
+  if (options.answers !== undefined) return checkAnswers(loaded, options.answers, options);
   if ((options.instances ?? options.names ?? options.tag) === undefined) return 0;
   const meant = instanceSelection(options);
   const traces = new Map<string, MemberTrace>();
@@ -58,12 +68,7 @@ export async function checkDescription(
       files: 'given',
       rootData: 'to-move',
     });
-    const members = [...traces.values()].toSorted((one, other) => one.node.localeCompare(other.node));
-    const lines = members.flatMap((trace) =>
-      explainMember(trace, options.full === true ? Infinity : shortAnswer),
-    );
-    for (const line of lines) printText(`${terminalLine(line)}\n`);
-    const warnings = explainUnusedRows(members);
+    const warnings = printTraces([...traces.values()], options);
     for (const warning of warnings) account.say(terminalLine(`! ${warning}`));
     recordResult({ findings, ...(warnings.length > 0 && { warnings }) });
     for (const line of findingLines(findings)) account.say(line);
@@ -71,6 +76,34 @@ export async function checkDescription(
     reportOutcome(account, { lines: [], reasons });
     return reasons.length === 0 ? 0 : 4;
   });
+}
+
+async function checkAnswers(
+  loaded: LoadedDescription,
+  path: string,
+  options: CheckOptions,
+): Promise<ExitCode> {
+  const { traces, problems, hasUnsafeSetting } = await checkRecorded(loaded, await loadAnswers(path));
+  const warnings = printTraces(traces, options);
+  for (const warning of warnings) say(terminalLine(`! ${warning}`));
+  if (warnings.length > 0) recordResult({ warnings });
+  if (problems.length > 0)
+    throw CommandFailed.of(
+      'member-unhealthy',
+      4,
+      problems.map((problem) => terminalLine(`${problem}.`)),
+    );
+  if (hasUnsafeSetting) throw CommandFailed.of('unsafe-setting', 4, 'A member does not meet a requirement.');
+  say('The recorded cluster is healthy.');
+  return 0;
+}
+
+/** Prints each member's answers and state, and returns the warnings about the description. */
+function printTraces(traces: readonly MemberTrace[], { full }: CheckOptions): readonly string[] {
+  const members = traces.toSorted((one, other) => one.node.localeCompare(other.node));
+  const lines = members.flatMap((trace) => explainMember(trace, full === true ? Infinity : shortAnswer));
+  for (const line of lines) printText(`${terminalLine(line)}\n`);
+  return explainUnusedRows(members);
 }
 
 /** Runs `moult service print`. */

@@ -1,6 +1,6 @@
 import { shippedDescriptions } from '@moult/described-service/files';
 import { withConfigFlags } from '@moult/operator/flags';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { listDescriptions } from './services.js';
 import { machineOptions } from './adopt-command.js';
 import { adoptedSettings, type MoultInvocation } from './cluster-commands.js';
@@ -24,7 +24,13 @@ export function addServiceCommands(
   const check = service
     .command('check <service>')
     .description(
-      "validate a description; with instances, also run its read-only calls and show each member's responses",
+      'validate a description; with instances or recorded answers, also show how it judges each member',
+    )
+    .addOption(
+      new Option(
+        '--answers <file>',
+        "a YAML file with each member's recorded answers, instead of instances",
+      ).conflicts(['instances', 'names', 'tag']),
     )
     .option('--full', 'do not truncate long responses')
     .addOption(resultOption)

@@ -12,6 +12,7 @@ export interface Call {
   readonly post?: string;
   readonly json?: unknown;
   readonly status?: readonly number[];
+  readonly exit?: readonly number[];
   readonly program?: string;
   readonly run?: readonly Scalar[];
   readonly as?: 'json' | 'pairs' | 'tabs' | 'text';
@@ -31,15 +32,27 @@ export interface Change extends Call {
   readonly undo?: Call;
 }
 
+/** A condition, with the message and the values to show if it does not hold. */
+export interface Check {
+  readonly that: string;
+  readonly otherwise: string;
+  readonly show?: string;
+}
+
 /** Conditions that must all hold for one member, and the calls that only they need. */
 export interface Checklist {
   readonly ask?: Queries;
-  readonly checks: readonly { readonly that: string; readonly otherwise: string; readonly show?: string }[];
+  readonly checks: readonly Check[];
 }
 
 /** The checks before a stop, and the data that is unavailable during it in any case. */
 export interface StopChecklist extends Checklist {
   readonly downtime?: readonly { readonly items: string; readonly because: string }[];
+}
+
+/** Conditions that a member must meet before it changes its release series by one of their `steps`. */
+export interface UpgradeChecklist extends Checklist {
+  readonly checks: readonly (Check & { readonly steps: readonly string[] })[];
 }
 
 /** The keys of the calls around a run or a node's restart, with the engine's step for each. */
@@ -51,7 +64,7 @@ export const changePoints = [
 ] as const;
 
 /** The keys that may have read-only calls of their own. */
-export const sections = ['safeToStop', 'caughtUp', 'finalize'] as const;
+export const sections = ['safeToStop', 'caughtUp', 'safeToUpgrade', 'finalize'] as const;
 
 /** A key that may have read-only calls of its own. */
 export type Section = (typeof sections)[number];
@@ -115,6 +128,8 @@ export interface Description extends Readonly<
   readonly roles?: Readonly<Record<string, string>>;
   readonly safeToStop?: StopChecklist;
   readonly caughtUp?: Checklist;
+  readonly safeToUpgrade?: UpgradeChecklist;
+  readonly directories?: readonly string[];
   readonly finalize?: {
     readonly ask?: Queries;
     readonly done: string;

@@ -15,10 +15,10 @@ export interface Problem {
 
 /** The keys that hold a call, a condition, a value, a list and plain text. */
 const callPlace =
-  /^(((safeToStop|caughtUp|finalize)\.)?ask\.[^.]+|needs\.\d+\.(list|test)|handOver|snapshot|marker\.\w+|finalize\.call|(before|after)\w+\.[^.]+(\.save|\.undo)?)$/;
+  /^(((safeToStop|caughtUp|safeToUpgrade|finalize)\.)?ask\.[^.]+|needs\.\d+\.(list|test)|handOver|snapshot|marker\.\w+|finalize\.call|(before|after)\w+\.[^.]+(\.save|\.undo)?)$/;
 const conditionPlace = /^(healthy\.\d+|roles\..+|finalize\.done|\w+\.checks\.\d+\.that)$/;
 const valuePlace =
-  /^(version|leader|position|member|same|(voters|members|needs\.\d+\.items)\.\d+|(requires\.\d+|marker\.read|before\w+\.[^.]+\.save)\.value|\w+\.checks\.\d+\.show)$/;
+  /^(version|leader|position|member|same|(voters|members|directories|needs\.\d+\.items)\.\d+|(requires\.\d+|marker\.read|before\w+\.[^.]+\.save)\.value|\w+\.checks\.\d+\.show)$/;
 const listPlace = /^safeToStop\.downtime\.\d+\.items$/;
 const textPlace =
   /^(cautions\.\d+|(requires|safeToStop\.downtime)\.\d+\.because|\w+\.checks\.\d+\.otherwise)$/;
@@ -81,7 +81,7 @@ function findCalls(value: unknown, at: readonly string[] = []): readonly [readon
 function callProblems(call: Call, { programs = {} }: Description): readonly string[] {
   const kinds = (['get', 'put', 'post', 'run'] as const).filter((kind) => kind in call);
   if (kinds.length !== 1) return ['needs exactly one of get, put, post and run'];
-  const foreign = (call.run === undefined ? ['program', 'input'] : ['json', 'status']).filter(
+  const foreign = (call.run === undefined ? ['program', 'input', 'exit'] : ['json', 'status']).filter(
     (key) => key in call,
   );
   if (foreign.length > 0) return [`${foreign.join(' and ')} cannot be combined with ${kinds.join('')}`];

@@ -65,6 +65,16 @@ const query = z.strictObject({
     .exactOptional()
     .describe('A regular expression with named groups. The answer is the list of its matches.'),
   input: z.string().exactOptional().describe("The command's standard input."),
+  exit: z
+    .array(
+      z
+        .int()
+        .min(0)
+        .max(123, 'must be below 124; higher codes mean a timeout, a signal or a missing program'),
+    )
+    .min(1)
+    .exactOptional()
+    .describe('Accepted exit codes. Default: 0.'),
 });
 
 const program = z
@@ -107,12 +117,9 @@ const callsBefore = z
   )
   .exactOptional();
 
-const checklist = z.strictObject({
-  ask: ownQueries,
-  checks: z
-    .array(z.strictObject({ that: condition, otherwise: z.string().min(1), show: path.exactOptional() }))
-    .min(1),
-});
+const check = z.strictObject({ that: condition, otherwise: z.string().min(1), show: path.exactOptional() });
+
+const checklist = z.strictObject({ ask: ownQueries, checks: z.array(check).min(1) });
 
 const downtime = z
   .array(z.strictObject({ items: condition, because: z.string().min(1) }))
@@ -128,6 +135,12 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
         .array(port)
         .exactOptional()
         .describe('The ports of other roles. If omitted, all ports of the server are searched.'),
+      files: z
+        .array(z.string().regex(/^[\w./-]+$/, 'must be a path without spaces or wildcards'))
+        .exactOptional()
+        .describe(
+          'Configuration to carry to new root volumes: absolute, or relative to a directory on the command line.',
+        ),
     })
     .describe('Finds the server, its unit and its data on a machine.'),
   companions: z
@@ -238,6 +251,15 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
     .exactOptional()
     .describe('Must hold for a node right before it is stopped.'),
   caughtUp: checklist.exactOptional().describe('Must hold for a replaced node before the run continues.'),
+  safeToUpgrade: checklist
+    .extend({ checks: z.array(check.extend({ steps: upgrades.min(1) })).min(1) })
+    .exactOptional()
+    .describe('Must hold at planning for each member that would take one of the `steps`.'),
+  directories: z
+    .array(path)
+    .min(2)
+    .exactOptional()
+    .describe('Data directories that must be equal or on one data volume.'),
   beforeRun: callsBefore.describe('Calls before the first node, which are undone at the end.'),
   beforeStop: callsBefore.describe('Calls before a node is stopped, which are undone after its start.'),
   afterStart: callsAfter.describe('Calls after a node has started, before its health is checked.'),

@@ -8,10 +8,10 @@ export function nodeName(address: string): string {
   return `ip-${address.replaceAll(/[^\da-f]/g, '-')}`;
 }
 
-/** The host in an address, `host:port` or URL. */
+/** The host in an address, `host:port`, `name@host` or URL. */
 function hostOf(text: string): string {
   if (isIP(text) !== 0) return text;
-  const [, bracketed, plain] = /^(?:\w+:\/\/)?(?:\[([^\]]+)\]|([^:/]+))/.exec(text) ?? [];
+  const [, bracketed, plain] = /^(?:\w+:\/\/)?(?:[^@:/]+@)?(?:\[([^\]]+)\]|([^:/]+))/.exec(text) ?? [];
   return (bracketed ?? plain ?? text).toLowerCase();
 }
 

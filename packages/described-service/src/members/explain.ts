@@ -40,6 +40,8 @@ function conclusions(state: MemberState): readonly string[] {
     safeToStop: verdict(state.safeToStop),
     'safeToStop.downtime': state.downtime && (describeDowntime(state.downtime) || 'none'),
     caughtUp: verdict(state.caughtUp),
+    safeToUpgrade: verdict(state.safeToUpgrade?.filter((one) => one !== null)),
+    marker: state.marker === undefined ? undefined : 'found',
     'finalize.done': state.finalize,
   };
   return [

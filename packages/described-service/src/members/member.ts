@@ -151,7 +151,8 @@ export class DescribedMember {
     });
     aboutToSend(input);
     const { code, stdout, stderr } = await run(this.node, { ...command, deadlineMs });
-    if (code !== 0) throw new CallRefused(asked, this.redact(`${stderr} ${stdout}`), { exit: code });
+    if (!isAccepted(call, code))
+      throw new CallRefused(asked, keepEnd(this.redact(`${stdout} ${stderr}`)), { exit: code });
     if (Buffer.byteLength(stdout) >= maxOutputBytes)
       throw new MemberUnreadable(asked, 'the output has 64 KiB or more');
     return stdout;
@@ -173,8 +174,19 @@ export class DescribedMember {
   }
 
   #asked(call: Call): Asked {
-    return { member: this.node, question: callText(call) };
+    const hasScript = this.#description.programs?.[call.program ?? '']?.script !== undefined;
+    return { member: this.node, question: `${hasScript ? 'the script ' : ''}${callText(call)}` };
   }
+}
+
+function isAccepted({ exit = [0] }: Call, code: number): boolean {
+  return exit.includes(code);
+}
+
+/** The end of a failed command's output, where the cause usually is. It fits into the 300 characters that an error quotes. */
+function keepEnd(output: string): string {
+  const text = output.replaceAll(/\s+/g, ' ').trim();
+  return text.length > 300 ? `…${text.slice(-299)}` : text;
 }
 
 /** Formats a request or command as it is written in the YAML service description, for messages. */

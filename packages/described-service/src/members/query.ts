@@ -16,6 +16,7 @@ import {
   toReply,
 } from './collect.js';
 import { addVersion } from './conclude.js';
+import { checkDirectories } from './directories.js';
 import { type CallInput, callText, DescribedMember } from './member.js';
 import { judgeSection } from './sections.js';
 import { deriveState, type MemberState } from './state.js';
@@ -88,7 +89,7 @@ export async function queryMembers(
   const collected = await Promise.all(
     reached.map(async (one) => ('member' in one ? collect(context, one, further, focus) : one)),
   );
-  return Promise.all(collected.map(async (one) => ('member' in one ? conclude(context, one) : one)));
+  return Promise.all(collected.map(async (one) => ('member' in one ? conclude(context, one, focus) : one)));
 }
 
 /** Queries one member's status. Rejects if it is unknown. */
@@ -113,9 +114,9 @@ async function collect(
   const { member } = respondent;
   const isWanted = (section: Section): boolean =>
     focus === undefined ||
-    (section !== 'finalize' &&
-      focus[section === 'caughtUp' ? 'returning' : 'stopping'].includes(member.node));
-  const read = isWanted('caughtUp') ? description.marker?.read : undefined;
+    (section === 'caughtUp' && focus.returning.includes(member.node)) ||
+    (section === 'safeToStop' && focus.stopping.includes(member.node));
+  const read = isWanted('caughtUp') || isWanted('safeToStop') ? description.marker?.read : undefined;
   const [more, marker, ...bySection] = await Promise.all([
     further.ask(
       respondent,
@@ -134,17 +135,21 @@ async function collect(
   return collected;
 }
 
-async function conclude(context: QueryContext, collected: Collected): Promise<MemberState | Unknown> {
+async function conclude(
+  context: QueryContext,
+  collected: Collected,
+  focus: LookFocus | undefined,
+): Promise<MemberState | Unknown> {
   const { description, trace } = context;
   const { member, replies, bySection, marker } = collected;
   const { node } = member;
   let state: MemberState | Unknown;
   try {
     const answers = addVersion(description, toAnswers(collected));
-    state = {
-      ...(await deriveState(context, member, answers, queryLimits(context))),
-      marker: readMarker(description, marker),
-    };
+    const derived = await deriveState(context, member, answers, queryLimits(context));
+    const misplaced =
+      focus === undefined ? await checkDirectories(description, member, answers, queryLimits(context)) : [];
+    state = { ...derived, unmet: [...derived.unmet, ...misplaced], marker: readMarker(description, marker) };
     for (const [section, own] of bySection)
       state = { ...state, ...judgeSection(description, section, { member, replies: [...replies, ...own] }) };
   } catch (error) {
@@ -166,9 +171,10 @@ async function conclude(context: QueryContext, collected: Collected): Promise<Me
 /** A failed read is no error, because the marker may not exist yet. */
 function readMarker({ marker }: Description, reply: Reply | undefined): string | undefined {
   if (reply === undefined || 'error' in reply) return undefined;
-  const value = marker?.read?.value;
-  return valueAt(
-    { answer: reply.value },
-    value !== undefined && isPath(value) ? `answer.${value}` : (value ?? 'answer'),
-  );
+  const { value = 'answer' } = marker?.read ?? {};
+  const answers = { answer: reply.value };
+  // A path may begin inside the answer, or with the variable `answer` as an expression does.
+  const inner =
+    marker?.read?.value !== undefined && isPath(value) ? valueAt(answers, `answer.${value}`) : undefined;
+  return inner ?? valueAt(answers, value);
 }

@@ -15,6 +15,8 @@ export function judgeSection(
   const failed = respondent.replies.find((reply) => 'error' in reply);
   if (given === undefined || failed !== undefined) {
     const because = `${section} could not be checked: ${reasonOf(failed?.error)}`;
+    if (section === 'safeToUpgrade')
+      return { safeToUpgrade: description.safeToUpgrade?.checks.map(() => because) ?? [] };
     return section === 'finalize' ? { finalize: because } : { [section]: [because] };
   }
   const answers = addVersion(description, toAnswers(respondent));
@@ -23,6 +25,12 @@ export function judgeSection(
     const result = testCondition(answers, given.done);
     return { finalize: typeof result === 'string' ? redact(result) : result };
   }
+  if (section === 'safeToUpgrade')
+    return {
+      safeToUpgrade: given.checks.map(
+        (check) => failedChecks({ checks: [check] }, answers).map(redact)[0] ?? null,
+      ),
+    };
   const { items, blockers } = findDowntime(given, answers);
   return {
     [section]: [...failedChecks(given, answers), ...blockers].map(redact),

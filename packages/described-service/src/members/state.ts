@@ -30,6 +30,8 @@ export interface MemberState extends Omit<Reported, 'leader'> {
   /** The failed checks of `safeToStop` and `caughtUp`. Omitted if they were not made. */
   readonly safeToStop?: readonly string[];
   readonly caughtUp?: readonly string[];
+  /** For each check of `safeToUpgrade`, why it does not hold, or null. Omitted if they were not made. */
+  readonly safeToUpgrade?: readonly (string | null)[];
   /** The items of `safeToStop.downtime`. Omitted if they were not listed. */
   readonly downtime?: readonly Downtime[];
   /** Whether its version is finalized, or why that is unknown. Omitted if it was not checked. */

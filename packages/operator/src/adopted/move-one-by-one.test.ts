@@ -20,6 +20,7 @@ function cluster(answers: (node: string, at: number, moved: readonly string[]) =
             member: says === 'untold' ? undefined : says,
             ...(says === 'behind' ? { waitsFor: ['hints'] } : {}),
             ...(says === 'needed' ? { stopBlockers: ['it has the only copy'] } : {}),
+            ...(says === 'sole' ? { downtime: [{ name: 'logs', because: 'it has no replica' }] } : {}),
             ...(says === 'unseen' ? { sees: ['b', 'c'] } : {}),
           };
     return { node, at: now, answer } as MemberSeen;
@@ -86,6 +87,20 @@ test.each([['another'], ['untold']])('a member that returns as %s stops the move
 test('a member whose identity was unknown before the move does not count as unchanged', async () => {
   const { turns } = cluster(() => 'untold');
   await expect(moveOneByOne(['a'], turns)).rejects.toThrow('restarted with the member ID ? instead of ?');
+});
+
+test('a service that declares no member id has all its data moved', async () => {
+  const { turns, moved } = cluster(() => 'untold');
+  await moveOneByOne(all, { ...turns, lacksMemberId: true });
+  expect(moved).toEqual(all);
+});
+
+test('downtime of the last member is refused before the first one is stopped, unless it is accepted', async () => {
+  const { turns, moved } = cluster((node) => (node === 'c' ? 'sole' : own(node)));
+  await expect(moveOneByOne(all, turns)).rejects.toMatchObject({ reasons: ['downtime-not-accepted'] });
+  expect(moved).toEqual([]);
+  await moveOneByOne(all, { ...turns, acceptedDowntime: ['logs'] });
+  expect(moved).toEqual(all);
 });
 
 // Safety rule: only the process that holds the lease may stop members.

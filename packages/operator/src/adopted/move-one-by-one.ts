@@ -1,6 +1,7 @@
-import type { LookPorts, MemberSeen, ServiceSeen } from '@moult/rolling-upgrade';
+import { listDowntime, type LookPorts, type MemberSeen, type ServiceSeen } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import { lastAnswer } from '../program/last-answer.js';
+import { refuseDowntime } from '../rollout/accepted-downtime.js';
 
 /** Deadline for a member to become healthy after its move (ms). After that the operator must investigate. */
 const provedMs = 300_000;
@@ -18,6 +19,10 @@ export interface MoveSteps {
   readonly all: readonly string[];
   /** How long all members must stay healthy before the next one is stopped (ms). Set for services that are slow to report pending writes. */
   readonly settleMs?: number | undefined;
+  /** True if the service declares that its members report no id. */
+  readonly lacksMemberId?: boolean;
+  /** The names of the data that may be unavailable while a member is stopped. */
+  readonly acceptedDowntime?: readonly string[] | undefined;
   /** Rejects if the lease was lost. */
   readonly still: () => Promise<void>;
   /** Aborts the wait for healthy members. A stopped member stays stopped until the command is run again. */
@@ -28,15 +33,17 @@ export interface MoveSteps {
 
 /**
  * Moves the nodes' data in the given order. A member is stopped only while all members are healthy, and must return with the same identity.
- * @throws {CommandFailed} (3) that names the unhealthy members, or the member whose identity changed.
+ * @throws {CommandFailed} (3) that names the unhealthy members, or the member whose identity changed; (4) if downtime is not accepted.
  */
 export async function moveOneByOne(order: readonly string[], turns: MoveSteps): Promise<void> {
-  for (const node of order) {
-    const previous = memberOf(await allHealthy(turns, node), node);
+  for (const [at, node] of order.entries()) {
+    const members = await allHealthy(turns, node);
+    refuseDowntime(listDowntime({ members }, order.slice(at)), turns.acceptedDowntime ?? []);
+    const previous = memberOf(members, node);
     await turns.still();
     await turns.move(node);
     const is = memberOf(await allHealthy(turns), node);
-    if (is === undefined || previous !== is)
+    if ((is === undefined && turns.lacksMemberId !== true) || previous !== is)
       throw CommandFailed.of(
         'member-changed',
         3,

@@ -19,6 +19,8 @@ export interface MoveAsked {
   readonly name: string;
   readonly survey: ClusterSurvey;
   readonly confirm: (question: string) => Promise<boolean>;
+  /** The names of the data that may be unavailable while a member is stopped. */
+  readonly acceptedDowntime?: readonly string[] | undefined;
 }
 
 /**
@@ -27,7 +29,7 @@ export interface MoveAsked {
  */
 export async function moveRootData(
   account: Account,
-  { name, survey, confirm }: MoveAsked,
+  { name, survey, confirm, acceptedDowntime }: MoveAsked,
 ): Promise<ExitCode> {
   const { found, instances, members } = survey;
   const findings = [...survey.findings, ...(found === null ? [] : await findGroupBlockers(account, found))];
@@ -55,6 +57,8 @@ export async function moveRootData(
   const order = [...nodes.filter((node) => !leads(node)), ...nodes.filter(leads)];
   const { leaveCommand = [] } = (await adoptableService(account.services, cluster.service)).adoption;
   await using opened = await openAdopted(account, cluster);
+  const { minBakeMs, unproved = [] } = opened.rules(noMembersSeen, '').traits;
+  const lacksMemberId = unproved.includes('member');
   const move = (): Promise<void> =>
     withAdoptedLease(account, { cluster, command: 'move-data' }, (leased, still) =>
       moveOneByOne(
@@ -62,7 +66,9 @@ export async function moveRootData(
         {
           look: opened.look,
           all: cluster.nodes.map((node) => node.name),
-          settleMs: opened.rules(noMembersSeen, '').traits.minBakeMs,
+          settleMs: minBakeMs,
+          lacksMemberId,
+          acceptedDowntime,
           still,
           stop: account.interrupts.first,
           move: async (moving) => {
@@ -80,6 +86,8 @@ export async function moveRootData(
       ),
     );
   await withGroupsSuspended(account, cluster, { work: move, isOver: () => true });
-  account.say('the data is now on separate volumes, and every member kept its identity');
+  account.say(
+    `the data is now on separate volumes${lacksMemberId ? '' : ', and every member kept its identity'}`,
+  );
   return 0;
 }

@@ -66,7 +66,7 @@ export async function planRollout(target: Target, request: RolloutRequest): Prom
           seen,
         };
   refuseLoss(listLost(planned, request), request.acceptedLosses);
-  refuseDowntime(listDowntime(seen, listStopped(planned, request)), acceptedDowntime);
+  refuseDowntime(listDowntime(seen.service, listStopped(planned, request)), acceptedDowntime);
   await target.checkPlan(planned);
   return planned;
 }

@@ -1,12 +1,12 @@
 import type { Downtime } from '../model/downtime.js';
-import type { Observation } from '../model/observation.js';
+import type { ServiceSeen } from '../model/observation.js';
 
 /** The data that is unavailable while any of these nodes is stopped, each name once. Pure. */
 export function listDowntime(
-  { service }: Pick<Observation, 'service'>,
+  { members }: Pick<ServiceSeen, 'members'>,
   nodes: readonly string[],
 ): readonly Downtime[] {
-  const all = service.members.flatMap(({ node, answer }) =>
+  const all = members.flatMap(({ node, answer }) =>
     nodes.includes(node) && answer.kind === 'answered' ? (answer.downtime ?? []) : [],
   );
   return [...new Map(all.map((one) => [one.name, one])).values()];

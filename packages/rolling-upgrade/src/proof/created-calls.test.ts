@@ -187,3 +187,10 @@ test.each([
   scenario.world.time.pass(planned.plan.settings.leaseMs);
   expect(await scenario.runOnce(null)).toMatchObject(end);
 });
+
+test('a marker that cannot be read halts an upgrade before the first stop', async () => {
+  const cluster = createCluster(3, ringRules(), { strategy: 'swap' });
+  cluster.report = () => ({ sentinel: 'unread' });
+  expect(await cluster.upgrade()).toMatchObject({ halt: { step: 'save-snapshot' } });
+  expect(cluster.world.effects.has('stop-service')).toBe(false);
+});

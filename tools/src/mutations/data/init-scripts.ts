@@ -57,8 +57,8 @@ export const initScriptInvariants: readonly DataInvariant[] = [
       {
         rule: 'a target outside the data volume is needed',
         file: `${scripts}/survey.ts`,
-        find: '= "$at" ] || printf',
-        put: '= "$at" ] && printf',
+        find: '%/*}/" | tail -n 1)" = "$at" ] || printf',
+        put: '%/*}/" | tail -n 1)" = "$at" ] && printf',
         test: [surveyTest, 'files that the data links to'],
       },
     ],

@@ -28,7 +28,7 @@ export const repairRules: readonly Mutation[] = [
   {
     rule: 'a member that has recovered is protected again',
     file: 'decide/steps/move-state.ts',
-    find: '&& isDown(here.observation, here.node.name, here.replacement)',
+    find: '&& isDown(observation, node.name, replacement)',
     put: '',
     test: [tests, 'has come back since the plan'],
   },

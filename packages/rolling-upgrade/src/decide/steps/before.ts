@@ -1,12 +1,15 @@
 import { answerOf, isHealthyVoter, leaderOf } from '../../model/health.js';
 import type { Effect } from '../../journal/effect.js';
 import { subjectOf } from '../../journal/progress.js';
-import { holds, type Verdict } from '../../journal/verdict.js';
+import { holds, notApplicable, notYet, type Verdict } from '../../journal/verdict.js';
+import { isPlannedChange } from '../../plan/order.js';
+import { isDescribed } from '../../plan/traits.js';
 import { imageFitsData } from '../gates/image-fits-data.js';
 import { othersWhole } from '../gates/others-whole.js';
 import { replacementReady, replacementRunning } from '../gates/replacement.js';
 import { hasNoSentinel } from '../gates/replicas.js';
 import { credentialsLast, leadershipElsewhere, snapshotInspected } from '../gates/safety.js';
+import { sentinelReadable } from '../gates/whole-again.js';
 import { type NodeSite, replacementOf, type Step } from '../site.js';
 
 /** Launches the replacement from the pinned template version. */
@@ -53,6 +56,7 @@ export const saveSnapshot: Step<NodeSite> = {
       : { kind: 'save-snapshot', plan: here.plan.hash, node: here.node.name },
   after: [
     (here) => (isUnnecessary(here) ? { ...needless, on: 'snapshot-inspected' } : snapshotInspected(here)),
+    markerReadable,
   ],
   acts: 'on-this-look',
   shownBy: 'a-later-look',
@@ -82,6 +86,22 @@ const needless = { kind: 'holds', says: 'the node is out of the quorum already',
 export function isUnnecessary({ plan, progress, subject, observation }: NodeSite): boolean {
   if (plan.forms === 'yes') return true;
   return isOut({ progress, subject }) && !isHealthyVoter(observation, subject, plan.settings.freshMs);
+}
+
+/**
+ * Gate: a described member reads the marker before it is stopped, so that a mistake in its description does not show only after its
+ * replacement. This never delays a repair or a rollback.
+ */
+function markerReadable(here: NodeSite): Verdict {
+  const { plan, move } = here;
+  const applies = isDescribed(plan.service) && isPlannedChange(plan) && move.place !== 'unhealthy';
+  const read = applies && !isUnnecessary(here) ? sentinelReadable(here) : null;
+  return read === null || read.kind === 'holds'
+    ? notApplicable('sentinel-readable')
+    : notYet(
+        'sentinel-readable',
+        `${move.node} does not read the marker back; check marker.read with service check`,
+      );
 }
 
 function successorsFit(here: NodeSite): Verdict {

@@ -1,6 +1,6 @@
 # A ZooKeeper ensemble of voting members, queried through the AdminServer. Followers restart first, and the leader last.
 server: { process: java, openFile: 'version-2/*', port: 8080, otherPorts: [] }
-upgrades: ['3.8 -> 3.9']
+upgrades: ['3.7 -> 3.8', '3.8 -> 3.9']
 rollbacks: ['3.9 -> 3.8', '3.8 -> 3.8', '3.9 -> 3.9']
 electionTimeout: 10s # tickTime × syncLimit of the sample configuration
 timeout: 10s # zkCli.sh starts a JVM
@@ -24,10 +24,8 @@ voters: ['view.current_config.map(id, view.current_config[id].server_addresses[0
 position: stats.server_stats.last_processed_zxid
 # A member reaches the broadcast phase once it has synchronized with a leader that has a quorum.
 healthy: [{ zab.zabstate: broadcast, zab.voting: true, stats.read_only: false }]
+directories: [conf.data_dir, conf.data_log_dir]
 requires:
-  - value: conf.data_log_dir == conf.data_dir
-    is: true
-    because: Moult keeps one data directory per node; move the transaction logs into dataDir and remove dataLogDir
   - value: created || conf.client_port == 2181
     is: true
     because: zkCli.sh connects to port 2181; change both numbers in a copy of this description

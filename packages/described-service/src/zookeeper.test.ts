@@ -78,6 +78,7 @@ test.each([{ data_log_dir: '/logs/version-2' }, { client_port: 2281 }])(
 
 test.each([
   ['3.8.0', '3.9.3', 'allowed'],
+  ['3.7.2', '3.8.6', 'allowed'],
   ['3.4.13', '3.9.3', 'refused'],
 ])('ZooKeeper from %s to %s is %s', async (from, to, kind) => {
   expect(rulesOf(await load()).versionPath(from, to, []).kind).toBe(kind);

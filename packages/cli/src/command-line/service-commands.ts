@@ -7,6 +7,7 @@ import { adoptedSettings, type MoultInvocation } from './cluster-commands.js';
 import { exampleText } from './examples.js';
 import type { CheckOptions } from './run-service-command.js';
 import { alwaysJsonOption, resultOption } from './output-options.js';
+import { unusedYesOption } from './yes-option.js';
 
 /** Adds `moult service` to a Commander command. */
 export function addServiceCommands(
@@ -46,6 +47,7 @@ export function addServiceCommands(
   service
     .command('init <service>')
     .description('write a commented skeleton of a description')
+    .addOption(unusedYesOption)
     .addHelpText('after', exampleText('moult service', 'init', 'NAME'))
     .action(async (name: string) => {
       const { initDescription } = await import('../project/init-description.js');

@@ -70,7 +70,9 @@ programs:
         }
         lacks() { as_server true || exit 2; echo "$1"; exit 1; }
         if [ "$1" = edition ]; then
-          version=$(as_server "$server/exe" version) || exit 2
+          # Only root can follow this link, because the server has a capability that its user lacks.
+          program=$(readlink "$server/exe") || exit 2
+          version=$(as_server "${program% (deleted)}" version) || exit 2
           case $version in *+ent*) exit 0 ;; *) lacks "it runs $version" ;; esac
         fi
         if [ "$1" = socket ]; then

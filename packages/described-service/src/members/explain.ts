@@ -40,7 +40,7 @@ function conclusions(state: MemberState): readonly string[] {
     safeToStop: verdict(state.safeToStop),
     'safeToStop.downtime': state.downtime && (describeDowntime(state.downtime) || 'none'),
     caughtUp: verdict(state.caughtUp),
-    safeToUpgrade: verdict(state.safeToUpgrade?.filter((one) => one !== null)),
+    'safeToUpgrade, for all steps': verdict(state.safeToUpgrade?.filter((one) => one !== null)),
     marker: state.marker === undefined ? undefined : 'found',
     'finalize.done': state.finalize,
   };

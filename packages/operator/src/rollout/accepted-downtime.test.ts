@@ -1,6 +1,8 @@
 import { nothingYet } from '@moult/rolling-upgrade';
 import { Scenario, simRules } from '@moult/rolling-upgrade/simulator';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { SimulatedOperator } from '../testing/simulated-operator.js';
+import { createUpgradedCluster } from '../testing/unfinished-operations.js';
 import type { RolloutRequest, Target } from './managed-cluster.js';
 import { planRollout } from './plan-rollout.js';
 
@@ -24,7 +26,7 @@ async function plan(version: string, request: object = {}) {
 const refusal = {
   exitCode: 4,
   reasons: ['downtime-not-accepted'],
-  message: expect.stringContaining('--accept-downtime Traces,logs.') as unknown,
+  message: expect.stringContaining('--accept-downtime Traces,logs ') as unknown,
 };
 
 test('a plan is refused until all data without a spare copy is accepted, and then records the names', async () => {
@@ -50,3 +52,33 @@ test('only a rollback inherits the names of the last run', async () => {
   });
   await expect(plan('2', { last })).rejects.toMatchObject(refusal);
 });
+
+function addDowntime(operator: SimulatedOperator): SimulatedOperator {
+  const { service } = operator.scenario.world;
+  const look = service.look.bind(service);
+  const downtime = [{ name: 'logs', because: 'it has no replica' }];
+  vi.spyOn(service, 'look').mockImplementation((nodes) => {
+    const seen = look(nodes);
+    for (const { answer } of seen.members) Object.assign(answer, { downtime });
+    return seen;
+  });
+  return operator;
+}
+
+test.each(['apply', 'rollback', 'replace kv-1', 'renew-certificates --renew'])(
+  '%s of a created cluster changes nothing until the downtime is accepted',
+  async (line) => {
+    const operator = addDowntime(
+      line === 'rollback' ? await createUpgradedCluster() : new SimulatedOperator(),
+    );
+    if (line === 'apply') operator.edit({ version: '2' });
+    const readState = () => [
+      [...operator.scenario.world.effects],
+      [...operator.account.store.objects].filter(([key]) => !key.endsWith('lease.json')),
+    ];
+    const before = readState();
+    expect(await operator.run(line)).toMatchObject({ exitCode: 4, reasons: ['downtime-not-accepted'] });
+    expect(readState()).toEqual(before);
+    expect(await operator.run(`${line} --accept-downtime=logs`)).toMatchObject({ exitCode: 0 });
+  },
+);

@@ -22,6 +22,6 @@ export function refuseDowntime(items: readonly Downtime[], accepted: readonly st
   const names = items.map(({ name }) => name).toSorted();
   throw CommandFailed.of('downtime-not-accepted', 4, [
     `This data would be unavailable while a node is stopped: ${describeDowntime(open)}.`,
-    `Give it more copies, or repeat the command with --accept-downtime ${names.join(',')}.`,
+    `Give it more copies, or add --accept-downtime ${names.join(',')} to the command.`,
   ]);
 }

@@ -6,6 +6,7 @@ import {
   ClusterError,
   type ClusterStatus,
   type LossOptions,
+  type RolloutOptions,
   type NextStep,
   type RenewalMode,
 } from '../cluster/api.js';
@@ -40,14 +41,14 @@ export interface CommandEnd {
 
 const quiet = { writes: false };
 
-/** Parses `--accept-loss=NAMES`. */
-function parseLosses(args: readonly string[]): LossOptions {
-  return {
-    acceptLoss: args
-      .find((one) => one.startsWith('--accept-loss='))
+/** Parses `--accept-loss=NAMES` and `--accept-downtime=NAMES`. */
+function parseLosses(args: readonly string[]): LossOptions & Pick<RolloutOptions, 'acceptDowntime'> {
+  const parse = (flag: string): readonly string[] | undefined =>
+    args
+      .find((one) => one.startsWith(`${flag}=`))
       ?.replace(/.*=/, '')
-      .split(','),
-  };
+      .split(',');
+  return { acceptLoss: parse('--accept-loss'), acceptDowntime: parse('--accept-downtime') };
 }
 
 const methods: Readonly<Record<string, (cluster: ClusterCommands, args: string[]) => Promise<unknown>>> = {
@@ -55,12 +56,12 @@ const methods: Readonly<Record<string, (cluster: ClusterCommands, args: string[]
   apply: (cluster, args) =>
     // oxlint-disable-next-line prefer-spread -- This is the command, not Function.prototype.apply.
     cluster.apply(undefined, { ...quiet, ...parseLosses(args), backup: args.includes('--backup') }),
-  rollback: (cluster) => cluster.rollback(quiet),
+  rollback: (cluster, args) => cluster.rollback({ ...quiet, ...parseLosses(args) }),
   repair: (cluster) => cluster.repair(quiet),
   replace: (cluster, args) =>
     cluster.replace(
-      args.filter((one) => one !== '--rebuild'),
-      { ...quiet, rebuild: args.includes('--rebuild') },
+      args.filter((one) => !one.startsWith('--')),
+      { ...quiet, ...parseLosses(args), rebuild: args.includes('--rebuild') },
     ),
   switchover: (cluster, args) =>
     cluster.switchover(

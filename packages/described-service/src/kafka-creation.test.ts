@@ -77,6 +77,14 @@ test('every key that a setting cannot replace is reserved', async () => {
   expect(keys.filter((key) => properties[key] !== 'own')).toEqual(keys.filter((key) => reserved.test(key)));
 });
 
+test('a release without a dynamic quorum is refused before anything is installed', () => {
+  const [check] = create?.install.split('\n\n') ?? [];
+  const statuses = ['3.8.1', '3.9.1', '4.4.0'].map(
+    (version) => run(`MOULT_SERVICE_VERSION=${version}\n${check ?? ''}`).status,
+  );
+  expect(statuses).toEqual([1, 0, 0]);
+});
+
 test('fewer than three nodes are refused', () => {
   expect(run(create?.configure, 1, '127.0.0.1').status).toBe(1);
 });

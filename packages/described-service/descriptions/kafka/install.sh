@@ -1,4 +1,8 @@
 # Installs Java, Kafka, and the client library of the rehearsal's workload.
+case $MOULT_SERVICE_VERSION in
+[0-2].* | 3.[0-8].*) echo 'a created cluster needs Kafka 3.9 or newer, for its dynamic quorum' && exit 1 ;;
+esac
+
 mkdir -p /opt/kafka/libs /usr/share/man/man1
 apt-get -q install -y --no-install-recommends default-jre-headless python3-confluent-kafka
 
@@ -47,6 +51,8 @@ properties=${MOULT_CONFIG:-/run/moult-service/config}/client.properties
 servers=$(sed -n 's/^bootstrap.servers=//p' "$properties")
 tool=$1
 shift
-exec kafka-tool "$tool" --bootstrap-server "$servers" --command-config "$properties" "$@"
+option=--command-config
+[ "$tool" != LeaderElectionCommand ] || option=--admin.config
+exec kafka-tool "$tool" --bootstrap-server "$servers" "$option" "$properties" "$@"
 END
 chmod 755 /usr/local/bin/kafka-tool /usr/local/bin/kafka-admin

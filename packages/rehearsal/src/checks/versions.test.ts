@@ -71,3 +71,9 @@ test('a patch upgrade keeps the common version, but a minor upgrade must raise i
   expect(held('3.5.16', '3.5.30', '3.5.0')).toEqual(['yes']);
   expect(held('3.4.23', '3.5.30', '3.4.0')).toEqual(['yes', 'no']);
 });
+
+test('an old version in a slow sample, which ended after later ones, is no reversion', () => {
+  const slow = samples.find(({ node, answer }) => node === 'kv-1' && answer.kind === 'answered');
+  const end = samples.at(-1)?.answered ?? 0;
+  expect(heldOf(samples.map((one) => (one === slow ? { ...one, answered: end } : one)))).toEqual(['yes']);
+});

@@ -15,14 +15,16 @@ interface Said {
 
 /** Checks the versions that members reported during the upgrade. Empty if the version does not change. Pure. */
 export function versionChecks(samples: readonly QuorumSample[], to: string): readonly Check[] {
+  // A member's versions are compared in the order of the queries, because a sample that waits for a shared call may end after later ones.
   const said = samples
+    .toSorted((a, b) => a.asked - b.asked)
     .flatMap(({ node, answered: at, answer }): Said[] =>
       answer.kind === 'answered' ? [{ node, at, version: answer.version, spoken: answer.spoken }] : [],
-    )
-    .sort((a, b) => a.at - b.at);
+    );
   const from = said[0]?.version;
   if (from === undefined || said.every(({ version }) => version === to)) return [];
-  return [pathCheck(said, from, to), ...clusterVersionCheck(said, to)];
+  const byAnswer = said.toSorted((a, b) => a.at - b.at);
+  return [pathCheck(said, from, to), ...clusterVersionCheck(byAnswer, to)];
 }
 
 function pathCheck(said: readonly Said[], from: string, to: string): Check {

@@ -30,8 +30,8 @@ export const workloadInvariants: readonly DataInvariant[] = [
       {
         rule: 'a failed list is no evidence',
         file: source('cluster/list-keys'),
-        find: ' && ended.code === 0',
-        put: '',
+        find: 'ended.code === 0',
+        put: 'true',
         test: [scripts, 'a list that fails is no evidence'],
       },
       {

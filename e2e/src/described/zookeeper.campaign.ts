@@ -102,6 +102,8 @@ describe('a created ensemble', () => {
   test('rolls back', { timeout }, async () => {
     await team.moult('rollback dev');
     await team.edit(after, before);
+    // The last build removed the pin of the old version.
+    await cluster.build();
     expect((await team.moult('status dev')).match(/zookeeper-\d .*3\.8\.6/g)).toHaveLength(3);
     await expectWhole();
   });

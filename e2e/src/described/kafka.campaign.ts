@@ -1,0 +1,163 @@
+import { once } from 'node:events';
+import { readFile, rm } from 'node:fs/promises';
+import { type AddressInfo, createServer } from 'node:net';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { terraformVariables } from '../own-cluster/small-cluster.js';
+import { TeamFolder } from '../own-cluster/team-folder.js';
+import { DescribedCluster, locateShipped } from './described-cluster.js';
+
+const timeout = 1_200_000;
+const [before, after] = ['3.9.1', '4.1.0'];
+
+/** A proxy that refuses every request, so that builds stay off Apache's servers and use the pinned jars. */
+const proxy = createServer((socket) =>
+  socket
+    .on('error', () => undefined)
+    .resume()
+    .end('HTTP/1.1 502 Bad Gateway\r\n\r\n'),
+);
+
+let team: TeamFolder;
+let cluster: DescribedCluster;
+let proxyVariables: Record<string, string>;
+
+beforeAll(async () => {
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  proxyVariables = { HTTPS_PROXY: `http://127.0.0.1:${String((proxy.address() as AddressInfo).port)}` };
+  team = await TeamFolder.installPacked();
+}, timeout);
+afterAll(async () => {
+  proxy.close();
+  await team[Symbol.asyncDispose]();
+});
+
+/** Issues the application's files, and returns the client properties with them. Later lines of such a file replace earlier ones. */
+async function issueAccess(): Promise<string> {
+  await rm(join(team.path, 'shop'), { recursive: true, force: true });
+  await team.moult('access dev issue shop --out shop');
+  const read = (name: string) => readFile(join(team.path, 'shop', name), 'utf8');
+  return `default.api.timeout.ms=10000
+request.timeout.ms=5000
+security.protocol=SASL_SSL
+ssl.truststore.type=PEM
+ssl.truststore.certificates=${(await read('ca.pem')).replaceAll('\n', ' ')}
+sasl.mechanism=PLAIN
+sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="${await read('user')}" password="${await read('password')}";
+`;
+}
+
+/** Runs a tool on the first node's instance. `words` end with its option for the client properties. Returns the output and the exit code. */
+function runTool(words: string, properties: string, port = 9092): Promise<string> {
+  const [tool = '', ...rest] = words.split(' ');
+  return cluster.lab.root(
+    'kafka-1',
+    `cat >/root/client.properties <<'END'\n${properties}\nEND
+seq 100 | timeout 25 kafka-tool ${tool} --bootstrap-server "$(cat /run/moult/service-address):${String(port)}" \
+  ${rest.join(' ')} /root/client.properties >/root/output 2>&1 && code=0 || code=$?
+tail -n 200 /root/output; echo "exit $code"`,
+  );
+}
+
+function administer(words: string): Promise<string> {
+  return cluster.lab.root('kafka-1', `runuser -u kafka -- /usr/local/bin/kafka-admin ${words}`);
+}
+
+/** The directory ID of each voter, by its node ID. */
+async function readVoters(): Promise<Record<string, string>> {
+  const quorum = await administer('MetadataQuorumCommand describe --replication');
+  const rows = [...quorum.matchAll(/^(\d+)\s+(\S+).*(?:Leader|Follower)/gm)];
+  return Object.fromEntries(rows.map(([, id = '', directory = '']) => [id, directory]));
+}
+
+async function expectAllRecords(): Promise<void> {
+  const consume =
+    'consumer.ConsoleConsumer --topic orders --from-beginning --max-messages 100 --consumer.config';
+  const output = await runTool(consume, await issueAccess());
+  expect(new Set(output.match(/^\d+$/gm)).size, output).toBe(100);
+  expect(await administer('TopicCommand --describe --topic orders')).toMatch(/Isr: \d,\d,\d\s/);
+  expect(await team.moult('status dev')).not.toContain('next:');
+}
+
+test('a rehearsal of 3.9 to 4.1 loses no acknowledged write', { timeout }, async () => {
+  team.variables = { ...terraformVariables(), ...proxyVariables };
+  await team.moult(`init kafka --service-version ${before}`);
+  await team.run('git', 'init', '-q');
+  await team.run('git', 'add', 'moult.config.ts', 'package.json');
+  const author = ['-c', 'user.name=test', '-c', 'user.email=test@example.com'];
+  await team.run('git', ...author, 'commit', '-qm', 'define');
+  await team.edit(before, after);
+  const said = await team.moult('rehearse');
+  process.stdout.write(`${said}\n`);
+  expect(said).toContain(`${before} → ${after}`);
+  expect(said).toMatch(/^0 of [1-9][\d,]* acknowledged writes lost/m);
+});
+
+// These tests depend on each other, and run in order.
+describe('a created cluster', () => {
+  beforeAll(async () => {
+    cluster = await DescribedCluster.define(team, {
+      name: 'kafka',
+      path: locateShipped('kafka'),
+      version: before,
+    });
+    team.variables = { ...team.variables, ...proxyVariables };
+    return () => cluster[Symbol.asyncDispose]();
+  }, timeout);
+
+  test('accepts the issued login, and keeps three copies of its records', { timeout }, async () => {
+    await cluster.build();
+    expect(await team.moult('apply dev --yes')).not.toContain('unencrypted');
+    const login = await issueAccess();
+    expect(await runTool('TopicCommand --create --topic orders --command-config', login)).toContain('exit 0');
+    expect(await runTool('ConsoleProducer --topic orders --producer.config', login)).toContain('exit 0');
+    expect(await administer('TopicCommand --describe --topic orders')).toContain('min.insync.replicas=2');
+    await expectAllRecords();
+  });
+
+  test('refuses anonymous and plaintext clients, and a wrong password', { timeout }, async () => {
+    const login = await issueAccess();
+    const list = (properties: string, port?: number) =>
+      runTool('TopicCommand --list --command-config', properties, port);
+    const useProtocol = (protocol: string) => `${login}security.protocol=${protocol}`;
+    const [accepted, wrongPassword, withoutCertificate, ...others] = [
+      await list(login),
+      await list(login.replace('password="', 'password="x')),
+      await list(useProtocol('SSL'), 9094),
+      await list(useProtocol('SSL')),
+      await list(useProtocol('PLAINTEXT')),
+      await list(useProtocol('SASL_PLAINTEXT')),
+    ];
+    expect(accepted).toMatch(/^orders$/m);
+    expect(wrongPassword).toContain('SaslAuthenticationException');
+    expect(withoutCertificate).toContain('SslAuthenticationException');
+    for (const output of others) expect(output).toMatch(/TimeoutException[^]*exit 1$/m);
+  });
+
+  test('gives applications no permission on the cluster', { timeout }, async () => {
+    const grant =
+      'AclCommand --add --allow-principal User:app --operation ClusterAction --cluster --command-config';
+    expect(await runTool(grant, await issueAccess())).toContain('ClusterAuthorizationException');
+  });
+
+  test('recovers from a deleted volume, whose node becomes a new voter', { timeout }, async () => {
+    const voters = await readVoters();
+    await cluster.deleteVolume('kafka-3');
+    await team.moult('replace dev kafka-3 --yes');
+    expect(await readVoters()).toEqual({
+      ...voters,
+      3: expect.not.stringContaining(voters['3'] ?? '') as unknown,
+    });
+    await expectAllRecords();
+  });
+
+  test('rotates its certificates', { timeout }, async () => {
+    const readCertificate = () => cluster.lab.root('kafka-2', 'cat /run/moult-service/secrets/node.crt');
+    const old = await readCertificate();
+    await team.moult('renew-certificates dev', 4);
+    await issueAccess();
+    await team.moult('renew-certificates dev --applications-ready');
+    expect(await readCertificate()).not.toBe(old);
+    await expectAllRecords();
+  });
+});

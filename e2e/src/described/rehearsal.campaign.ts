@@ -87,10 +87,10 @@ test('without a workload, a killed upgrade is resumed, but there is no verdict a
   expect(await readOutcome(said)).toMatchObject({
     verdict: { kind: 'no-verdict' },
     failures: [],
-    record: null,
   });
   expect(said).toContain('keystore 3.4.23 → 3.5.16');
   expect(said).toContain('lost writes were not checked');
+  expect(said).toContain('record: none');
   expect(await readRecord()).toBeNull();
 });
 

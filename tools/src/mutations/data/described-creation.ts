@@ -30,7 +30,7 @@ export const describedCreationInvariants: readonly DataInvariant[] = [
         file: `${guest}/prepare-node`,
         find: 'elif has_data; then',
         put: 'elif true; then',
-        test: [scriptTest, 'is refused in an existing cluster'],
+        test: [scriptTest, 'in an existing cluster'],
       },
       {
         rule: 'a volume is marked once it has data',

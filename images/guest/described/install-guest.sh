@@ -10,8 +10,8 @@ systemctl enable $MOULT_PARAMETER_UNITS
 systemctl mask $MOULT_PARAMETER_MASKED
 install -d -m 755 /var/lib/moult "$volume_folder"
 
-if id "$service" >/dev/null 2>&1; then
-  echo "the base image already has a user $service: give the service another name" >&2
+if id "$service" >/dev/null 2>&1 || [ -e "/lib/systemd/system/$service.service" ]; then
+  echo "the base image already has a user or a unit $service: give the service another name" >&2
   exit 1
 fi
 # The data volume outlives the image, so the user's number is the same in every image.

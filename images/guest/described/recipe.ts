@@ -30,6 +30,7 @@ interface Creation {
   readonly start: string;
   readonly initialize?: string;
   readonly stopTimeout?: string;
+  readonly ports: { readonly peers: readonly number[]; readonly clients?: readonly number[] };
   readonly secrets?: readonly string[];
   readonly certificates?: boolean;
   readonly reservedSettings?: readonly string[];
@@ -48,7 +49,8 @@ export interface DescribedService {
 
 /**
  * The texts from which one version's image is built: `debian`, `download` (JSON), `node` (shell variables), `stopTimeout`, and each script
- * under `create.KEY`. This is a stored format, because it is recorded with the definition.
+ * under `create.KEY`. The ports, `certificates` and `rejoin` let a plan see what the image expects. This is a stored format, because it is
+ * recorded with the definition.
  */
 export type Recipe = Readonly<Record<string, string>>;
 
@@ -77,6 +79,10 @@ export function buildRecipe(
       .map(([key, value]) => `${key}='${value}'\n`)
       .join(''),
     stopTimeout,
+    peerPorts: create.ports.peers.join(' '),
+    clientPorts: (create.ports.clients ?? []).join(' '),
+    certificates: variables.has_certificates,
+    rejoin: variables.can_rejoin,
     ...listScripts(create),
   };
 }

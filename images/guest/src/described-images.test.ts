@@ -14,7 +14,14 @@ const versions = {
 };
 
 function imagesOf(changes: object = {}, isOwn = true) {
-  const create = { defaultVersion: '2.0.1', versions, install: 'true', start: 'exec ledger', ...changes };
+  const create = {
+    defaultVersion: '2.0.1',
+    versions,
+    ports: { peers: [7001] },
+    install: 'true',
+    start: 'exec ledger',
+    ...changes,
+  };
   return describedImages({ name: 'ledger', openFile: 'books.db', isOwn, create });
 }
 
@@ -97,5 +104,6 @@ test("a recipe changes with its own version's inputs only, and a shipped one is 
   const recipe = imagesOf().recordRecipe?.('2.0.1');
   expect(imagesOf({ versions: { '2.0.1': versions['2.0.1'] } }).recordRecipe?.('2.0.1')).toEqual(recipe);
   expect(imagesOf({ configure: 'true' }).recordRecipe?.('2.0.1')).not.toEqual(recipe);
+  expect(recipe).toMatchObject({ peerPorts: '7001', certificates: 'no', rejoin: 'no' });
   expect(imagesOf({}, false)).not.toHaveProperty('recordRecipe');
 });

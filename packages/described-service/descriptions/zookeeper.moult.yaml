@@ -77,16 +77,20 @@ create:
     - db.autocreate
     - dynamicConfigFile
     - enforce.*
+    - fips-mode
     - forceSync
+    - group.*
     - peerType
     - '*ortUnification'
     - reconfigEnabled
     - secureClientPort*
     - server*
+    - skipACL
     - ssl*
     - superUser
     - syncLimit
     - tickTime
+    - weight.*
   # An emptied member needs no script: it does not vote until it has synchronized with the leader.
   rejoin: { needs: quorum }
   backup: { method: volume }

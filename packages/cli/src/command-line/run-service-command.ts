@@ -108,7 +108,8 @@ function printTraces(traces: readonly MemberTrace[], { full }: CheckOptions): re
 
 /** Runs `moult service print`. */
 export async function printDescription(wanted: Wanted): Promise<ExitCode> {
-  process.stdout.write(await inlineDescription(fileOf(wanted)));
+  const hint = 'Only the descriptions that ship with Moult can be printed.';
+  process.stdout.write(await inlineDescription(fileOf(wanted, hint)));
   return 0;
 }
 
@@ -118,7 +119,10 @@ export function printSchema(): ExitCode {
   return 0;
 }
 
-function fileOf({ name, files }: Wanted): DescriptionFile {
+function fileOf(
+  { name, files }: Wanted,
+  hint = 'To add one, create NAME.moult.yaml in the working folder.',
+): DescriptionFile {
   const service = name.toLowerCase().replace(/^\.\/|\.moult\.ya?ml$/g, '');
   const file = files.find((one) => one.name === service);
   if (file !== undefined) return file;
@@ -126,6 +130,6 @@ function fileOf({ name, files }: Wanted): DescriptionFile {
   throw CommandFailed.of(
     'invalid-input',
     1,
-    `There is no description of ${name}. Available: ${known}. To add one, create NAME.moult.yaml in the working folder.`,
+    `There is no description of ${name}. Available: ${known}. ${hint}`,
   );
 }

@@ -56,6 +56,7 @@ test('service init writes a skeleton that is valid, also with its optional keys'
 test.each([
   ['ledger', 'already exists'],
   ['etcd', 'would replace the built-in service'],
+  ['zookeeper', 'service print zookeeper'],
   ['../ledger', 'begins with a letter'],
 ])('service init %s is refused', async (name, message) => {
   await expect(initDescription(name, (await createProject()).folder, {})).rejects.toThrow(message);

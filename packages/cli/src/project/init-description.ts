@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { variable } from '@moult/aws';
-import { descriptionsIn, locateSkeleton } from '@moult/described-service/files';
+import { descriptionsIn, locateSkeleton, shippedDescriptions } from '@moult/described-service/files';
 import { recordResult, reportOutcome, say } from '@moult/operator/errors';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { builtInServices } from '../built-in.js';
@@ -31,6 +31,8 @@ function findRefusal(name: string, folder: string): string | null {
     return "A service's name has up to 32 letters, digits and dashes, and begins with a letter.";
   if (builtInServices.some((one) => one.name === name))
     return `A description named ${name} would replace the built-in service. Choose another name.`;
+  if (shippedDescriptions().some((one) => one.name === name))
+    return `Moult ships a description of ${name}. To edit a copy: moult service print ${name} > ${name}.moult.yaml`;
   const existing = descriptionsIn(folder).find((one) => one.name === name);
   return existing === undefined ? null : `${basename(existing.path)} already exists. Nothing was written.`;
 }

@@ -3,7 +3,7 @@ import { requireCapability } from '@moult/service';
 import { expect, test } from 'vitest';
 import { rulesOf } from '../rules.js';
 import { describedService } from '../service.js';
-import { described, LedgerCluster, nodes, token } from '../test-support/ledger.js';
+import { described, ledger, LedgerCluster, nodes, token } from '../test-support/ledger.js';
 
 const layout = {
   environment: 'dev',
@@ -146,6 +146,8 @@ test.each([
   [{ defaultVersion: '2.0.0' }, 'create.defaultVersion: needs an entry'],
   [{ https: true }, 'create.https: needs certificates'],
   [{ login: { password: 'OTHER' } }, 'OTHER is not listed under create.secrets'],
+  [{ secrets: ['A', 'A'] }, 'lists a name twice'],
+  [{ install: '{file:install.sh}' }, 'needs a space'],
   [{ secrets: ['lower'] }, 'must be a name such as ADMIN_PASSWORD'],
   [{ secrets: 'ABCDEFGHI'.split('') }, 'at most 8 names'],
   [{ versions: { '1.9.2': { sha256: 'a'.repeat(64) } } }, 'exactly one of url, package and maven'],
@@ -157,4 +159,26 @@ test.each([
   ],
 ])('the key create is refused with %j', (changes, message) => {
   expect(() => serviceWith(changes)).toThrow(message);
+});
+
+test.each(['./', '..', '.*', 'data/', 'data/.', '../*'])(
+  'an openFile of %s, which needs no data, is refused',
+  (openFile) => {
+    const describe = (file: string) =>
+      described({ server: { ...ledger.server, openFile: file }, create: minimal });
+    expect(() => describe(openFile)).toThrow('would match in an empty data directory');
+    for (const valid of ['.', '.lock', 'a/*/b.*'])
+      expect(describe(valid).description.server.openFile).toBe(valid);
+  },
+);
+
+test('the failure of rejoin.remove is reported without secrets', async () => {
+  await using cluster = new LedgerCluster();
+  const stderr = `create.rejoin.remove failed with exit code 1; last output: rejected ${token}`;
+  const connection = {
+    ...(await connectCreated(cluster)),
+    run: () => Promise.resolve({ code: 1, stdout: '', stderr }),
+  };
+  const removal = serviceWith(complete).rebuild?.remove({ connection, node: layout.nodes[0] } as never);
+  await expect(removal).rejects.toThrow(/rejoin.remove failed .* rejected \(redacted\)$/);
 });

@@ -1,5 +1,5 @@
-import { quoteForShell, runOnNode } from '@moult/member-probe';
-import type { Rebuild, RebuildContext } from '@moult/service';
+import { quoteForShell } from '@moult/member-probe';
+import { type Rebuild, type RebuildContext, redactLog } from '@moult/service';
 import type { Creation } from '../format/creation.js';
 import { markers, runScriptProgram } from './node-files.js';
 
@@ -19,7 +19,13 @@ export function buildRebuild(service: string, { needs }: NonNullable<Creation['r
 /** Safety rule: the script runs even if the description has none, because it also refuses an image that cannot rejoin. */
 async function removeMember(service: string, { connection, node }: RebuildContext): Promise<void> {
   const [healthy] = connection.nodes;
-  if (healthy === undefined) throw new Error('no other member is healthy');
+  if (healthy === undefined || connection.run === undefined)
+    throw new Error('no healthy member can run scripts');
   const words = ['/usr/lib/moult/run-as', service, runScriptProgram, 'rejoin.remove', node.serviceAddress];
-  await runOnNode(connection, healthy, words.map(quoteForShell).join(' '), removeMs);
+  const text = `exec ${words.map(quoteForShell).join(' ')}`;
+  const { code, stderr } = await connection.run(healthy, { text, deadlineMs: removeMs });
+  if (code === 0) return;
+  // Safety rule: the error is journaled, and a script's output may contain secrets.
+  const secrets = [...(await connection.secrets()).values()];
+  throw new Error(`${healthy}: ${redactLog(stderr, secrets, 500)}`);
 }

@@ -4,7 +4,7 @@ import { placeholdersIn } from './placeholders.js';
 import type { Problem } from './references.js';
 
 /** Checks how the key `create` refers to itself and to the rest of a description. Pure. */
-export function creationProblems({ create, leader, companions }: Description): readonly Problem[] {
+export function creationProblems({ create, leader, companions, server }: Description): readonly Problem[] {
   if (create === undefined) return [];
   const { defaultVersion, download, versions = {}, https, certificates, backup } = create;
   const rules: readonly (readonly [key: string, message: string, isBroken: boolean])[] = [
@@ -19,6 +19,12 @@ export function creationProblems({ create, leader, companions }: Description): r
       'needs "leader", because only a leader is known to have every acknowledged write',
       backup !== undefined && leader === undefined,
     ],
+    [
+      'server.openFile',
+      'would match in an empty data directory; name a file, or write "."',
+      server.openFile !== '.' && /(^|\/)(\.[.*]*|)$|(^|\/)\.[.*]+\//.test(server.openFile),
+    ],
+    ['create.secrets', 'lists a name twice', new Set(create.secrets).size < (create.secrets?.length ?? 0)],
     ['companions', 'cannot be combined with create, which starts one server', companions !== undefined],
   ];
   return [

@@ -21,6 +21,8 @@ export function inlineScriptFiles(document: Document, read: FileReader): readonl
     Pair: (_, pair, parents) => {
       const at = [...parents.filter(isPair), pair].map(({ key }) => String(key));
       const path = isScriptPlace(at) ? findPath(pair.value) : undefined;
+      if (isScriptPlace(at) && isScalar(pair.value) && /^\{file:\S*\}$/.test(String(pair.value.value)))
+        problems.push({ at, message: 'needs a space after "file:"' });
       if (path === undefined) return;
       try {
         pair.value = Object.assign(new Scalar(readScript(path, read)), { type: Scalar.BLOCK_LITERAL });

@@ -2,6 +2,7 @@ import type { ServiceDefinition } from '@moult/service';
 import { differences } from '../definition/differences.js';
 import type { ResolvedCluster } from '../definition/resolved.js';
 import { noMembersSeen } from '../rollout/members.js';
+import { findRefusedRecipeEdits } from './recipe-rules.js';
 
 /** The steps of a change that `rollback` cannot undo, a sentence each. Pure. */
 export function irreversibleSteps(
@@ -62,6 +63,7 @@ export function refusedEdits(
     ...(from.authentication && !to.authentication
       ? ['authentication cannot be turned off in an existing cluster: remove the line.']
       : []),
+    ...findRefusedRecipeEdits(from, to),
   ];
 }
 

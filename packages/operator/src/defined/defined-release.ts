@@ -3,6 +3,7 @@ import { type ConfiguredSettings, requireCapability, type ServiceDefinition } fr
 import { imageIdentity, type ResolvedCluster } from '../definition/resolved.js';
 import { moultBuild } from '../program/moult-build.js';
 import type { DesiredDeployment } from '../provisioned/release/desired-deployment.js';
+import { restrictToRecipe } from './recipe-rules.js';
 
 /** Converts a cluster definition to a deployment with the given name, which finds its image by {@link imageIdentity}. */
 export function toDeployment(
@@ -17,7 +18,7 @@ export function toDeployment(
     source: 'definition',
     name,
     package: { name: 'moult', version: moultBuild() },
-    service,
+    service: restrictToRecipe(service, definition),
     image: imageIdentity(definition),
     serviceSettings: definition.service.settings,
     ...(clusterSettings && { clusterSettings }),

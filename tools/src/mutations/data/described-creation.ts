@@ -63,6 +63,20 @@ export const describedCreationInvariants: readonly DataInvariant[] = [
     ],
     callSites: [
       {
+        rule: 'a plan refuses to close a peer port',
+        file: `${operator}/defined/change-notes.ts`,
+        find: '    ...findRefusedRecipeEdits(from, to),\n',
+        put: '',
+        test: [`${operator}/defined/recipe-rules.test.ts`, 'would separate the members'],
+      },
+      {
+        rule: 'a rebuild needs an image that can rejoin',
+        file: `${operator}/defined/defined-release.ts`,
+        find: 'restrictToRecipe(service, definition)',
+        put: 'service',
+        test: [`${operator}/defined/recipe-rules.test.ts`, 'only if its image can rejoin'],
+      },
+      {
         rule: 'an unfinished first start is unhealthy',
         file: `${source}/members/state.ts`,
         find: '...unfinished, ',

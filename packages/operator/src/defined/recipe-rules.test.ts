@@ -1,0 +1,29 @@
+import { requireCapability } from '@moult/service';
+import { expect, test } from 'vitest';
+import { resolveAccess } from '../definition/resolve.js';
+import { refusedEdits } from './change-notes.js';
+import { toDeployment } from './defined-release.js';
+
+function define(changes: object = {}) {
+  const written = { name: 'books', service: { name: 'ledger', version: '1.0.0' }, environments: { dev: {} } };
+  const { definition } = resolveAccess(written, 'dev', '.');
+  const recipe = { peerPorts: '7001 7002', certificates: 'no', rejoin: 'no', ...changes };
+  return { ...definition, image: { ...definition.image, recipe } };
+}
+
+test.each([
+  [{ peerPorts: '7002 7001 7003' }, []],
+  [{ peerPorts: '7001 7003' }, ['create.ports.peers cannot lose 7002']],
+  [{ certificates: 'yes' }, ['create.certificates cannot change in']],
+])('an edit that would separate the members is refused: %j', (changes, refusals) => {
+  const found = refusedEdits(define(), define(changes), null);
+  expect(found.map((one) => one.split(' ', 4).join(' '))).toEqual(refusals);
+});
+
+test('a member is rebuilt only if its image can rejoin', () => {
+  const service = { name: 'ledger', provisioning: {}, rebuild: { needs: 'all' } } as never;
+  const rebuildOf = (rejoin: string) =>
+    requireCapability(toDeployment(define({ rejoin }), service, 'books').service, 'rebuild');
+  expect(rebuildOf('yes')).toEqual({ needs: 'all' });
+  expect(() => rebuildOf('no')).toThrow('built without create.rejoin');
+});

@@ -1,30 +1,19 @@
-import { once } from 'node:events';
 import { readFile, rm } from 'node:fs/promises';
-import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { terraformVariables } from '../own-cluster/small-cluster.js';
 import { TeamFolder } from '../own-cluster/team-folder.js';
 import { DescribedCluster, locateShipped } from './described-cluster.js';
+import { expectLosslessRehearsal, type RefusingProxy, startRefusingProxy } from './shipped-service.js';
 
 const timeout = 1_200_000;
 const [before, after] = ['3.9.1', '4.1.0'];
 
-/** A proxy that refuses every request, so that builds stay off Apache's servers and use the pinned jars. */
-const proxy = createServer((socket) =>
-  socket
-    .on('error', () => undefined)
-    .resume()
-    .end('HTTP/1.1 502 Bad Gateway\r\n\r\n'),
-);
-
 let team: TeamFolder;
 let cluster: DescribedCluster;
-let proxyVariables: Record<string, string>;
+let proxy: RefusingProxy;
 
 beforeAll(async () => {
-  await once(proxy.listen(0, '127.0.0.1'), 'listening');
-  proxyVariables = { HTTPS_PROXY: `http://127.0.0.1:${String((proxy.address() as AddressInfo).port)}` };
+  proxy = await startRefusingProxy();
   team = await TeamFolder.installPacked();
 }, timeout);
 afterAll(async () => {
@@ -80,17 +69,7 @@ async function expectAllRecords(): Promise<void> {
 }
 
 test('a rehearsal of 3.9 to 4.1 loses no acknowledged write', { timeout }, async () => {
-  team.variables = { ...terraformVariables(), ...proxyVariables };
-  await team.moult(`init kafka --service-version ${before}`);
-  await team.run('git', 'init', '-q');
-  await team.run('git', 'add', 'moult.config.ts', 'package.json');
-  const author = ['-c', 'user.name=test', '-c', 'user.email=test@example.com'];
-  await team.run('git', ...author, 'commit', '-qm', 'define');
-  await team.edit(before, after);
-  const said = await team.moult('rehearse');
-  process.stdout.write(`${said}\n`);
-  expect(said).toContain(`${before} → ${after}`);
-  expect(said).toMatch(/^0 of [1-9][\d,]* acknowledged writes lost/m);
+  await expectLosslessRehearsal(team, proxy, { name: 'kafka', before, after });
 });
 
 // These tests depend on each other, and run in order.
@@ -101,7 +80,7 @@ describe('a created cluster', () => {
       path: locateShipped('kafka'),
       version: before,
     });
-    team.variables = { ...team.variables, ...proxyVariables };
+    team.variables = { ...team.variables, ...proxy.variables };
     return () => cluster[Symbol.asyncDispose]();
   }, timeout);
 

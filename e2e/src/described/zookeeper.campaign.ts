@@ -2,21 +2,26 @@ import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expectReason } from '@moult/laboratory';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { terraformVariables } from '../own-cluster/small-cluster.js';
 import { TeamFolder } from '../own-cluster/team-folder.js';
 import { DescribedCluster, locateShipped } from './described-cluster.js';
+import { expectLosslessRehearsal, type RefusingProxy, startRefusingProxy } from './shipped-service.js';
 
 const timeout = 1_200_000;
 const [before, after] = ['3.8.6', '3.9.6'];
 
 let team: TeamFolder;
+let proxy: RefusingProxy;
 let cluster: DescribedCluster;
 const written: string[] = [];
 
 beforeAll(async () => {
+  proxy = await startRefusingProxy();
   team = await TeamFolder.installPacked();
 }, timeout);
-afterAll(() => team[Symbol.asyncDispose]());
+afterAll(async () => {
+  proxy.close();
+  await team[Symbol.asyncDispose]();
+});
 
 /** Runs ZooKeeper's client on a node's instance, with the files of `access issue`, and returns its output and exit code. */
 async function runClient(node: string, words: string, login: 'application' | 'anonymous' = 'application') {
@@ -48,24 +53,7 @@ async function expectWhole() {
 }
 
 test('a rehearsal of 3.8 to 3.9 loses no acknowledged write', { timeout }, async () => {
-  team.variables = terraformVariables();
-  await team.moult(`init zookeeper --service-version ${before}`);
-  await team.run('git', 'init', '-q');
-  await team.run('git', 'add', 'moult.config.ts', 'package.json');
-  await team.run(
-    'git',
-    '-c',
-    'user.name=test',
-    '-c',
-    'user.email=test@example.com',
-    'commit',
-    '-qm',
-    'define',
-  );
-  await team.edit(before, after);
-  const said = await team.moult('rehearse');
-  expect(said).toContain(`${before} → ${after}`);
-  expect(said).toMatch(/^0 of [1-9][\d,]* acknowledged writes lost/m);
+  await expectLosslessRehearsal(team, proxy, { name: 'zookeeper', before, after });
 });
 
 // These tests depend on each other, and run in order.
@@ -73,6 +61,7 @@ describe('a created ensemble', () => {
   beforeAll(async () => {
     const path = locateShipped('zookeeper');
     cluster = await DescribedCluster.define(team, { name: 'zookeeper', path, version: before });
+    team.variables = { ...team.variables, ...proxy.variables };
     return () => cluster[Symbol.asyncDispose]();
   }, timeout);
 

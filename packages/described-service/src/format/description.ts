@@ -33,7 +33,7 @@ export interface Change extends Call {
 }
 
 /** A condition, with the message and the values to show if it does not hold. */
-export interface Check {
+interface Check {
   readonly that: string;
   readonly otherwise: string;
   readonly show?: string;
@@ -51,7 +51,7 @@ export interface StopChecklist extends Checklist {
 }
 
 /** Conditions that a member must meet before it changes its release series by one of their `steps`. */
-export interface UpgradeChecklist extends Checklist {
+interface UpgradeChecklist extends Checklist {
   readonly checks: readonly (Check & { readonly steps: readonly string[] })[];
 }
 

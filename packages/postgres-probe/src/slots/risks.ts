@@ -47,7 +47,7 @@ export function findUnconvertedSlots(declared: Declared): readonly StateAtRisk[]
 }
 
 /** The primary's valid slots that Patroni copies to the standbys. Pure. */
-export function listKeptSlots(members: readonly SlotHolder[], declared: Declared): readonly LogicalSlot[] {
+function listKeptSlots(members: readonly SlotHolder[], declared: Declared): readonly LogicalSlot[] {
   const { slots = [] } = members.find(({ isPrimary }) => isPrimary) ?? {};
   return slots.filter((slot) => !slot.isInvalid && matchesDeclaration(slot, declared.get(slot.name)));
 }

@@ -3,7 +3,7 @@ import type { ClusterValues, MemberValues } from '../settings/read-settings.js';
 import type { DecodingFiles, Succession } from '../slots/judge-copy.js';
 
 /** The size of a WAL segment in bytes. */
-export const segmentBytes: number = 2 ** 24;
+const segmentBytes: number = 2 ** 24;
 
 /** A slot whose decoding restarts in the last segment before the WAL position 1/0. */
 export const feed: LogicalSlot = {

@@ -54,7 +54,8 @@ function completeArguments(
     );
   if (typed.length > 1) return [];
   if (/^Usage: .*[<[]environment[>\]]/.test(top)) return listed('environment');
-  return /^ {2}\w+ +one of (.*)/m.exec(top)?.[1]?.split(', ') ?? subcommands;
+  // A long list continues on lines with a deeper indentation.
+  return /^ {2}\w+ +one of (.*(?:\n {3,}.*)*)/m.exec(top)?.[1]?.split(/,\s+/) ?? subcommands;
 }
 
 function parseSubcommands(help: string): readonly string[] {

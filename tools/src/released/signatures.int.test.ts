@@ -77,6 +77,7 @@ const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
     'Description.marker.read: wider undefined',
     'Description.position: wider undefined',
     'Description.voters: wider undefined',
+    'Program.run: wider undefined',
     // Programs of this commit supply a function, and those of 5c8f9523 a string. Both work.
     'RecoveryContext.finishRollback: wider string',
   ],
@@ -85,6 +86,10 @@ const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
     ...listSessionFields('keepsVolumes', 'onResized', 'renewal', 'resize'),
     // Programs of this commit supply a string, and those of eb48edb5 a function. Both work.
     'RecoveryContext.finishRollback: wider (release: string) => string',
+    // Programs get a `Cluster` from `openCluster` and call it. No export takes one.
+    'Cluster.switchover: required',
+    // A description's program lacks `run` only if its file uses `script`, which this commit refused.
+    'Program.run: wider undefined',
     // The mode is only an argument of `renewCertificates`, so no program receives the new one.
     'RenewalMode: wider "reset-logins"',
   ],

@@ -48,6 +48,7 @@ export function addServiceCommands(
     .command('init <service>')
     .description('write a commented skeleton of a description')
     .addOption(unusedYesOption)
+    .addOption(resultOption)
     .addHelpText('after', exampleText('moult service', 'init', 'NAME'))
     .action(async (name: string) => {
       const { initDescription } = await import('../project/init-description.js');

@@ -1,8 +1,9 @@
+import { readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { descriptionsIn, type DescriptionFile, shippedDescriptions } from '@moult/described-service/files';
 import type { ServiceEntry } from '@moult/operator';
 import type { ServiceImages } from '@moult/image-builder';
-import { CommandFailed, type ServiceDefinition } from '@moult/service';
+import type { ServiceDefinition } from '@moult/service';
 import { builtInServices } from '../built-in.js';
 
 /** Lists the service description files in a folder, plus the built-in ones that they do not override. */
@@ -28,11 +29,18 @@ export function listServices(
         const { describedService, loadDescription } = await import('@moult/described-service');
         return describedService(await loadDescription(file));
       },
-      images: () => loadDescribedImages(file, dirname(file.path) === folder),
+      ...(mayCreate(file, folder) && {
+        images: () => loadDescribedImages(file, dirname(file.path) === folder),
+      }),
     })),
     ...definitions.map((one) => ({ name: one.name, load: () => Promise.resolve(one) })),
   ];
   return all.filter((one) => one === all.findLast(({ name }) => name === one.name));
+}
+
+/** The help text needs the answer without a YAML parser, which only the plain layout of the shipped files allows. */
+function mayCreate({ path }: DescriptionFile, folder: string): boolean {
+  return dirname(path) === folder || /^create:/m.test(readFileSync(path, 'utf8'));
 }
 
 async function loadDescribedImages(file: DescriptionFile, isOwn: boolean): Promise<ServiceImages> {
@@ -43,6 +51,7 @@ async function loadDescribedImages(file: DescriptionFile, isOwn: boolean): Promi
   const { create, server } = (await loadDescription(file)).description;
   if (create !== undefined)
     return describedImages({ name: file.name, create, openFile: server.openFile, isOwn });
+  const { CommandFailed } = await import('@moult/service');
   const because = `${basename(file.path)} has no key "create", so clusters of ${file.name} can only be adopted.`;
   throw CommandFailed.of('invalid-definition', 1, because);
 }

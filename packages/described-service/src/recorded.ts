@@ -22,7 +22,7 @@ const answersSchema: z.ZodType<RecordedAnswers> = z
 /** For each member's IP address, its answers by the names of their calls. A text is a call's raw output, and any other value its JSON. */
 export type RecordedAnswers = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 
-/** What a description makes of recorded answers. */
+/** The result of checking a description against recorded answers. */
 export interface RecordedCheck {
   readonly traces: readonly MemberTrace[];
   /** The reasons why the cluster is not healthy. */

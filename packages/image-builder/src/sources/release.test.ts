@@ -151,7 +151,7 @@ test('a file that was replaced after it was locked fails the build, even with a 
   );
 });
 
-/** What `gpg --print-md SHA512` prints for `content`. */
+/** The output of `gpg --print-md SHA512` for `content`. */
 const printedByGpg = `tool_2.1.0_linux_amd64.zip: BFDE5217 2478ED93 EA646063 535A32AF 4E7A8A4E
                             E2A7882F ECA82468 2AD9DE84 185FB6E2 1ED0DCE6
                             DFAD66B8 9DA453D6 592CBD35 82D1AFAC 81BE9ABE

@@ -127,6 +127,16 @@ is_given() {
   [ -n "$data" ] && [ -n "$user" ] && id "$user" >/dev/null 2>&1 || return 0
   [ -z "$(find "$data" ! -user "$user" ! -name lost+found ! -name '${savedFilesName}*' -print -quit)" ]
 }
+# The server may keep more data beside its directory, such as a transaction log. Those files have the directory's previous owner. A file
+# that has changed since the boot is skipped, because that id may now be another user's. Runs in the parent directory.
+give_neighbours() { # new owner
+  [ -d "$data" ] && ! is_on_root "$(dirname "$data")" || return 0
+  previous=$(stat -c %u "./$(basename "$data")") || return 1
+  [ "$previous" != 0 ] && [ "$previous" != "$(id -u "$user")" ] || return 0
+  read -r uptime _ </proc/uptime
+  find . -xdev -samefile "./$(basename "$data")" -prune -o \\
+    -uid "$previous" ! -newerct "@$(($(date +%s) - \${uptime%.*}))" -execdir chown -h "$1" {} +
+}
 ${resolvePath}give_data() {
   if is_steady || is_given; then return; fi
   is_stopped || refuse_leave
@@ -136,7 +146,8 @@ ${resolvePath}give_data() {
   # chown -R follows no link in the last component of its path or below it, so only the parent directories need the check.
   failure=$({
     enter_directory "$(dirname "$data")" || exit 2
-    chown -R "$user:\${group:-$(id -gn "$user")}" "./$(basename "$data")"
+    owner=$user:\${group:-$(id -gn "$user")}
+    give_neighbours "$owner" && chown -R "$owner" "./$(basename "$data")"
   } 2>&1)
   case $? in
     0) ;;

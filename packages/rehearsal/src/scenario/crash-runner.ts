@@ -22,8 +22,8 @@ const killSteps = [
   ...['attach-volume', 'mount-volume', 'start-service', 'prove'],
 ];
 
-/** Timeout of a whole run (ms). */
-const runMs = 600_000;
+/** How long a runner may take to reach the step of its kill, and afterwards to write its next journal entry (ms). */
+const stalledMs = 600_000;
 
 /** Polling interval for the journal (ms). A step takes at least 100 ms. */
 const followMs = 50;
@@ -47,7 +47,10 @@ async function play(stage: ScenarioContext): Promise<ScenarioResult> {
     const step = killSteps[Math.floor(prng(stage.seed)() * killSteps.length)] ?? 'take-down';
     const typed = (): Runner => startRunner(stage, { identity, home: folder });
     const follower = new RunFollower(stage.session, 'upgrade');
-    const killed = await killAt(step, typed(), () => follow(stage, follower));
+    const killed = await killAt(step, typed(), async () => {
+      await follow(stage, follower);
+      return stage.watch.has((fact) => fact.kind === 'step-started' && fact.step === step);
+    });
     stage.say(`killed the runner during ${step}; running the same command again`);
     const end = await followUntilExit(typed(), () => follow(stage, follower));
     stage.session.interrupts.first.throwIfAborted();
@@ -112,18 +115,18 @@ function startRunner(
 
 type Runner = ReturnType<typeof startRunner>;
 
-/** Reads new journal entries, and returns a predicate for whether a given step has started. */
-type Follow = () => Promise<(step: string) => boolean>;
+/** Reads new journal entries, and returns whether there were any. */
+type Follow = () => Promise<boolean>;
 
 /** Kills a runner during a step, and returns the time. Throws an Error with the end of its output if it exits earlier. */
-async function killAt(step: string, process: Runner, look: Follow): Promise<number> {
+async function killAt(step: string, process: Runner, hasStarted: () => Promise<boolean>): Promise<number> {
   const isIn = async (): Promise<PollResult<void>> =>
-    (await look())(step)
+    (await hasStarted())
       ? { kind: 'done', value: undefined }
       : { kind: 'not-yet', because: 'the step has not started' };
   const signal = abortOnExit(process);
   const what = `the runner to reach ${step}`;
-  await poll(isIn, { what, everyMs: followMs, deadlineMs: runMs, signal, isFatal: () => true }).catch(
+  await poll(isIn, { what, everyMs: followMs, deadlineMs: stalledMs, signal, isFatal: () => true }).catch(
     async (error: unknown) => {
       process.kill('SIGKILL');
       const { stderr } = await process;
@@ -136,13 +139,13 @@ async function killAt(step: string, process: Runner, look: Follow): Promise<numb
   return at;
 }
 
-/** Follows a runner until it exits, and kills it on timeout. */
+/** Follows a runner until it exits, and kills it if its journal stands still. A slow service may need any time for the whole run. */
 async function followUntilExit(process: Runner, look: Follow): Promise<CommandEnd> {
   const over = abortOnExit(process);
-  const limit = setTimeout(() => process.kill('SIGKILL'), runMs);
+  const limit = setTimeout(() => process.kill('SIGKILL'), stalledMs);
   try {
     while (!over.aborted) {
-      await look();
+      if (await look()) limit.refresh();
       await sleep(followMs);
     }
     await look();
@@ -164,9 +167,10 @@ function abortOnExit(process: Runner): AbortSignal {
 }
 
 /** Polls the journal, which is the only view of a runner in another process. */
-async function follow({ watch }: ScenarioContext, follower: RunFollower): Promise<(step: string) => boolean> {
-  for (const entry of await follower.news()) watch.see(entry);
-  return (step) => watch.has((fact) => fact.kind === 'step-started' && fact.step === step);
+async function follow({ watch }: ScenarioContext, follower: RunFollower): Promise<boolean> {
+  const entries = await follower.news();
+  for (const entry of entries) watch.see(entry);
+  return entries.length > 0;
 }
 
 /** Checks that a second runner took over the run. Pure. */

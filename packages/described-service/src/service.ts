@@ -6,7 +6,7 @@ import { describedDriver } from './driver.js';
 import { buildFinalization } from './finalization.js';
 import { type Description, isPlain } from './format/description.js';
 import type { LoadedDescription } from './format/load.js';
-import { placeholdersIn, secretPrefix, stringsIn } from './format/placeholders.js';
+import { listUsedSecrets } from './format/placeholders.js';
 import { NodeFinder, nodeName } from './members/addresses.js';
 import { CallRefused } from './members/answer.js';
 import { DescribedMember } from './members/member.js';
@@ -85,7 +85,7 @@ function discoveryOf(description: Description): Omit<AdoptionSupport, 'health'> 
       others: [],
       ...('otherPorts' in description.server && { onlyUsual: true }),
     },
-    secrets: Object.fromEntries(secretsOf(description).map((variable) => [variable, variable])),
+    secrets: Object.fromEntries(listUsedSecrets(description).map((variable) => [variable, variable])),
     ...(http?.tls === undefined ? {} : { tls: http.tls }),
     ping: async (connection, node, limits) => {
       const call = Object.values(ask).find((one) => one.run === undefined && isPlain(one));
@@ -100,19 +100,11 @@ function discoveryOf(description: Description): Omit<AdoptionSupport, 'health'> 
   };
 }
 
-/** The environment variables from which a YAML service description reads its secrets. */
-function secretsOf({ http, programs }: Description): readonly string[] {
-  const names = stringsIn([http, programs]).flatMap(([, text]) => placeholdersIn(text));
-  return [...new Set(names)].flatMap((name) =>
-    name.startsWith(secretPrefix) ? [name.slice(secretPrefix.length)] : [],
-  );
-}
-
 async function healthOf(context: QueryContext, connection: ClusterConnection): Promise<ClusterHealth> {
   const { description } = context;
   const { nodes } = connection;
   const secrets = await connection.secrets();
-  const unset = secretsOf(description).filter((variable) => !secrets.has(variable));
+  const unset = listUsedSecrets(description).filter((variable) => !secrets.has(variable));
   const hint = unset.length === 0 ? '' : `; not set: ${unset.join(', ')}`;
   const states = await queryMembers(context, nodes, statusOnly);
   const answered = states.filter((state) => state.kind === 'answered');

@@ -74,6 +74,12 @@ test.each([
   expect(serviceWith(complete).provisioning?.warnings).toEqual([]);
 });
 
+test('the plan warns of a secret that calls use, but that is not generated', () => {
+  expect(serviceWith({ secrets: ['LEDGER_TOKN'] }).provisioning?.warnings?.[0]).toMatch(
+    /without \{secret\.LEDGER_TOKEN\}.*create\.secrets/,
+  );
+});
+
 test('secrets are generated once, and one that the description gains is added', async () => {
   const store = createStore();
   await ensureSecrets(store, complete);

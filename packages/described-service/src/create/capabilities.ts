@@ -3,6 +3,7 @@ import { createExpirySupport, createServerRotation } from '@moult/member-probe/c
 import type { Port, Provisioning, ServiceDefinition } from '@moult/service';
 import type { Creation } from '../format/creation.js';
 import type { LoadedDescription } from '../format/load.js';
+import { listUsedSecrets } from '../format/placeholders.js';
 import { buildAccess, buildClient } from './applications.js';
 import { buildBackup } from './backup.js';
 import { buildDiagnostics } from './diagnostics.js';
@@ -25,7 +26,7 @@ export function buildCreationCapabilities({ name, path, description }: LoadedDes
   return {
     provisioning: {
       ...buildProvisioning(name, create),
-      warnings: listWarnings(file, create),
+      warnings: listWarnings(file, create, listUsedSecrets(description)),
       ...(rotation !== undefined && { certificates: createExpirySupport(rotation, name) }),
     },
     access: buildAccess(create),
@@ -64,8 +65,15 @@ function toPorts(prefix: string, ports: readonly number[]): readonly Port[] {
   return [...new Set(ports)].map((port) => ({ name: `${prefix}-${String(port)}`, port, protocol: 'tcp' }));
 }
 
-function listWarnings(file: string, { certificates, rejoin, backup }: Creation): readonly string[] {
+function listWarnings(file: string, create: Creation, usedSecrets: readonly string[]): readonly string[] {
+  const { certificates, rejoin, backup, secrets = [] } = create;
   return [
+    // This is no error, because the description may need the secret only for adopted clusters.
+    ...usedSecrets
+      .filter((name) => !secrets.includes(name))
+      .map(
+        (name) => `Calls are sent without {secret.${name}}: ${file} does not list it under create.secrets.`,
+      ),
     ...(certificates === true ? [] : [`Traffic is unencrypted: ${file} asks for no certificates.`]),
     ...(rejoin === undefined
       ? [`A member that loses its data cannot be rebuilt: ${file} has no create.rejoin.`]

@@ -1,3 +1,5 @@
+import type { Description } from './description.js';
+
 /** A shell variable such as `${HOME}` and a statement of awk such as `{print}` are plain text. */
 const placeholder =
   /(?:(?<!\$)|(?=\{(?:address|host|port|leader|item|to|marker|file|secret\.\w+)\}))\{(?!(?:print|next|exit|getline|break|continue)\})([A-Za-z][\w.-]*)\}/g;
@@ -28,4 +30,15 @@ export function stringsIn(
   if (typeof value === 'string') return [[at, value]];
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([key, inner]) => stringsIn(inner, [...at, key]));
+}
+
+/** The names of the secrets that a description's calls use. Pure. */
+export function listUsedSecrets({
+  http,
+  programs,
+}: Pick<Description, 'http' | 'programs'>): readonly string[] {
+  const names = stringsIn([http, programs]).flatMap(([, text]) => placeholdersIn(text));
+  return [...new Set(names)].flatMap((name) =>
+    name.startsWith(secretPrefix) ? [name.slice(secretPrefix.length)] : [],
+  );
 }

@@ -29,7 +29,7 @@ export function listServices(
         const { describedService, loadDescription } = await import('@moult/described-service');
         return describedService(await loadDescription(file));
       },
-      ...(mayCreate(file, folder) && {
+      ...((dirname(file.path) === folder || hasCreateKey(file)) && {
         images: () => loadDescribedImages(file, dirname(file.path) === folder),
       }),
     })),
@@ -39,11 +39,21 @@ export function listServices(
 }
 
 /** The help text needs the answer without a YAML parser, which only the plain layout of the shipped files allows. */
-function mayCreate({ path }: DescriptionFile, folder: string): boolean {
-  return dirname(path) === folder || /^create:/m.test(readFileSync(path, 'utf8'));
+function hasCreateKey({ path }: DescriptionFile): boolean {
+  return /^create:/m.test(readFileSync(path, 'utf8'));
 }
 
 async function loadDescribedImages(file: DescriptionFile, isOwn: boolean): Promise<ServiceImages> {
+  return { ...(await buildImages(file, isOwn)), shippedRecipe: await readShippedRecipe(file.name) };
+}
+
+async function readShippedRecipe(name: string): Promise<ServiceImages['shippedRecipe']> {
+  const file = shippedDescriptions().find((one) => one.name === name && hasCreateKey(one));
+  const images = file && (await buildImages(file, true));
+  return images?.recordRecipe?.(images.defaultVersion);
+}
+
+async function buildImages(file: DescriptionFile, isOwn: boolean): Promise<ServiceImages> {
   const [{ loadDescription }, { describedImages }] = await Promise.all([
     import('@moult/described-service'),
     import('@moult/guest-files/described'),

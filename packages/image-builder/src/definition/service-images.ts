@@ -64,6 +64,8 @@ export interface ServiceImages {
    * recorded with the definition, so that an edit needs a new image, and a rehearsal can build the old one.
    */
   recordRecipe?(version: string): Readonly<Record<string, string>> | undefined;
+  /** The recipe of Moult's own description of this service, if it has one. It stands for a definition that records none. */
+  readonly shippedRecipe?: Readonly<Record<string, string>> | undefined;
   /** Returns the image definition for a valid request. */
   image(request: ServiceImageRequest): ImageDefinitionInput;
 }

@@ -1,3 +1,4 @@
+import type { ServiceImages } from '@moult/image-builder';
 import type { ServiceDefinition } from '@moult/service';
 import { differences } from '../definition/differences.js';
 import type { ResolvedCluster } from '../definition/resolved.js';
@@ -47,6 +48,7 @@ export function refusedEdits(
   from: ResolvedCluster,
   to: ResolvedCluster,
   kept: Pick<ServiceDefinition, 'finalization'> | null,
+  images?: Pick<ServiceImages, 'shippedRecipe'> | null,
 ): readonly string[] {
   const { version } = from.service;
   return [
@@ -63,7 +65,7 @@ export function refusedEdits(
     ...(from.authentication && !to.authentication
       ? ['authentication cannot be turned off in an existing cluster: remove the line.']
       : []),
-    ...findRefusedRecipeEdits(from, to),
+    ...findRefusedRecipeEdits(from, to, images?.shippedRecipe),
   ];
 }
 

@@ -133,7 +133,7 @@ function createUpgradeChange(given: Upgrading): Change {
     admit: () => admitSession(session, isCreation ? 'create' : 'upgrade', facts).then(() => undefined),
     plan: async (answer) => {
       await admitCommand(assignCommand(session, 'plan', facts).operations, { last: managed.last });
-      if (from !== null) sayEdits(session, from, wanted, running);
+      if (from !== null) sayEdits(given, from);
       await sayWarnings(cluster, session, decision);
       await warnOfOutdatedBackup(session, wanted.definition);
       const code = await planCluster(managed, answer);
@@ -252,14 +252,11 @@ function continuesCreation({ last, context }: ProvisionedCluster): boolean {
   return record?.release === context.release && (record.intent === 'create' || record.intent === 'heal');
 }
 
-function sayEdits(
-  { say, release, typed }: ClusterSession,
-  from: Deployed,
-  to: Deployed,
-  { releases }: Running,
-): void {
-  const [before, after] = [from.definition, to.definition];
-  const refused = refusedEdits(before, after, releases.length === 0 ? release.service : null);
+function sayEdits({ cluster, session, wanted, running }: Upgrading, from: Deployed): void {
+  const { say, release, typed } = session;
+  const [before, after] = [from.definition, wanted.definition];
+  const kept = running.releases.length === 0 ? release.service : null;
+  const refused = refusedEdits(before, after, kept, cluster.images);
   if (refused.length > 0) throw CommandFailed.of('setting-refused', 4, refused);
   for (const line of differences(before, after)) say(`definition: ${line}`);
   for (const step of irreversibleSteps(before, after, release.service)) say(cautionLine(step));

@@ -20,6 +20,14 @@ test.each([
   expect(found.map((one) => one.split(' ', 4).join(' '))).toEqual(refusals);
 });
 
+test('a switch between the shipped description and an edited copy is checked in both directions', () => {
+  const { recipe: shippedRecipe, ...image } = define().image;
+  const [shipped, copy] = [{ ...define(), image }, define({ certificates: 'yes' })];
+  expect(refusedEdits(shipped, copy, null, { shippedRecipe })).toHaveLength(1);
+  expect(refusedEdits(copy, shipped, null, { shippedRecipe })).toHaveLength(1);
+  expect(refusedEdits(shipped, define(), null, { shippedRecipe })).toEqual([]);
+});
+
 test('a member is rebuilt only if its image can rejoin', () => {
   const service = { name: 'ledger', provisioning: {}, rebuild: { needs: 'all' } } as never;
   const rebuildOf = (rejoin: string) =>

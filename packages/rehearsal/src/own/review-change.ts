@@ -15,7 +15,7 @@ import type { Start } from './start.js';
  */
 export function refuseChange(
   { source: { definition: from }, origin }: Start,
-  { definition: to, service }: DefinedCluster,
+  { definition: to, service, images }: DefinedCluster,
 ): void {
   const refused = [
     ...(from.service.name === to.service.name
@@ -24,7 +24,7 @@ export function refuseChange(
           `service.name cannot change from ${from.service.name} to ${to.service.name}: define another cluster.`,
         ]),
     ...(from.nodes === to.nodes ? [] : findMixedEdits(from, to)),
-    ...refusedEdits(from, to, null),
+    ...refusedEdits(from, to, null, images),
   ];
   const remedy = `The rehearsal starts from ${origin}. For a cluster that does not exist yet, commit the definition first.`;
   if (refused.length > 0) throw CommandFailed.of('setting-refused', 4, [...refused, remedy]);

@@ -65,7 +65,7 @@ export const describedCreationInvariants: readonly DataInvariant[] = [
       {
         rule: 'a plan refuses to close a peer port',
         file: `${operator}/defined/change-notes.ts`,
-        find: '    ...findRefusedRecipeEdits(from, to),\n',
+        find: '    ...findRefusedRecipeEdits(from, to, images?.shippedRecipe),\n',
         put: '',
         test: [`${operator}/defined/recipe-rules.test.ts`, 'would separate the members'],
       },

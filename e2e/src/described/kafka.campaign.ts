@@ -1,5 +1,6 @@
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { expectReason } from '@moult/laboratory';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { TeamFolder } from '../own-cluster/team-folder.js';
 import { DescribedCluster, locateShipped } from './described-cluster.js';
@@ -127,6 +128,19 @@ describe('a created cluster', () => {
       ...voters,
       3: expect.not.stringContaining(voters['3'] ?? '') as unknown,
     });
+    await expectAllRecords();
+  });
+
+  test('is upgraded and finalized, and keeps its minimum of in-sync replicas', { timeout }, async () => {
+    await team.edit(before, after);
+    await cluster.build();
+    await team.moult('apply dev --yes');
+    await team.moult('finalize dev --yes');
+    expect(await administer('FeatureCommand describe')).toMatch(
+      /metadata\.version.*FinalizedVersionLevel: 4\.1/,
+    );
+    expect(await administer('TopicCommand --describe --topic orders')).toContain('min.insync.replicas=2');
+    expectReason({ said: await team.moult('rollback dev', 4) }, 'no-way-back');
     await expectAllRecords();
   });
 

@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expectReason } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -74,13 +75,32 @@ test('an edited script needs a new image', { timeout: stepMs }, async () => {
   await team.write(file, description);
 });
 
-test('apply upgrades it, and a terminated instance is repaired', { timeout: stepMs }, async () => {
-  await team.edit("version: '3.4.23'", "version: '3.5.16'");
-  // The new version needs a secret that the running cluster lacks.
-  await team.write(file, description.replace('[TOKEN]', '[TOKEN, SALT]'));
-  await cluster.build();
-  expect(await team.moult('plan dev', 2)).not.toContain('missing');
-  await team.moult('apply dev --yes');
+test(
+  'an upgrade that requires a rehearsal is refused until one has passed',
+  { timeout: stepMs },
+  async () => {
+    await team.edit('dev: {}', 'dev: { requireRehearsal: true }');
+    await team.edit("version: '3.4.23'", "version: '3.5.16'");
+    // The new version needs a secret that the running cluster lacks.
+    await team.write(file, description.replace('[TOKEN]', '[TOKEN, SALT]'));
+    await cluster.build();
+    expectReason({ said: await team.moult('apply dev --yes', 4) }, 'not-rehearsed');
+    expect(await team.moult('rehearse dev')).toMatch(/3\.4\.23 → 3\.5\.16[^]*PASSED/);
+    expect(await team.moult('plan dev', 2)).not.toContain('missing');
+  },
+);
+
+test('apply runs the hooks, waits for approval, and resume finishes', { timeout: stepMs }, async () => {
+  const hook = "{ name: 'log', on: ['after-node'], command: ['sh', '-c', 'cat >>hooks.log'] }";
+  await team.edit('nodes: 3,', `nodes: 3, checks: { approval: 'canary', hooks: [${hook}] },`);
+  expectReason({ said: await team.moult('apply dev --yes', 3) }, 'approval-required');
+  expect((await team.moult('status dev')).match(/keystore-\d .*3\.4\.23/g)).toHaveLength(2);
+  await team.moult('resume dev --because approved');
+  const events = await readFile(join(team.path, 'hooks.log'), 'utf8');
+  expect(new Set(events.match(/"name":"keystore-\d"/g)).size).toBe(3);
+});
+
+test('a terminated instance is repaired', { timeout: stepMs }, async () => {
   await cluster.terminate('keystore-1');
   await team.moult('repair dev --yes');
   expect((await team.moult('status dev')).match(/keystore-\d .*3\.5\.16/g)).toHaveLength(3);

@@ -1,9 +1,9 @@
-import { newClients } from '@moult/aws';
-import { expect, test } from 'vitest';
+import { ClusterSecrets, newClients } from '@moult/aws';
+import { expect, test, vi } from 'vitest';
 import { consulLoopback } from '@moult/consul-probe/service';
 import { noMembersSeen } from '../../rollout/members.js';
 import { description } from '../../testing/test-session.js';
-import { openCluster, SshPools, type ClusterTarget } from './open-cluster.js';
+import { openCluster, openForObservation, SshPools, type ClusterTarget } from './open-cluster.js';
 
 const way: ClusterTarget = {
   clients: newClients({ region: 'us-east-1' }),
@@ -34,4 +34,18 @@ test("a raised memberMs reaches the connection of a run's driver", async () => {
   expect(opened.reach.memberMs).toBe(3_000);
   opened.ports.setMemberMs?.(8_000);
   expect(opened.reach.memberMs).toBe(8_000);
+});
+
+test('secrets are read once, and again after a restore has replaced them', async () => {
+  let token = 'old';
+  using _read = vi
+    .spyOn(ClusterSecrets.prototype, 'read')
+    .mockImplementation(() => Promise.resolve(new Map([['token', token]])));
+  await using opened = openForObservation(way);
+  const readToken = async () => (await opened.reach.secrets()).get('token');
+  await readToken();
+  token = 'restored';
+  expect(await readToken()).toBe('old');
+  opened.reach.forgetSecrets?.();
+  expect(await readToken()).toBe('restored');
 });

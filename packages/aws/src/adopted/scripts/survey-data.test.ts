@@ -61,6 +61,21 @@ test('the files that a service lists are needed, with the certificates that they
   expect(surveyLedger({ files })?.needed).toEqual(needed);
 });
 
+// Safety rule: a linked file may be the member's id.
+test('a file that another directory of the server links to is needed, if that directory is on the data volume', () => {
+  addProcess(43, 'ledgerd', 'srv/log/nodes/0/node.lock');
+  write('proc/43/cmdline', `ledgerd\0${root}/etc/ledger.cfg\0`);
+  write('etc/ledger.cfg', `logs=${root}/srv/log\nsnapshots=${root}/srv/state\nplugins=${root}/opt/plugins\n`);
+  for (const [folder, target] of Object.entries({ 'srv/state': 'etc/myid', 'opt/plugins': 'etc/plugin' })) {
+    write(target, '');
+    mkdirSync(join(root, folder), { recursive: true });
+    symlinkSync(join(root, target), join(root, folder, 'link'));
+  }
+  endFirstBoot();
+  program('findmnt', 'case "$2 $4" in TARGET*/srv*) echo /srv ;; TARGET*) echo / ;; esac');
+  expect(surveyLedger()?.needed).toEqual(['/etc/myid']);
+});
+
 test('a changed /etc/hosts is needed only if it names another machine', () => {
   const usual = '127.0.1.1 self\n::1 localhost\nff02::1 ip6-allnodes\n# 10.0.0.9 old\n';
   write('etc/hosts', `${usual}10.0.0.2 zk2\n`);

@@ -197,9 +197,16 @@ is_from_moult() { # file; true if Moult wrote it and the owner has not changed i
 }
 from_owner() { while read -r one; do is_from_moult "$one" || printf '%s\\n' "$one"; done; }
 configuration_of() { arguments_of | while read -r one; do ! is_configuration "$one" || printf '%s\\n' "$one"; done; }
+# Prints the directories on the data volume that the configuration names. The open file may be a log that has a directory of its own.
+neighbours() {
+  configuration_of | while read -r one; do files_in -h "$one"; done | while read -r one; do
+    [ "$one" != "$data" ] && [ -d "$one" ] && [ "$(findmnt -nro TARGET -T "$one" | tail -n 1)" = "$at" ] && printf '%s\\n' "$one"
+  done
+}
 needed=$(
   { needed_of; for_companions needed_of; } | later
   [ "$data" = / ] || linked_files "$data"
+  [ "$at" = / ] || neighbours | while read -r neighbour; do linked_files "$neighbour"; done
   for_companions eval '[ "$kind" = directory ] || linked_files "$folder"'
   # A companion without a database rewrites its configuration and the member's at every failover, even if none has happened yet.
   if for_companions eval 'echo "$kind"' | grep -qx directory; then { configuration_of; for_companions configuration_of; } | inputs | on_root; fi

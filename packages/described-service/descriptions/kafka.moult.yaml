@@ -1,5 +1,9 @@
 # Apache Kafka with KRaft: https://kafka.apache.org/documentation/#upgrade
-server: { process: java, openFile: '__cluster_metadata-0/*.log', port: 9092 }
+server:
+  process: java
+  openFile: '__cluster_metadata-0/*.log'
+  port: 9092
+  files: [/etc/kafka/moult.properties]
 # Apache supports a direct upgrade from every release since 3.3, the first in which KRaft was ready for production.
 upgrades: ['3.3+ -> newer']
 rollbacks: ['3.3+ -> older']
@@ -24,7 +28,12 @@ same: node['cluster.id']
 # A member is up if it has caught up with the active controller within the last 10 seconds.
 members: ['quorum.filter(m, int(quorum[0].caughtUp) - int(m.caughtUp) < 10000).map(m, m.id)']
 healthy: ["quorum[0].status == 'Leader'"]
-requires: [{ value: node.directories, is: '1', because: Moult keeps only one log directory per node }]
+requires:
+  - { value: node.directories, is: '1', because: Moult keeps only one log directory per node }
+  # A created cluster lacks a voter while one is rebuilt.
+  - value: created || size(quorum.filter(m, m.status != 'Observer')) >= 3
+    is: true
+    because: no controller can stop unless there are at least three controllers
 roles:
   controller: has(node.controller) && node.id != quorum[0].id
   active-controller: node.id == quorum[0].id
@@ -47,8 +56,12 @@ caughtUp:
   checks:
     - { that: "!has(node.broker) || own.behind == ''", otherwise: replicas are not in sync, show: own.behind }
 
-# Writes to the topic "moult" measure downtime.
-beforeRun: { topic: { program: kafka, run: [create-topic, --replication-factor, 3], when: has(node.broker) } }
+# Writes to the topic "moult" measure downtime. It has its own minimum, because with an inherited one of 3 it would block every broker.
+beforeRun:
+  topic:
+    program: kafka
+    run: [create-topic, --replication-factor, 3, --config, min.insync.replicas=2]
+    when: has(node.broker)
 marker: { write: { program: kafka, run: [write], input: '{marker}', when: has(node.broker) } }
 unproved: [marker]
 

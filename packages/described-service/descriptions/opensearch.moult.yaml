@@ -45,6 +45,10 @@ safeToStop:
       items: >-
         cel.bind(t, table.routing_table.indices, t.filter(i, t[i].shards.exists(s,
         t[i].shards[s].all(c, c.?searchOnly.orValue(false) || c.primary && c.?node.orValue('') in self.nodes))))
+    - because: no manager can be elected without this node # The name of an index cannot begin with an underscore.
+      items: >-
+        cel.bind(voters, votes.metadata.cluster_coordination.last_committed_config,
+        size(voters) < 3 && voters.exists(id, id in self.nodes) ? ['_cluster'] : [])
   checks:
     - that: >- # A shard without replicas is covered by `downtime`.
         cel.bind(t, table.routing_table.indices, t.all(i, t[i].shards.all(s,
@@ -64,8 +68,9 @@ safeToStop:
         why.node_allocation_decisions.all(n, n.deciders.exists(d, !(d.decider in ['enable', 'throttling']))) ||
         t[i].shards[s].exists(p, p.primary && peers.nodes[p.?node.orValue('')].version != version))))))
       otherwise: a replica is not started (see /_cluster/allocation/explain)
-    - that: >-
+    - that: >- # One of fewer than three voters is covered by `downtime`.
         cel.bind(voters, votes.metadata.cluster_coordination.last_committed_config,
+        size(voters) < 3 && voters.exists(id, id in self.nodes) ||
         2 * size(voters.filter(id, id in peers.nodes && !(id in self.nodes))) > size(voters))
       otherwise: the other nodes are no majority of the voting configuration
 caughtUp:

@@ -32,6 +32,35 @@ test.each([
   });
 });
 
+test.each([
+  ['cannot be evaluated', { downtime: [{ items: 'status.lone', because: 'it is alone' }] }, true],
+  [
+    'has a failed call',
+    { ask: { own: { run: ['false'] } }, downtime: [{ items: '[]', because: 'none' }] },
+    true,
+  ],
+  ['is empty', { downtime: [{ items: '[]', because: 'none' }] }, false],
+  ['is not described', { ask: { own: { run: ['false'] } } }, false],
+])('whether downtime is unknown if its list %s', async (_, keys, isUnknown) => {
+  const { answer } = await observe({
+    safeToStop: { ...keys, checks: [{ that: 'true', otherwise: 'never' }] },
+  });
+  expect(answer !== undefined && 'whyDowntimeUnknown' in answer).toBe(isUnknown);
+});
+
+test.each([
+  [60_000, 'refused'],
+  [100, 'again'],
+])('with %i ms of its lease left, a slow refusal to finalize has the outcome %s', async (leaseMs, kind) => {
+  await using cluster = new LedgerCluster();
+  const call = { run: ['sh', '-c', 'sleep 1; exit 65'] };
+  const finalize = { done: 'status.ok', call, refusalExitCode: 65, change: 'convert' };
+  const connection = await cluster.connect();
+  const lease = { token: 't', notAfter: connection.now() + leaseMs };
+  const { finalization } = describedService(described({ finalize }));
+  expect(await finalization?.apply(connection, '1.9.2', lease)).toMatchObject({ kind });
+});
+
 test('a check of safeToUpgrade refuses only its own steps, and only for members with that version', async () => {
   const safeToUpgrade = {
     checks: [{ steps: ['1.9+ -> 2.x'], that: 'status.format == series', otherwise: 'it is not finalized' }],

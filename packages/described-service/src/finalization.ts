@@ -38,6 +38,8 @@ export function buildFinalization(
         {
           key: target,
           change: call,
+          // Only a refusal of the first request leaves a rollback possible, and a command may run several slow tools before it refuses.
+          waitMs: Math.max(0, lease.notAfter - connection.now()),
           send: (member, input) =>
             member.send(call, { ...input, values }).then(
               () => done(),

@@ -129,6 +129,21 @@ test('without an active controller no member is healthy', async () => {
   ]);
 });
 
+test('fewer than three controllers are unsafe, because none of them could ever stop', async () => {
+  const tools = { MetadataQuorumCommand: quorum.replace(/^5 .*\n/m, '') };
+  expect((await observe(['1'], { tools })).unsafe).toMatchObject([
+    { because: expect.stringContaining('three controllers') as unknown },
+  ]);
+});
+
+test("the topic of the test writes can spare a replica, whatever the brokers' minimum is", async () => {
+  await using connection = await connectToRecordings({});
+  const driver = describedService(loaded).driver({ connection, rules: rulesOf(loaded), snapshots: '' });
+  const lease = { token: 't', notAfter: Date.now() + 60_000 };
+  await driver.sendCall?.({ kind: 'service-call', act: 'send', name: 'topic' }, lease);
+  expect(await connection.readCommands()).toContain('--replication-factor 3 --config min.insync.replicas=2');
+});
+
 test('a second log directory is unsafe', async () => {
   expect((await observe(['1'])).unsafe).toEqual([]);
   expect((await observe(['1'], { logDirectories: ['data', 'more'] })).unsafe).toMatchObject([{ value: '2' }]);
@@ -189,4 +204,9 @@ test.each([
 
 test('adoption accepts a broker on any port', () => {
   expect(describedService(loaded).adoption?.ports).toEqual({ usual: [9092], others: [] });
+});
+
+test('adoption proposes to carry the client properties, without which no check passes', () => {
+  const { programs } = loaded.description;
+  expect(describedService(loaded).adoption?.server.files).toEqual([programs?.['kafka']?.env?.['CLIENT']]);
 });

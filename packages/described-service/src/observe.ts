@@ -92,7 +92,7 @@ function toAnswer(
   state: Omit<MemberState, 'node'>,
   context: QueryContext & { readonly traits: ServiceTraits },
 ): MemberAnswer {
-  const { problems, version, fullVersion = version, member, role, safeToStop, downtime, caughtUp } = state;
+  const { problems, version, fullVersion = version, member, role, caughtUp } = state;
   const waitsFor = context.description.caughtUp && (caughtUp ?? ['it has not been checked yet']);
   return {
     kind: 'answered',
@@ -104,9 +104,20 @@ function toAnswer(
     ...toSentinel(state.marker),
     ...(member !== undefined && { member }),
     ...(role && { role }),
+    ...toStopChecks(state),
+    ...(waitsFor && { waitsFor }),
+  };
+}
+
+function toStopChecks({
+  safeToStop,
+  downtime,
+  whyDowntimeUnknown,
+}: Omit<MemberState, 'node'>): Partial<MemberAnswer> {
+  return {
     ...(safeToStop && { stopBlockers: safeToStop }),
     ...(downtime && { downtime }),
-    ...(waitsFor && { waitsFor }),
+    ...(whyDowntimeUnknown !== undefined && { whyDowntimeUnknown }),
   };
 }
 

@@ -78,11 +78,15 @@ test.each([
 });
 
 test.each([
-  ['is the only voter', 'elected', only('the other nodes are no majority')],
   ['follows a node whose replicas are not back', 'restrictedNext', only('a replica is not started')],
   ['is too old for an unassigned replica', 'mixedNext', []],
 ])('safeToStop of a node that %s', async (_, situation, stopBlockers) => {
   expect(await observe(situation)).toMatchObject({ stopBlockers });
+});
+
+test('the stop of the only voter is downtime to accept, because no wait would end it', async () => {
+  expect(await observe('elected')).toMatchObject({ downtime: [{ name: '_cluster' }], stopBlockers: [] });
+  expect(await observe('manager')).toMatchObject({ downtime: [], stopBlockers: [] });
 });
 
 test('an index without replicas is downtime of the node that holds it, and blocks no other', async () => {
@@ -172,7 +176,7 @@ test.each([
     const list = '"last_committed_config":[';
     expect(
       await observe('green', (json) => json.replace(list, `${list}"${self}","${third}",`)),
-    ).toMatchObject({ stopBlockers });
+    ).toMatchObject({ stopBlockers, downtime: [] });
   },
 );
 

@@ -163,6 +163,7 @@ export const reasonCodes = [
   'setting-refused',
   'state-at-risk',
   'downtime-not-accepted',
+  'downtime-unknown',
   'several-local-clouds',
   'ssh-key-mismatch',
   'ssh-key-unusable',

@@ -22,6 +22,8 @@ interface Request {
   readonly change: Change;
   /** The node that the request is about. Without one, it goes to any member. */
   readonly node?: string | undefined;
+  /** Replaces the usual time for which the caller waits (ms). */
+  readonly waitMs?: number;
   readonly send: (member: DescribedMember, input: CallInput) => Promise<Outcome>;
 }
 
@@ -81,7 +83,7 @@ export class ChangeSender {
     }
     const underway = this.#underway;
     underway.attempt ??= this.#attempt(request, underway, lease).catch(toOutcome);
-    const outcome = await awaitBriefly(underway.attempt);
+    const outcome = await awaitBriefly(underway.attempt, request.waitMs);
     if (outcome === 'running') return { kind: 'again', because: 'it is still running' };
     underway.attempt = null;
     underway.attempts += 1;
@@ -131,9 +133,12 @@ export class ChangeSender {
   }
 }
 
-async function awaitBriefly<Result>(work: Promise<Result> | Result): Promise<Result | 'running'> {
+async function awaitBriefly<Result>(
+  work: Promise<Result> | Result,
+  limitMs = waitMs,
+): Promise<Result | 'running'> {
   const timer = new AbortController();
-  return Promise.race([work, sleep(waitMs, 'running' as const, { signal: timer.signal })]).finally(() =>
+  return Promise.race([work, sleep(limitMs, 'running' as const, { signal: timer.signal })]).finally(() =>
     timer.abort(),
   );
 }

@@ -13,12 +13,12 @@ export function judgeSection(
 ): Partial<MemberState> {
   const given = description[section];
   const failed = respondent.replies.find((reply) => 'error' in reply);
-  if (given === undefined || failed !== undefined) {
-    const because = `${section} could not be checked: ${reasonOf(failed?.error)}`;
-    if (section === 'safeToUpgrade')
-      return { safeToUpgrade: description.safeToUpgrade?.checks.map(() => because) ?? [] };
-    return section === 'finalize' ? { finalize: because } : { [section]: [because] };
-  }
+  if (given === undefined || failed !== undefined)
+    return judgeUnchecked(
+      description,
+      section,
+      `${section} could not be checked: ${reasonOf(failed?.error)}`,
+    );
   const answers = addVersion(description, toAnswers(respondent));
   const redact = (text: string): string => respondent.member.redact(text);
   if ('done' in given) {
@@ -35,5 +35,17 @@ export function judgeSection(
   return {
     [section]: [...failedChecks(given, answers), ...blockers].map(redact),
     ...('downtime' in given && { downtime: items.map((one) => ({ ...one, name: redact(one.name) })) }),
+    ...(blockers.length > 0 && { whyDowntimeUnknown: redact(blockers.join('; ')) }),
   };
+}
+
+function judgeUnchecked(
+  { safeToStop, safeToUpgrade }: Description,
+  section: Section,
+  because: string,
+): Partial<MemberState> {
+  if (section === 'safeToUpgrade') return { safeToUpgrade: safeToUpgrade?.checks.map(() => because) ?? [] };
+  if (section === 'finalize') return { finalize: because };
+  const listsDowntime = section === 'safeToStop' && safeToStop?.downtime !== undefined;
+  return { [section]: [because], ...(listsDowntime && { whyDowntimeUnknown: because }) };
 }

@@ -34,6 +34,8 @@ export interface MemberState extends Omit<Reported, 'leader'> {
   readonly safeToUpgrade?: readonly (string | null)[];
   /** The items of `safeToStop.downtime`. Omitted if they were not listed. */
   readonly downtime?: readonly Downtime[];
+  /** Present if listing them has failed. */
+  readonly whyDowntimeUnknown?: string;
   /** Whether its version is finalized, or why that is unknown. Omitted if it was not checked. */
   readonly finalize?: boolean | string;
   /** The value of the marker in its own data. */

@@ -6,13 +6,14 @@ import { createUpgradedCluster } from '../testing/unfinished-operations.js';
 import type { RolloutRequest, Target } from './managed-cluster.js';
 import { planRollout } from './plan-rollout.js';
 
-/** Plans for a cluster on version 1, whose node kv-2 has the only copy of two indexes. */
-async function plan(version: string, request: object = {}) {
+const twoIndexes = { downtime: ['logs', 'Traces'].map((name) => ({ name, because: 'it has no replica' })) };
+
+/** Plans for a cluster on version 1, whose node kv-2 adds `reported` to its status: by default, the only copy of two indexes. */
+async function plan(version: string, request: object = {}, reported: object = twoIndexes) {
   const scenario = new Scenario({ nodes: 3, seed: 1 });
   scenario.world.time.pass(10_000);
   const observation = await scenario.observe();
-  const downtime = ['logs', 'Traces'].map((name) => ({ name, because: 'it has no replica' }));
-  Object.assign(observation.service.members[1]?.answer ?? {}, { downtime });
+  Object.assign(observation.service.members[1]?.answer ?? {}, reported);
   const rules = { ...simRules(), wayBack: () => ({ kind: 'allowed' as const }) };
   const target = {
     observe: () => Promise.resolve({ release: scenario.release(version), rules, observation }),
@@ -51,6 +52,18 @@ test('only a rollback inherits the names of the last run', async () => {
     plan: { acceptedDowntime: ['Traces', 'logs'] },
   });
   await expect(plan('2', { last })).rejects.toMatchObject(refusal);
+});
+
+test('a plan is refused if the downtime of a node is unknown, but not a rollback or the repair of a member', async () => {
+  const unknown = { whyDowntimeUnknown: 'access was denied' };
+  await expect(plan('2', {}, unknown)).rejects.toMatchObject({
+    exitCode: 4,
+    reasons: ['downtime-unknown'],
+    message: expect.stringContaining('kv-2: access was denied') as unknown,
+  });
+  expect(await plan('1', {}, unknown)).toMatchObject({ kind: 'nothing-to-do' });
+  expect(await plan('2', { intent: 'rollback' }, unknown)).toMatchObject({ kind: 'planned' });
+  expect(await plan('2', {}, { ...unknown, healthy: false })).toMatchObject({ kind: 'planned' });
 });
 
 function addDowntime(operator: SimulatedOperator): SimulatedOperator {

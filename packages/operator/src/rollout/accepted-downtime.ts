@@ -1,4 +1,4 @@
-import { describeDowntime, type Downtime } from '@moult/rolling-upgrade';
+import { describeDowntime, type Downtime, type ServiceSeen } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import type { RolloutRequest } from './managed-cluster.js';
 
@@ -23,5 +23,29 @@ export function refuseDowntime(items: readonly Downtime[], accepted: readonly st
   throw CommandFailed.of('downtime-not-accepted', 4, [
     `This data would be unavailable while a node is stopped: ${describeDowntime(open)}.`,
     `Give it more copies, or add --accept-downtime ${names.join(',')} to the command.`,
+  ]);
+}
+
+/**
+ * Safety rule: a failed query is no evidence that all data has a spare copy. It does not refuse a rollback, or a plan for a cluster with an
+ * unhealthy member, which may be the cause.
+ * @throws {CommandFailed} (4) if the downtime of one of the `stopped` nodes is unknown.
+ */
+export function refuseUnknownDowntime(
+  { members }: Pick<ServiceSeen, 'members'>,
+  stopped: readonly string[],
+  intent: RolloutRequest['intent'],
+): void {
+  const isHealthy = members.every(({ answer }) => answer.kind === 'answered' && answer.healthy);
+  if (intent === 'rollback' || !isHealthy) return;
+  const reasons = members.flatMap(({ node, answer }) =>
+    stopped.includes(node) && answer.kind === 'answered' && answer.whyDowntimeUnknown !== undefined
+      ? `${node}: ${answer.whyDowntimeUnknown}`
+      : [],
+  );
+  if (reasons.length === 0) return;
+  throw CommandFailed.of('downtime-unknown', 4, [
+    'It is unknown which data would be unavailable while a node is stopped.',
+    ...reasons,
   ]);
 }

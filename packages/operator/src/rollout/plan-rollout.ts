@@ -11,7 +11,7 @@ import {
   type StateAtRisk,
 } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
-import { listAcceptedDowntime, refuseDowntime } from './accepted-downtime.js';
+import { listAcceptedDowntime, refuseDowntime, refuseUnknownDowntime } from './accepted-downtime.js';
 import { adaptToService } from './adapt-to-service.js';
 import { configuredChecks } from '../checks/runner-checks.js';
 import { renameRoles } from '../render/role-names.js';
@@ -66,6 +66,7 @@ export async function planRollout(target: Target, request: RolloutRequest): Prom
           seen,
         };
   refuseLoss(listLost(planned, request), request.acceptedLosses);
+  refuseUnknownDowntime(seen.service, listStopped(planned, request), intent);
   refuseDowntime(listDowntime(seen.service, listStopped(planned, request)), acceptedDowntime);
   await target.checkPlan(planned);
   return planned;

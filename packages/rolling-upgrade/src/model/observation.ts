@@ -257,6 +257,8 @@ export interface MemberAnswer {
   readonly stopBlockers?: readonly string[];
   /** Blocks its stop too, except for the names that the plan accepts. */
   readonly downtime?: readonly Downtime[];
+  /** Set if `downtime` may be incomplete, because a query has failed. */
+  readonly whyDowntimeUnknown?: string;
   /** Members with a lower rank are upgraded first, and rolled back last. */
   readonly role?: { readonly name: string; readonly rank: number };
   readonly appliedIndex?: number;

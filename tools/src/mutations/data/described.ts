@@ -35,6 +35,13 @@ export const describedInvariants: readonly DataInvariant[] = [
         test: [members, 'safeToStop blocks'],
       },
       {
+        rule: 'a failed call leaves the downtime unknown',
+        file: `${described}/members/sections.ts`,
+        find: '{ whyDowntimeUnknown: because }',
+        put: '{}',
+        test: [`${described}/checks.test.ts`, 'whether downtime is unknown'],
+      },
+      {
         rule: 'an unchecked member is not stopped',
         file: `${engine}/decide/gates/safe-to-stop.ts`,
         find: "['it has not been checked yet']",
@@ -147,6 +154,20 @@ export const describedInvariants: readonly DataInvariant[] = [
         find: 'refuseDowntime(listDowntime(seen.service, listStopped(planned, request)), acceptedDowntime);',
         put: '',
         test: [`${operator}/rollout/accepted-downtime.test.ts`, 'a plan is refused until'],
+      },
+      {
+        rule: 'unknown downtime is refused at planning',
+        file: `${operator}/rollout/plan-rollout.ts`,
+        find: 'refuseUnknownDowntime(seen.service, listStopped(planned, request), intent);',
+        put: '',
+        test: [`${operator}/rollout/accepted-downtime.test.ts`, 'the downtime of a node is unknown'],
+      },
+      {
+        rule: 'links in the other directories of a server are followed',
+        file: 'packages/aws/src/adopted/scripts/survey.ts',
+        find: 'do linked_files "$neighbour"; done',
+        put: 'do :; done',
+        test: ['packages/aws/src/adopted/scripts/survey-data.test.ts', 'another directory of the server'],
       },
       {
         rule: 'safeToStop is checked before data is moved',

@@ -83,6 +83,13 @@ export const kafkaInvariants: readonly DataInvariant[] = [
         test: [tests, 'towards the majority'],
       },
       {
+        rule: 'fewer than three controllers are refused at planning',
+        file: description,
+        find: "'Observer')) >= 3",
+        put: "'Observer')) >= 1",
+        test: [tests, 'fewer than three controllers'],
+      },
+      {
         rule: 'a stale observer is not up',
         file: description,
         find: '< 10000).map',

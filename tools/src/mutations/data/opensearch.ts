@@ -23,6 +23,20 @@ export const openSearchInvariants: readonly DataInvariant[] = [
         test: [tests, 'an index without replicas'],
       },
       {
+        rule: 'the stop of the only voter is downtime',
+        file,
+        find: "['_cluster']",
+        put: '[]',
+        test: [tests, 'the only voter is downtime'],
+      },
+      {
+        rule: 'one of three voters needs the majority',
+        file,
+        find: 'size(voters) < 3 && voters.exists(id, id in self.nodes) ||',
+        put: 'size(voters) < 4 && voters.exists(id, id in self.nodes) ||',
+        test: [tests, 'one of three voters'],
+      },
+      {
         rule: 'an unassignable replica needs two started copies',
         file,
         find: '>= 2 &&\n        why',

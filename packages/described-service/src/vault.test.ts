@@ -1,10 +1,43 @@
-import { expect, test } from 'vitest';
+// @module-tag programs
+import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeEach, expect, test } from 'vitest';
 import { shippedDescriptions } from './files.js';
 import { valuesAt } from './format/expression.js';
 import { loadDescription } from './format/load.js';
 
 const file = shippedDescriptions().find(({ name }) => name === 'vault') ?? { name: 'vault', path: '' };
-const { needs = [] } = (await loadDescription(file)).description;
+const { needs = [], programs } = (await loadDescription(file)).description;
+
+let folder: string;
+
+// The folder stands for `/proc`, with one server. Its `nsenter` runs the command as the current user.
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'moult-vault-'));
+  mkdirSync(join(folder, '1'));
+  const files = { comm: 'vault\n', cmdline: 'vault\0server\0', status: 'Uid: 1 1\nGid: 1 1\n' };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, '1', name), text);
+  symlinkSync(join(folder, 'vault'), join(folder, '1/exe'));
+  writeProgram('nsenter', 'shift 9; exec "$@"');
+  return () => rmSync(folder, { recursive: true });
+});
+
+function writeProgram(name: string, text: string): void {
+  writeFileSync(join(folder, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
+}
+
+/** Runs the test of a need for one item, and returns its exit code: 1 if the image lacks the item, and 2 if that is unknown. */
+function testItem(name: string, item: string): number | null {
+  const { run = [] } = needs.find((need) => need.name === name)?.test ?? {};
+  const [program = '', ...words] = [...(programs?.['image']?.run ?? []), ...run].map((word) =>
+    String(word).replace('/proc/', `${folder}/`).replace('{item}', item),
+  );
+  return spawnSync(program, words, { env: { PATH: `${folder}:${process.env['PATH'] ?? ''}` } }).status;
+}
 
 function listItems(name: string, answer: object): readonly string[] {
   const items = needs.find((need) => need.name === name)?.items ?? [];
@@ -26,4 +59,27 @@ test('a new image needs the sockets of the audit devices, except those of UDP', 
 test('a new image needs the Enterprise edition if the active member runs it', () => {
   expect(listItems('edition', { version: '1.19.5+ent.hsm' })).toEqual(['Enterprise']);
   expect(listItems('edition', { version: '1.19.5' })).toEqual([]);
+});
+
+test.each([
+  ['echo Vault v1.20.1+ent', 0],
+  ['echo Vault v1.20.1', 1],
+  ['exit 1', 2],
+])('the test of the edition, for a program that runs "%s", exits with %i', (program, code) => {
+  writeProgram('vault', program);
+  expect(testItem('edition', 'Enterprise')).toBe(code);
+});
+
+test('an audit socket passes its test only while a program listens on it', async () => {
+  const path = join(folder, 'audit.sock');
+  const [local, tcp] = [createServer().listen(path), createServer().listen(0, '127.0.0.1')];
+  await once(tcp, 'listening');
+  const sockets = [path, `127.0.0.1:${String((tcp.address() as AddressInfo).port)}`];
+  const testAll = () => sockets.map((socket) => testItem('audit socket', socket));
+  const whileListening = testAll();
+  await Promise.all([local, tcp].map((server) => server[Symbol.asyncDispose]()));
+  expect([whileListening, testAll()]).toEqual([
+    [0, 0],
+    [1, 1],
+  ]);
 });

@@ -42,6 +42,13 @@ export const describedInvariants: readonly DataInvariant[] = [
         test: [`${described}/checks.test.ts`, 'whether downtime is unknown'],
       },
       {
+        rule: "a community image fails the test of Vault's edition",
+        file: 'packages/described-service/descriptions/vault.moult.yaml',
+        find: 'in *+ent*) exit 0',
+        put: 'in *) exit 0',
+        test: [`${described}/vault.test.ts`, 'the test of the edition'],
+      },
+      {
         rule: 'an unchecked member is not stopped',
         file: `${engine}/decide/gates/safe-to-stop.ts`,
         find: "['it has not been checked yet']",

@@ -92,6 +92,8 @@ describe('a created cluster', () => {
     expect(await runTool('TopicCommand --create --topic orders --command-config', login)).toContain('exit 0');
     expect(await runTool('ConsoleProducer --topic orders --producer.config', login)).toContain('exit 0');
     expect(await administer('TopicCommand --describe --topic orders')).toContain('min.insync.replicas=2');
+    const brokers = await administer('BrokerApiVersionsCommand');
+    expect(new Set(brokers.match(/rack: [a-z]+-[a-z]+-\d[a-z]/g)).size, brokers).toBe(3);
     await expectAllRecords();
   });
 

@@ -20,6 +20,7 @@ const programs = ['service.sh', 'prepare-node', 'run-script', 'finish-first-star
 /** Shell stubs that replace the instance metadata service, the secret store and the commands that need root. */
 const guest = `die() { echo "$*" >&2; exit 1; }
 await_imds() { :; }
+imds_known() { [ "$1" = meta-data/placement/availability-zone ] && printf eu-west-1b; }
 setting() { cat "/usr/lib/moult/tags/$1" 2>/dev/null || :; }
 required() { setting "$1"; }
 take_secrets() { mkdir "$1"; printf 0a1b >"$1/secret-admin-password"; }
@@ -119,9 +120,11 @@ test("root does not follow a link in the service's data directory", () => {
 
 test('the scripts get the variables and secrets of their node', () => {
   const script =
-    'echo $MOULT_NODE $MOULT_NODE_ID $MOULT_ADDRESS $MOULT_MEMBERS $MOULT_SERVICE_VERSION; cat "$MOULT_SECRETS/ADMIN_PASSWORD"';
+    'echo $MOULT_NODE $MOULT_NODE_ID $MOULT_ZONE $MOULT_ADDRESS $MOULT_MEMBERS $MOULT_SERVICE_VERSION; cat "$MOULT_SECRETS/ADMIN_PASSWORD"';
   const node = nodeWith({ ...data, 'service-address': '10.0.1.1', 'scripts/create.configure': script });
-  expect(node.run('prepare-node').stdout).toBe('db-1 2 10.0.1.1 10.0.1.16 10.0.1.1 10.0.3.16 1.2.3\n0a1b');
+  expect(node.run('prepare-node').stdout).toBe(
+    'db-1 2 eu-west-1b 10.0.1.1 10.0.1.16 10.0.1.1 10.0.3.16 1.2.3\n0a1b',
+  );
 });
 
 test('a failing script is reported with its name and last output, and is repeated at the next start', () => {

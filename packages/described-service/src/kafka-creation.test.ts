@@ -39,6 +39,7 @@ function run(script: string | undefined, id = 1, members = '127.0.0.1 127.0.0.2 
   const env = {
     PATH: `${folder}:${process.env['PATH'] ?? ''}`,
     MOULT_NODE_ID: String(id),
+    MOULT_ZONE: 'eu-west-1b',
     MOULT_ADDRESS: `127.0.0.${String(id)}`,
     MOULT_MEMBERS: members,
     MOULT_REJOINING_ID: '2',
@@ -68,6 +69,10 @@ test('settings replace a default, and cannot add a line', async () => {
   const properties = await configure({ 'default.replication.factor': 4, 'broker.rack': 'a\\b\nadded=1' });
   expect(properties).toMatchObject({ 'default.replication.factor': '4', 'broker.rack': 'a\\\\b\\nadded=1' });
   expect(properties).not.toHaveProperty('added');
+});
+
+test("a broker's rack is its zone", async () => {
+  expect(await configure()).toMatchObject({ 'broker.rack': 'eu-west-1b' });
 });
 
 test('every key that a setting cannot replace is reserved', async () => {

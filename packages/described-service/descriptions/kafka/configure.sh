@@ -27,6 +27,7 @@ settings=$(jq -r 'to_entries[] | "\(.key)=\(.value | tostring | gsub("\\\\"; "\\
 # Of two lines with the same key, the later one counts. So service.settings replace only the defaults above them.
 cat >"$MOULT_CONFIG/server.properties" <<END
 default.replication.factor=3
+broker.rack=$MOULT_ZONE
 
 $settings
 

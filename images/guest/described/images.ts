@@ -118,7 +118,7 @@ function buildImage(name: string, request: ServiceImageRequest, recipe: Recipe):
       ...Object.keys(texts).map((to) => ({
         from: `generated${to}`,
         to,
-        mode: to.includes('/scripts/') ? 0o755 : 0o644,
+        mode: /^\/usr\/lib\/moult\/(scripts|files)\//.test(to) ? 0o755 : 0o644,
       })),
     ],
     provision: [{ script: 'service/install-guest.sh' }, { script: 'create.install', deadlineSeconds: 1800 }],
@@ -133,9 +133,12 @@ function buildImage(name: string, request: ServiceImageRequest, recipe: Recipe):
 /** The files that are generated from the description and the settings, by their path on the image. */
 function listTexts(name: string, { settings }: ServiceImageRequest, recipe: Recipe): Recipe {
   const scripts = Object.entries(recipe).filter(([key]) => key.startsWith('create.'));
+  const files = Object.entries(recipe).filter(([key]) => key.startsWith('files.'));
+  const killSignal = recipe['stopSignal'] === undefined ? '' : `KillSignal=${recipe['stopSignal']}\n`;
   const sortedSettings = Object.entries(settings).toSorted(([one], [other]) => (one < other ? -1 : 1));
   return {
     ...Object.fromEntries(scripts.map(([key, text]) => [`/usr/lib/moult/scripts/${key}`, text])),
+    ...Object.fromEntries(files.map(([key, text]) => [key.replace('files.', '/usr/lib/moult/files/'), text])),
     '/usr/lib/moult/description.sh': recipe['node'] ?? '',
     '/usr/lib/moult/settings.json': `${JSON.stringify(Object.fromEntries(sortedSettings))}\n`,
     [`/etc/systemd/system/${name}.service.d/description.conf`]: `[Unit]
@@ -145,6 +148,6 @@ Description=${name}
 User=${name}
 Group=${name}
 TimeoutStopSec=${recipe['stopTimeout'] ?? ''}
-`,
+${killSignal}`,
   };
 }

@@ -23,12 +23,14 @@ interface Creation {
     };
   };
   readonly versions?: Readonly<Record<string, PinnedVersion>>;
+  readonly files?: Readonly<Record<string, string>>;
   readonly install: string;
   readonly test?: string;
   readonly bootstrap?: string;
   readonly configure?: string;
   readonly start: string;
   readonly initialize?: string;
+  readonly stopSignal?: string;
   readonly stopTimeout?: string;
   readonly ports: { readonly peers: readonly number[]; readonly clients?: readonly number[] };
   readonly secrets?: readonly string[];
@@ -48,9 +50,9 @@ export interface DescribedService {
 }
 
 /**
- * The texts from which one version's image is built: `debian`, `download` (JSON), `node` (shell variables), `stopTimeout`, and each script
- * under `create.KEY`. The ports, `certificates` and `rejoin` let a plan see what the image expects. This is a stored format, because it is
- * recorded with the definition.
+ * The texts from which one version's image is built: `debian`, `download` (JSON), `node` (shell variables), `stopSignal`, `stopTimeout`,
+ * each script under `create.KEY`, and each file under `files.NAME`. The ports, `certificates` and `rejoin` let a plan see what the image
+ * expects. This is a stored format, because it is recorded with the definition.
  */
 export type Recipe = Readonly<Record<string, string>>;
 
@@ -63,7 +65,7 @@ export function buildRecipe(
 ): Recipe | undefined {
   const source = findSource(name, create, version);
   if (source === undefined) return undefined;
-  const { secrets = [], certificates = false, stopTimeout = '5m', rejoin } = create;
+  const { secrets = [], certificates = false, stopSignal, stopTimeout = '5m', rejoin, files = {} } = create;
   const variables = {
     service: name,
     data_pattern: openFile === '.' ? '*' : openFile,
@@ -78,12 +80,14 @@ export function buildRecipe(
     node: Object.entries(variables)
       .map(([key, value]) => `${key}='${value}'\n`)
       .join(''),
+    ...(stopSignal !== undefined && { stopSignal }),
     stopTimeout,
     peerPorts: create.ports.peers.join(' '),
     clientPorts: (create.ports.clients ?? []).join(' '),
     certificates: variables.has_certificates,
     rejoin: variables.can_rejoin,
     ...listScripts(create),
+    ...Object.fromEntries(Object.entries(files).map(([file, text]) => [`files.${file}`, text])),
   };
 }
 

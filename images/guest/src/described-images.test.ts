@@ -75,6 +75,23 @@ test('the image has the scripts and the settings as files', async () => {
   expect(read('/usr/lib/moult/settings.json')).toBe(`{"a":"it's","b":1}\n`);
 });
 
+test('the files of a description are executable on the image, and are part of its recipe', () => {
+  const images = imagesOf({ files: { 'client.py': 'import ssl' } });
+  const { files = [], generated = {} } = images.image(request());
+  const file = files.find(({ to }) => to === '/usr/lib/moult/files/client.py');
+  expect([generated[file?.from ?? ''], file?.mode]).toEqual(['import ssl', 0o755]);
+  expect(images.recordRecipe?.('2.0.1')).toMatchObject({ 'files.client.py': 'import ssl' });
+});
+
+test('the unit has a stop signal only if the description names one', () => {
+  const readDropIn = (changes: object) =>
+    imagesOf(changes).image(request()).generated?.[
+      'generated/etc/systemd/system/ledger.service.d/description.conf'
+    ];
+  expect(readDropIn({})).toMatch(/\nTimeoutStopSec=5m\n$/);
+  expect(readDropIn({ stopSignal: 'SIGUSR2' })).toMatch(/\nTimeoutStopSec=5m\nKillSignal=SIGUSR2\n$/);
+});
+
 test.each([
   ['service.version', { version: '2.0.2' }],
   ['image.architecture', { architecture: 'arm64' }],

@@ -24,10 +24,15 @@ same: status.cluster # A value that is equal on all members.
 healthy: [{ status.ok: true }]
 
 # A service with one leader needs these four keys. Any other needs "members" instead: those that a member sees up.
+# That includes one with a leader for each shard, or without a log position.
 leader: status.leader
 voters: ['status.peers[*].address']
 position: status.applied
 electionTimeout: 5s
+
+# If data can be unsafe although every member is healthy, check its replicas before a stop. "caughtUp" has the same form.
+# safeToStop:
+#   checks: [{ that: status.laggingReplicas == 0, otherwise: a replica is behind }]
 
 # Moult writes a marker before each node, and expects it in the data of the node that returns.
 # marker:
@@ -44,6 +49,8 @@ create:
       debian: 13
       url: https://example.com/SERVICE_NAME-1.0.0.tar.gz # Or a Debian package: "package: NAME=VERSION".
       sha256: ffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff
+  # Code that several scripts share. They find it in /usr/lib/moult/files.
+  # files: { common.sh: 'peer_port=7001' }
   # Runs as root during the build.
   install: tar -xzf "$MOULT_DOWNLOAD" -C /usr/local/bin
   ports: { peers: [7001], clients: [7000] }
@@ -66,6 +73,8 @@ create:
   # bootstrap: SERVICE_NAME format "$MOULT_DATA"
   # Runs the server in the foreground.
   start: exec SERVICE_NAME --config "$MOULT_CONFIG/server.conf"
+  # The signal for a graceful stop, if it is not SIGTERM.
+  # stopSignal: SIGINT
   # Runs once for each new cluster, on its first node, until it succeeds.
   # initialize: SERVICE_NAME create-accounts
 

@@ -35,12 +35,14 @@ export interface Creation {
   readonly debian?: number;
   readonly download?: Download;
   readonly versions?: Readonly<Record<string, PinnedVersion>>;
+  readonly files?: Readonly<Record<string, string>>;
   readonly install: string;
   readonly test?: string;
   readonly bootstrap?: string;
   readonly configure?: string;
   readonly start: string;
   readonly initialize?: string;
+  readonly stopSignal?: string;
   readonly stopTimeout?: string;
   readonly ports: { readonly peers: readonly number[]; readonly clients?: readonly number[] };
   readonly secrets?: readonly string[];
@@ -61,6 +63,7 @@ const version = z
 const debian = z.literal([12, 13], 'must be 12 or 13');
 const secret = z.string().regex(/^[A-Z][A-Z0-9_]{0,39}$/, 'must be a name such as ADMIN_PASSWORD');
 const template = z.string().regex(/^https:\/\/\S+$/, 'must be a URL that begins with https://');
+const fileName = z.string().regex(/^[A-Za-z][\w.-]{0,63}$/, 'must be a file name such as client.py');
 const ports = z.array(port, 'must be a list of TCP ports').max(10);
 
 const pinnedVersion = z
@@ -120,6 +123,10 @@ export const creationSchema: z.ZodType<Creation> = z.strictObject({
     .record(version, pinnedVersion)
     .exactOptional()
     .describe('Pinned files by version. With `download`, a package or jars are only a fallback.'),
+  files: z
+    .record(fileName, script)
+    .exactOptional()
+    .describe('Text files by name, which the image has in /usr/lib/moult/files for all scripts.'),
   install: script.describe('Installs $MOULT_DOWNLOAD on the image, as root.'),
   test: script.exactOptional().describe('Tests the booted image, as root.'),
   bootstrap: script.exactOptional().describe('Prepares the empty data directory of a new cluster.'),
@@ -128,9 +135,13 @@ export const creationSchema: z.ZodType<Creation> = z.strictObject({
   initialize: script
     .exactOptional()
     .describe('Runs on the first node of a new cluster after its start, until it succeeds.'),
+  stopSignal: z
+    .enum(['SIGTERM', 'SIGINT', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'])
+    .exactOptional()
+    .describe('The signal that stops the server gracefully. Default: SIGTERM.'),
   stopTimeout: durationUpTo('1h')
     .exactOptional()
-    .describe('The time between SIGTERM and SIGKILL. Default: 5m.'),
+    .describe('The time between `stopSignal` and SIGKILL. Default: 5m.'),
   ports: z
     .strictObject({
       peers: ports.min(1).describe('Opened between the members.'),

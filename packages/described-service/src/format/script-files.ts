@@ -7,7 +7,7 @@ export type FileReader = (path: string) => Uint8Array;
 
 /** The keys whose text may be in a file beside the YAML. Such a text has no placeholders. */
 const scriptPlace =
-  /^(programs\.[^.]+\.script|workload\.(write|list)|create\.(install|test|bootstrap|configure|start|initialize|rejoin\.(remove|prepare|finish)|versions\..+\.maven))$/;
+  /^(programs\.[^.]+\.script|workload\.(write|list)|create\.(files\..+|install|test|bootstrap|configure|start|initialize|rejoin\.(remove|prepare|finish)|versions\..+\.maven))$/;
 
 /** Whether the key at this path holds a script. */
 export function isScriptPlace(at: readonly string[]): boolean {

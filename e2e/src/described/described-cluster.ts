@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { cp, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { DeleteVolumeCommand, TerminateInstancesCommand } from '@aws-sdk/client-ec2';
 import { asService } from '@moult/cli';
@@ -14,6 +14,12 @@ const packageFolder = resolve(import.meta.dirname, '../../../packages/described-
 /** Reads a description from the folder `examples`. */
 export function readExample(name: string): Promise<string> {
   return readFile(join(packageFolder, `examples/${name}.moult.yaml`), 'utf8');
+}
+
+/** Copies a description and the folder of its scripts from `examples` into a team's folder. */
+export async function copyExample(name: string, team: TeamFolder): Promise<void> {
+  for (const entry of [`${name}.moult.yaml`, name])
+    await cp(join(packageFolder, 'examples', entry), join(team.path, entry), { recursive: true });
 }
 
 /** The path of a shipped description. */

@@ -22,7 +22,7 @@ let cluster: DescribedCluster;
 let description: string;
 
 beforeAll(async () => {
-  team = await TeamFolder.withCheckout();
+  team = await TeamFolder.installPacked();
   description = (await readExample('keystore')).replace(/^create:\n/m, additions);
   await team.write(file, description);
   const path = join(team.path, file);

@@ -12,6 +12,11 @@ from client import Client
 ADDRESS = os.environ["MOULT_ADDRESS"]
 SECRETS = Path(os.environ["MOULT_SECRETS"])
 MARKER_STREAM = "marker"
+# While clients write, one follower is often a few log entries behind, and NATS then calls it not
+# current. Waiting for no lag at all would block a busy cluster's upgrade.
+MAX_LAG_ENTRIES = 100
+# A leader sends a heartbeat every second.
+MAX_SILENCE_NANOSECONDS = 2_000_000_000
 
 
 def connect(user):
@@ -46,6 +51,12 @@ def list_groups(report):
                     yield f"{name}/{consumer['name']}", consumer["cluster"]
 
 
+def is_current(follower):
+    # `active` is the time since the follower's last reply, or 0 if it has never replied.
+    is_replying = 0 < follower["active"] < MAX_SILENCE_NANOSECONDS
+    return follower["current"] or (is_replying and follower.get("lag", 0) <= MAX_LAG_ENTRIES)
+
+
 def describe_group(name, views):
     """Returns a group's replicas as its leader sees them, because only it knows their progress."""
     leader = views[ADDRESS][name].get("leader")
@@ -56,7 +67,7 @@ def describe_group(name, views):
     for follower in view.get("replicas", []):
         replicas.append(follower["name"])
         # A leader reports a stopped follower as current for some seconds more.
-        if follower["current"] and name in views.get(follower["name"], {}):
+        if is_current(follower) and name in views.get(follower["name"], {}):
             current.append(follower["name"])
     return {"name": name, "replicas": replicas, "current": current}
 

@@ -15,9 +15,10 @@ ask:
 version: server.version
 # Each stream has its own leader, and NATS reports no log position. So this lists members.
 members: ['server.connect_urls[*]']
+# The leader of the metadata goes last. During an election, NATS omits the field.
 roles:
-  follower: server.jetstream.meta.leader != address
-  leader: server.jetstream.meta.leader == address
+  follower: server.jetstream.meta.?leader.orValue('') != address
+  leader: server.jetstream.meta.?leader.orValue('') == address
 same: server.cluster.name
 healthy:
   # A leader reports "ok" for up to 20 seconds after it has lost its quorum.
@@ -84,3 +85,5 @@ workload:
   write: { file: nats/write.py }
   list: { file: nats/list.py }
   listFrom: member
+  # After a crash, as in the scenario lose-a-member, an election can take longer than this.
+  maxWritePause: 10s

@@ -83,3 +83,11 @@ test.each([
 ])('a NATS leader that reports "ok" and reaches %j has %i problems', async (reachable, count) => {
   expect(await readState({ server: reportRoutesTo(reachable) })).toHaveProperty('problems.length', count);
 });
+
+test('during an election, a NATS member is unhealthy, but not unreachable', async () => {
+  const server = { ...reportRoutesTo(addresses), jetstream: { meta: { cluster_size: 3 } } };
+  expect(await readState({ server, health: { status: 'unavailable' } })).toMatchObject({
+    kind: 'answered',
+    problems: [expect.any(String)],
+  });
+});

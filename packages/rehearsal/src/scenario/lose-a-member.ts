@@ -6,6 +6,7 @@ import type { LocalCloud } from '@moult/local-cloud';
 import type { Check } from '@moult/report';
 import { type Entry, errorMessage } from '@moult/rolling-upgrade';
 import { faultsSince, machinesCheck } from './api-faults.js';
+import { waitForCatchUp } from './catch-up.js';
 import { runToEnd } from './command-end.js';
 import { type ScenarioResult, runOf, type Scenario, type ScenarioContext } from './scenario.js';
 import { provedCheck } from './upgrade.js';
@@ -115,7 +116,14 @@ async function loseOne(
     },
     { what: 'the canary to vote again', everyMs: 50, deadlineMs: canaryMs, signal: over },
   );
-  await sleep(Math.max(apartMs, 2 * (service.scripted?.sampling.everyMs ?? 0)));
+  const [canary = ''] = watch.touched;
+  const limits = { deadlineMs: canaryMs, signal: over };
+  await Promise.all([
+    sleep(Math.max(apartMs, 2 * (service.scripted?.sampling.everyMs ?? 0))),
+    // A described member may be healthy before its replicas are current. A kill at that time would be a second failure.
+    service.scripted && waitForCatchUp({ session, description }, canary, limits),
+  ]);
+  if (watch.touched.size > 1) throw new Error('the upgrade began its second node before a member was killed');
   const victim = names.filter((name) => !watch.touched.has(name)).find((name) => name !== voters.leader());
   const volume = description.nodes.find(({ name }) => name === victim)?.volumeId ?? '';
   const machine = cloud.machines().find(({ volumes }) => volumes.includes(volume));

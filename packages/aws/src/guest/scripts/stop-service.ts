@@ -1,7 +1,7 @@
 import { preamble } from './preamble.js';
 
 /**
- * A script that stops the service (SIGTERM through systemd, never a `leave`) and unmounts the volume. It waits 14 s at most, and then
+ * A script that stops the service (through systemd, never a `leave`) and unmounts the volume. It waits 14 s at most, and then
  * answers `again`. A busy volume stays mounted, and the answer names the processes that use it. With the second argument `--no-block`, it
  * does not wait.
  */

@@ -1,10 +1,22 @@
 import { join } from 'node:path';
-import { outcomeSchema, sourcesEnvironment, withReleasedImages, workspace } from '@moult/rehearsal';
+import { builtInServices } from '@moult/cli';
+import {
+  outcomeSchema,
+  rehearsalNames,
+  sourcesEnvironment,
+  withReleasedImages,
+  workspace,
+} from '@moult/rehearsal';
 import { execa } from 'execa';
 import { type CampaignRun, runOf, withoutReport } from './outcome.js';
 
 /** Timeout of one rehearsal (ms). The first one also builds the images, and five nodes with EC2's delays take a quarter of an hour. */
 export const rehearsalDeadlineMs = 3_600_000;
+
+/** The rehearsals that have the name of a built-in service. Consul's is left out, because `rehearse.int.test.ts` runs it. */
+export const defaultRehearsals: readonly string[] = builtInServices
+  .map(({ name }) => name)
+  .filter((name) => name !== 'consul' && rehearsalNames.includes(name));
 
 /** Runs `npm run rehearse` with these flags in a new process, so that it has its own memory and no state from earlier runs. */
 export async function runRehearsal(flags: {

@@ -4,7 +4,7 @@ import { expectReason } from '@moult/laboratory';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { TeamFolder } from '../own-cluster/team-folder.js';
 import { DescribedCluster, locateShipped } from './described-cluster.js';
-import { expectLosslessRehearsal, type RefusingProxy, startRefusingProxy } from './shipped-service.js';
+import { type RefusingProxy, startRefusingProxy } from './refusing-proxy.js';
 
 const timeout = 1_200_000;
 const [before, after] = ['3.9.1', '4.1.0'];
@@ -68,10 +68,6 @@ async function expectAllRecords(): Promise<void> {
   expect(await administer('TopicCommand --describe --topic orders')).toMatch(/Isr: \d,\d,\d\s/);
   expect(await team.moult('status dev')).not.toContain('next:');
 }
-
-test('a rehearsal of 3.9 to 4.1 loses no acknowledged write', { timeout }, async () => {
-  await expectLosslessRehearsal(team, proxy, { name: 'kafka', before, after });
-});
 
 // These tests depend on each other, and run in order.
 describe('a created cluster', () => {

@@ -4,7 +4,7 @@ import { expectReason } from '@moult/laboratory';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { TeamFolder } from '../own-cluster/team-folder.js';
 import { DescribedCluster, locateShipped } from './described-cluster.js';
-import { expectLosslessRehearsal, type RefusingProxy, startRefusingProxy } from './shipped-service.js';
+import { type RefusingProxy, startRefusingProxy } from './refusing-proxy.js';
 
 const timeout = 1_200_000;
 const [before, after] = ['3.8.6', '3.9.6'];
@@ -51,10 +51,6 @@ async function expectWhole() {
     expect((await runClient(node, 'ls /')).replace('moult, ', '')).toContain(znodes);
   expect(await team.moult('status dev')).not.toContain('next:');
 }
-
-test('a rehearsal of 3.8 to 3.9 loses no acknowledged write', { timeout }, async () => {
-  await expectLosslessRehearsal(team, proxy, { name: 'zookeeper', before, after });
-});
 
 // These tests depend on each other, and run in order.
 describe('a created ensemble', () => {

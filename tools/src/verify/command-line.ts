@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { partsOf, type Request } from './plan.js';
 
 /** The text of `--help`. */
-export const usage = `Usage: npm test | npm run test:unit | test:machines | test:soak [-- OPTIONS] [PATH...]
+export const usage = `Usage: npm test | npm run test:unit | test:machines | test:soak | test:release [-- OPTIONS] [PATH...]
 
 A plain npm test needs only Node.js, and caches its unit tests. PATH, --base, --part and --whole imply --full.
 
@@ -11,7 +11,7 @@ A plain npm test needs only Node.js, and caches its unit tests. PATH, --base, --
                 the integration tests without machines, and one rehearsal
   PATH          only test files whose path from the repository root starts with PATH
   --base REF    only projects affected since REF; npm test also runs their machine tests
-  --part NAME   only this part of the machine tests or the soak (repeatable); npm test also runs it
+  --part NAME   only this part of the command's tests (repeatable); npm test adds this part of the machine tests
   --whole       npm test also runs all machine tests
   --list        print the jobs and run nothing
 `;
@@ -40,7 +40,7 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
   });
   const [first, ...paths] = positionals;
   const isPlain = args.filter((arg) => arg !== '--list').join(' ') === 'check';
-  const command = isPlain ? 'quick' : z.enum(['unit', 'check', 'machines', 'soak']).parse(first);
+  const command = isPlain ? 'quick' : z.enum(['unit', 'check', 'machines', 'soak', 'release']).parse(first);
   const known = Object.keys(partsOf(command));
   const unknown = values.part.find((part) => !known.includes(part));
   if (unknown !== undefined)

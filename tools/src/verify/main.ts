@@ -1,4 +1,4 @@
-// The test runner behind `npm test`, `test:unit`, `test:machines` and `test:soak`.
+// The test runner behind `npm test`, `test:unit`, `test:machines`, `test:soak` and `test:release`.
 import { writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';

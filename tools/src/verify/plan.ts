@@ -18,6 +18,7 @@ import {
   partOf,
   type Parts,
   projectOf,
+  releaseParts,
   soakParts,
   type Tier,
   tierOf,
@@ -26,8 +27,8 @@ import {
 /** The tests that a command line asks for. */
 export interface Request {
   /** The test command. `quick` stands for a plain `npm test`, and `check` for one with options or paths. */
-  readonly command: 'quick' | 'unit' | 'check' | 'machines' | 'soak';
-  /** Names of parts of the machine tests or the soak. Empty means all, except for `check`, where it means none. */
+  readonly command: 'quick' | 'unit' | 'check' | 'machines' | 'soak' | 'release';
+  /** Names of parts of the machine tests, the soak or the release check. Empty means all, except for `check`, where it means none. */
   readonly parts: readonly string[];
   /** Path prefixes that limit the test files. Empty means no limit. */
   readonly paths: readonly string[];
@@ -53,6 +54,7 @@ export const startFirst: readonly string[] = [
 /** The named test subsets that a command accepts in `--part`. */
 export function partsOf(command: Request['command']): Parts {
   if (command === 'unit') return {};
+  if (command === 'release') return releaseParts;
   return command === 'soak' ? soakParts : machineParts;
 }
 
@@ -70,6 +72,7 @@ export function lanesFor(jobs: readonly Job[], cores: number): number {
 export function planQueues(request: Request, files: readonly string[]): readonly (readonly Job[])[] {
   const { command, parts } = request;
   if (command === 'quick') return [quickJobs];
+  if (command === 'release') return planRelease(request, files);
   const unit = unitJobs(request, files);
   if (command === 'unit') return [unit];
   if (command === 'check') {
@@ -88,6 +91,19 @@ export function planQueues(request: Request, files: readonly string[]): readonly
   const mutates =
     command === 'soak' && (parts.includes('mutations') || parts.length + request.paths.length === 0);
   return [tests.length === 0 ? [] : [types, bundle, ...withSetup(tests)], mutates ? [mutations] : []];
+}
+
+/** The queues of `test:release`, whose files come from several tiers. */
+function planRelease(
+  { parts, paths, affected }: Request,
+  files: readonly string[],
+): readonly (readonly Job[])[] {
+  const jobs = files.flatMap((file) => {
+    const [tier = 'unit', part] = [tierOf(file), partOf(file, releaseParts)];
+    if (tier === 'unit' || part === undefined || !isSelected(file, paths, affected)) return [];
+    return parts.length === 0 || parts.includes(part) ? [fileJob(file, tier)] : [];
+  });
+  return jobs.length === 0 ? [] : [[types, bundle, baseImage], withSetup(jobs)];
 }
 
 function withSetup(jobs: readonly Job[]): readonly Job[] {

@@ -8,7 +8,15 @@ import type { Job } from './jobs.js';
 import { sharedResources } from './locks.js';
 import { lanesFor, planQueues, type Request, startFirst } from './plan.js';
 import { runQueue } from './queue.js';
-import { isUnder, machineParts, projectOf, soakParts, tierOf, withoutMachines } from './tiers.js';
+import {
+  isUnder,
+  machineParts,
+  projectOf,
+  releaseParts,
+  soakParts,
+  tierOf,
+  withoutMachines,
+} from './tiers.js';
 import { listTestFiles } from './workspace.js';
 
 const root = resolve(import.meta.dirname, '../../..');
@@ -38,6 +46,7 @@ test('every file that is named like a test runs in exactly one of npm test --ful
 test.each([
   ['machines', machineParts],
   ['soak', soakParts],
+  ['release', releaseParts],
 ] as const)('the parts of %s together run each of its files once, and none is empty', (command, parts) => {
   const each = Object.keys(parts).map((part) => jobsOf(command, { parts: [part] }));
   expect(each).not.toContainEqual([]);
@@ -45,7 +54,9 @@ test.each([
 });
 
 test('every path prefix in the tables matches a test file', () => {
-  const tables = [machineParts, soakParts, sharedResources].flatMap((table) => Object.values(table));
+  const tables = [machineParts, soakParts, releaseParts, sharedResources].flatMap((table) =>
+    Object.values(table),
+  );
   const prefixes = [withoutMachines, startFirst, ...tables].flat();
   expect(prefixes.filter((prefix) => !files.some((file) => file.startsWith(prefix)))).toEqual([]);
 });
@@ -109,6 +120,12 @@ test('a change limits the tests to the affected projects, plus the unit tests th
   const projects = filesOf(jobsOf('unit', { affected })).map((file) => file.split('/src/')[0]);
   expect([...new Set(projects)]).toEqual(['packages/etcd-probe', 'tools']);
   expect(jobsOf('machines', { affected: [] })).toEqual([]);
+});
+
+test('test:release has every test of released commits that needs more than Node.js', () => {
+  const released = files.filter((file) => /\/released[/-]/.test(file) && tierOf(file) !== 'unit');
+  expect(released.length).toBeGreaterThan(4);
+  expect(filesOf(jobsOf('release'))).toEqual(expect.arrayContaining(released));
 });
 
 test('the whole soak includes the mutation run', () => {

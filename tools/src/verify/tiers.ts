@@ -107,6 +107,18 @@ export const soakParts: Parts = {
   services: ['e2e/'],
 };
 
+/** Parts of `npm run test:release`, each of which takes less than two hours. Their files also stay in their own tiers and parts. */
+export const releaseParts: Parts = {
+  rehearsals: [rehearsal, 'e2e/src/campaign/defaults.', 'e2e/src/described/defaults.'],
+  'released-upgrades': [
+    'tools/src/released/signatures.',
+    'e2e/src/released/defined.',
+    'e2e/src/released/upgrade.',
+    'e2e/src/adopted/released-upgrade.',
+  ],
+  'released-operations': ['e2e/src/released/'],
+};
+
 /** Whether a path starts with one of the prefixes. */
 export function isUnder(file: string, prefixes: readonly string[]): boolean {
   return prefixes.some((prefix) => file.startsWith(prefix));

@@ -1,7 +1,7 @@
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expectReason } from '@moult/laboratory';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { TeamFolder } from '../own-cluster/team-folder.js';
 import { DescribedCluster, locateShipped } from './described-cluster.js';
 import { type RefusingProxy, startRefusingProxy } from './refusing-proxy.js';
@@ -16,6 +16,13 @@ let proxy: RefusingProxy;
 beforeAll(async () => {
   proxy = await startRefusingProxy();
   team = await TeamFolder.installPacked();
+  cluster = await DescribedCluster.define(team, {
+    name: 'kafka',
+    path: locateShipped('kafka'),
+    version: before,
+  });
+  team.variables = { ...team.variables, ...proxy.variables };
+  return () => cluster[Symbol.asyncDispose]();
 }, timeout);
 afterAll(async () => {
   proxy.close();
@@ -70,18 +77,10 @@ async function expectAllRecords(): Promise<void> {
 }
 
 // These tests depend on each other, and run in order.
-describe('a created cluster', () => {
-  beforeAll(async () => {
-    cluster = await DescribedCluster.define(team, {
-      name: 'kafka',
-      path: locateShipped('kafka'),
-      version: before,
-    });
-    team.variables = { ...team.variables, ...proxy.variables };
-    return () => cluster[Symbol.asyncDispose]();
-  }, timeout);
-
-  test('accepts the issued login, and keeps three copies of its records', { timeout }, async () => {
+test(
+  'a created cluster accepts the issued login, and keeps three copies of its records',
+  { timeout },
+  async () => {
     await cluster.build();
     expect(await team.moult('apply dev --yes')).not.toContain('unencrypted');
     const login = await issueAccess();
@@ -91,9 +90,13 @@ describe('a created cluster', () => {
     const brokers = await administer('BrokerApiVersionsCommand');
     expect(new Set(brokers.match(/rack: [a-z]+-[a-z]+-\d[a-z]/g)).size, brokers).toBe(3);
     await expectAllRecords();
-  });
+  },
+);
 
-  test('refuses anonymous and plaintext clients, and a wrong password', { timeout }, async () => {
+test(
+  'a created cluster refuses anonymous and plaintext clients, and a wrong password',
+  { timeout },
+  async () => {
     const login = await issueAccess();
     const list = (properties: string, port?: number) =>
       runTool('TopicCommand --list --command-config', properties, port);
@@ -110,15 +113,19 @@ describe('a created cluster', () => {
     expect(wrongPassword).toContain('SaslAuthenticationException');
     expect(withoutCertificate).toContain('SslAuthenticationException');
     for (const output of others) expect(output).toMatch(/TimeoutException[^]*exit 1$/m);
-  });
+  },
+);
 
-  test('gives applications no permission on the cluster', { timeout }, async () => {
-    const grant =
-      'AclCommand --add --allow-principal User:app --operation ClusterAction --cluster --command-config';
-    expect(await runTool(grant, await issueAccess())).toContain('ClusterAuthorizationException');
-  });
+test('a created cluster gives applications no permission on the cluster', { timeout }, async () => {
+  const grant =
+    'AclCommand --add --allow-principal User:app --operation ClusterAction --cluster --command-config';
+  expect(await runTool(grant, await issueAccess())).toContain('ClusterAuthorizationException');
+});
 
-  test('recovers from a deleted volume, whose node becomes a new voter', { timeout }, async () => {
+test(
+  'a created cluster recovers from a deleted volume, whose node becomes a new voter',
+  { timeout },
+  async () => {
     const voters = await readVoters();
     await cluster.deleteVolume('kafka-3');
     await team.moult('replace dev kafka-3 --yes');
@@ -127,9 +134,13 @@ describe('a created cluster', () => {
       3: expect.not.stringContaining(voters['3'] ?? '') as unknown,
     });
     await expectAllRecords();
-  });
+  },
+);
 
-  test('is upgraded and finalized, and keeps its minimum of in-sync replicas', { timeout }, async () => {
+test(
+  'a created cluster is upgraded and finalized, and keeps its minimum of in-sync replicas',
+  { timeout },
+  async () => {
     await team.edit(before, after);
     await cluster.build();
     await team.moult('apply dev --yes');
@@ -140,15 +151,15 @@ describe('a created cluster', () => {
     expect(await administer('TopicCommand --describe --topic orders')).toContain('min.insync.replicas=2');
     expectReason({ said: await team.moult('rollback dev', 4) }, 'no-way-back');
     await expectAllRecords();
-  });
+  },
+);
 
-  test('rotates its certificates', { timeout }, async () => {
-    const readCertificate = () => cluster.lab.root('kafka-2', 'cat /run/moult-service/secrets/node.crt');
-    const old = await readCertificate();
-    await team.moult('renew-certificates dev', 4);
-    await issueAccess();
-    await team.moult('renew-certificates dev --applications-ready');
-    expect(await readCertificate()).not.toBe(old);
-    await expectAllRecords();
-  });
+test('a created cluster rotates its certificates', { timeout }, async () => {
+  const readCertificate = () => cluster.lab.root('kafka-2', 'cat /run/moult-service/secrets/node.crt');
+  const old = await readCertificate();
+  await team.moult('renew-certificates dev', 4);
+  await issueAccess();
+  await team.moult('renew-certificates dev --applications-ready');
+  expect(await readCertificate()).not.toBe(old);
+  await expectAllRecords();
 });

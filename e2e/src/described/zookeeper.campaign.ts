@@ -1,7 +1,7 @@
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expectReason } from '@moult/laboratory';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { TeamFolder } from '../own-cluster/team-folder.js';
 import { DescribedCluster, locateShipped } from './described-cluster.js';
 import { type RefusingProxy, startRefusingProxy } from './refusing-proxy.js';
@@ -17,6 +17,10 @@ const written: string[] = [];
 beforeAll(async () => {
   proxy = await startRefusingProxy();
   team = await TeamFolder.installPacked();
+  const path = locateShipped('zookeeper');
+  cluster = await DescribedCluster.define(team, { name: 'zookeeper', path, version: before });
+  team.variables = { ...team.variables, ...proxy.variables };
+  return () => cluster[Symbol.asyncDispose]();
 }, timeout);
 afterAll(async () => {
   proxy.close();
@@ -53,15 +57,10 @@ async function expectWhole() {
 }
 
 // These tests depend on each other, and run in order.
-describe('a created ensemble', () => {
-  beforeAll(async () => {
-    const path = locateShipped('zookeeper');
-    cluster = await DescribedCluster.define(team, { name: 'zookeeper', path, version: before });
-    team.variables = { ...team.variables, ...proxy.variables };
-    return () => cluster[Symbol.asyncDispose]();
-  }, timeout);
-
-  test('accepts the issued login, and refuses anonymous and plaintext clients', { timeout }, async () => {
+test(
+  'a created cluster accepts the issued login, and refuses anonymous and plaintext clients',
+  { timeout },
+  async () => {
     await cluster.build();
     expect(await team.moult('apply dev --yes')).not.toContain('unencrypted');
     await issueAccess();
@@ -72,63 +71,63 @@ describe('a created ensemble', () => {
     const plaintext = `timeout 15 java -cp '/opt/zookeeper/conf:/opt/zookeeper/lib/*' -Dzookeeper.fips-mode=false -Djava.security.auth.login.config=/tmp/login org.apache.zookeeper.ZooKeeperMain -server 127.0.0.1:2281,127.0.0.1:2181 create /plaintext 2>&1 || echo refused`;
     expect(await cluster.lab.root('zookeeper-1', plaintext)).toContain('refused');
     await expectWhole();
-  });
+  },
+);
 
-  test('resumes a killed upgrade', { timeout }, async () => {
-    await team.edit(before, after);
-    await cluster.build();
-    await team.killMoult('apply dev --yes', /attach-volume .*✓/);
-    await team.moult('apply dev --yes');
-    expect((await team.moult('status dev')).match(/zookeeper-\d .*3\.9\.6/g)).toHaveLength(3);
-    await write('upgraded');
+test('a created cluster resumes a killed upgrade', { timeout }, async () => {
+  await team.edit(before, after);
+  await cluster.build();
+  await team.killMoult('apply dev --yes', /attach-volume .*✓/);
+  await team.moult('apply dev --yes');
+  expect((await team.moult('status dev')).match(/zookeeper-\d .*3\.9\.6/g)).toHaveLength(3);
+  await write('upgraded');
+  await expectWhole();
+});
+
+test('a created cluster rolls back', { timeout }, async () => {
+  await team.moult('rollback dev');
+  await team.edit(after, before);
+  // The last build removed the pin of the old version.
+  await cluster.build();
+  expect((await team.moult('status dev')).match(/zookeeper-\d .*3\.8\.6/g)).toHaveLength(3);
+  await expectWhole();
+});
+
+test('a created cluster repairs a terminated instance', { timeout }, async () => {
+  await cluster.terminate('zookeeper-2');
+  await team.moult('repair dev --yes');
+  await expectWhole();
+});
+
+test(
+  'a created cluster recovers from a deleted volume, whose member does not vote while it is empty',
+  { timeout },
+  async () => {
+    await cluster.deleteVolume('zookeeper-3');
+    await team.moult('replace dev zookeeper-3 --yes');
+    const log = await team.moult('logs dev zookeeper-3 --since 15m');
+    expect(log).toContain('Unexpected empty data tree');
+    expect(log).not.toContain('as a member of a new cluster');
     await expectWhole();
-  });
+  },
+);
 
-  test('rolls back', { timeout }, async () => {
-    await team.moult('rollback dev');
-    await team.edit(after, before);
-    // The last build removed the pin of the old version.
-    await cluster.build();
-    expect((await team.moult('status dev')).match(/zookeeper-\d .*3\.8\.6/g)).toHaveLength(3);
-    await expectWhole();
-  });
+test('a created cluster restores a backup after its data was deleted', { timeout }, async () => {
+  await team.moult('backup dev');
+  await team.moult('destroy dev --yes --delete-data');
+  await team.moult('restore dev --yes');
+  await issueAccess();
+  await write('restored');
+  await expectWhole();
+});
 
-  test('repairs a terminated instance', { timeout }, async () => {
-    await cluster.terminate('zookeeper-2');
-    await team.moult('repair dev --yes');
-    await expectWhole();
-  });
-
-  test(
-    'recovers from a deleted volume, whose member does not vote while it is empty',
-    { timeout },
-    async () => {
-      await cluster.deleteVolume('zookeeper-3');
-      await team.moult('replace dev zookeeper-3 --yes');
-      const log = await team.moult('logs dev zookeeper-3 --since 15m');
-      expect(log).toContain('Unexpected empty data tree');
-      expect(log).not.toContain('as a member of a new cluster');
-      await expectWhole();
-    },
-  );
-
-  test('restores a backup after its data was deleted', { timeout }, async () => {
-    await team.moult('backup dev');
-    await team.moult('destroy dev --yes --delete-data');
-    await team.moult('restore dev --yes');
-    await issueAccess();
-    await write('restored');
-    await expectWhole();
-  });
-
-  test('rotates its certificates', { timeout }, async () => {
-    const readCertificate = () => cluster.lab.root('zookeeper-2', 'cat /run/moult-service/secrets/node.crt');
-    const old = await readCertificate();
-    expectReason({ said: await team.moult('renew-certificates dev', 4) }, 'applications-not-ready');
-    await issueAccess();
-    await team.moult('renew-certificates dev --applications-ready');
-    expect(await readCertificate()).not.toBe(old);
-    await write('rotated');
-    await expectWhole();
-  });
+test('a created cluster rotates its certificates', { timeout }, async () => {
+  const readCertificate = () => cluster.lab.root('zookeeper-2', 'cat /run/moult-service/secrets/node.crt');
+  const old = await readCertificate();
+  expectReason({ said: await team.moult('renew-certificates dev', 4) }, 'applications-not-ready');
+  await issueAccess();
+  await team.moult('renew-certificates dev --applications-ready');
+  expect(await readCertificate()).not.toBe(old);
+  await write('rotated');
+  await expectWhole();
 });

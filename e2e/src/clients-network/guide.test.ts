@@ -6,7 +6,7 @@ import { agentConfiguration, guideBlocks } from './guide.js';
 
 test.each([
   ['etcd', 'guides/connect-applications'],
-  ['consul', 'services/consul'],
+  ['consul', 'reference/consul'],
 ])('the guide’s Terraform matches that of the test application for %s', async (service, page) => {
   const shown = (await guideBlocks('hcl', page)).find((text) =>
     text.includes(`aws_ssm_parameter" "${service}"`),

@@ -11,11 +11,11 @@ export async function guideBlocks(language: string, page: string): Promise<reado
 }
 
 /**
- * Runs the commands in docs/services/consul.md that configure a Consul agent, and returns the `agent.json` that they write. A stub `aws`
+ * Runs the commands in docs/reference/consul.md that configure a Consul agent, and returns the `agent.json` that they write. A stub `aws`
  * command serves `parameters`, keyed by their names below `/moult/ENVIRONMENT/`.
  */
 export async function agentConfiguration(parameters: Readonly<Record<string, string>>): Promise<string> {
-  const lines = (await guideBlocks('', 'services/consul')).find((text) => text.includes('>agent.json'));
+  const lines = (await guideBlocks('', 'reference/consul')).find((text) => text.includes('>agent.json'));
   if (lines === undefined) throw new Error('the guide writes no agent.json');
   const answers = Object.entries(parameters).map(([name], at) => `*/${name}\\ *) echo "$PARAMETER_${at}" ;;`);
   const env = Object.fromEntries(Object.values(parameters).map((value, at) => [`PARAMETER_${at}`, value]));

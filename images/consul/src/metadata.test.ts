@@ -77,7 +77,7 @@ test('a node whose type cannot be read starts as neither server nor client', asy
 });
 
 test('the documented user data configures a client agent without any tag', async () => {
-  const guide = new URL('../../../docs/services/consul.md', import.meta.url);
+  const guide = new URL('../../../docs/reference/consul.md', import.meta.url);
   const [, written = ''] = /user_data += <<-END\n(.*?)\n +END\n/s.exec(await readFile(guide, 'utf8')) ?? [];
   // Substitute the Terraform expressions in the documented user data, as Terraform would.
   const filledIn = written

@@ -13,14 +13,14 @@ const features: readonly Feature[] = [
     'rehearse-a-change.md',
     (one) => one.workload !== undefined || one.scriptedWorkload !== undefined,
   ],
-  ['finalize', 'own-cluster.md#finalize-an-upgrade', (one) => one.finalization],
+  ['finalize', 'finalize-an-upgrade.md', (one) => one.finalization],
   ['rebuild a member', 'replace-a-failed-machine.md#lost-data', (one) => one.rebuild],
   ['resize', 'resize-a-cluster.md', (one) => one.resize],
   ['back up and restore', 'restore.md', (one) => one.backup],
   ['point-in-time recovery', 'point-in-time-recovery.md', (one) => one.backup?.archive],
   ['rotate certificates', 'renew-certificates.md', (one) => one.rotations],
   ['issue credentials', 'connect-applications.md', (one) => one.access],
-  ['connect', 'connect-applications.md#my-own-shell', (one) => one.client],
+  ['connect', 'connect-from-your-shell.md', (one) => one.client],
 ];
 
 /** The table of what each built-in service supports. Services with the same features share a column. */

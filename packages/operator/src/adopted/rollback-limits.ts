@@ -45,6 +45,6 @@ export async function restoreLines(
     taken.length === 0
       ? 'No snapshot of a data volume is left from the upgrade.'
       : `Snapshots of the data volumes from the upgrade: ${taken.sort().join(', ')}.`,
-    'A restore loses the writes since then. Steps: docs/guides/adopt-a-cluster.md, "When rollback is refused".',
+    'A restore loses the writes since then. Steps: docs/guides/upgrade-an-adopted-cluster.md, "When rollback is refused".',
   ];
 }

@@ -42,7 +42,7 @@ export function hookCheck(hook: HookOptions, subject: HookSubject, place: HookPl
   };
 }
 
-/** The JSON document on a hook's standard input; docs/guides/control-an-upgrade.md describes it. Pure. */
+/** The JSON document on a hook's standard input; docs/reference/checks.md describes it. Pure. */
 function hookInput({ at, node, plan, progress, now, end }: GateEvent, subject: HookSubject): object {
   const spec = plan.nodes.find(({ name }) => name === node);
   const replaced = plan.moves.filter((move) => progress.subjects[move.node]?.stage === 'proven');

@@ -8,6 +8,7 @@ import { commandsOf, createSmallCluster } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
 
 const fromGuide = await commandsOf('restore.md');
+const fromBackupGuide = await commandsOf('back-up.md');
 const exampleId = '20270102-030405';
 
 const valuesOf = (name: string) =>
@@ -87,7 +88,7 @@ async function fromCopyOfRun(place: Place): Promise<void> {
   // If the backup is the service's own snapshot, destroy the cluster first, as for one that is beyond repair. Other services are restored
   // in place.
   if (service.backup?.method === 'snapshot') await team.moult('destroy dev --yes');
-  const listed = await team.moult(fromGuide('backup prod list'));
+  const listed = await team.moult(fromBackupGuide('backup prod list'));
   const id = [...listed.matchAll(/\d{8}-\d{6}-\w+-2/g)].at(-1)?.[0] ?? 'none';
   process.stdout.write(listed);
   process.stdout.write(
@@ -125,7 +126,7 @@ test.each(restorable.map((one) => [one.name, one] as const))(
     if (service.access !== undefined) await team.moult('access dev issue shop');
     if (service.name === 'postgres') await startArchiving(place);
     await write(place, 'kept');
-    const taken = await team.moult(fromGuide('backup prod'));
+    const taken = await team.moult(fromBackupGuide('backup prod'));
     expect(taken).not.toContain('warning');
     const [id = ''] = /\d{8}-\d{6}/.exec(taken) ?? [];
 
@@ -136,7 +137,7 @@ test.each(restorable.map((one) => [one.name, one] as const))(
     if (service.name === 'postgres') expect(await archiveModes(place)).toEqual(['off', 'off', 'off']);
     await intoOtherEnvironment(place);
 
-    await team.moult(`${fromGuide(`backup prod delete ${exampleId}`).replace(exampleId, id)} --yes`);
+    await team.moult(`${fromBackupGuide(`backup prod delete ${exampleId}`).replace(exampleId, id)} --yes`);
     expectReason({ said: await team.moult('restore dev --yes', 4) }, 'backup-not-found');
     const Filters = [{ Name: 'tag-key', Values: ['moult:backup'] }];
     const { Snapshots = [] } = await lab.clients.ec2.send(new DescribeSnapshotsCommand({ Filters }));

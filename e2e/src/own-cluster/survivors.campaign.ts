@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { commandsOf, createSmallCluster, defineSmallCluster } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
 
-const recover = `${(await commandsOf('replace-a-failed-machine.md'))('restore prod --from-survivor')} --yes`;
+const recover = `${(await commandsOf('recover-from-a-survivor.md'))('restore prod --from-survivor')} --yes`;
 const data = '/var/lib/moult/data';
 const services = await Promise.all(builtInServices.map((one) => one.load()));
 const recoverable = services.filter(({ backup }) => backup?.readPosition !== undefined);

@@ -109,7 +109,7 @@ const exitCodes: Readonly<Record<ExitCode, string>> = {
   1: 'invalid input, missing permissions, a declined confirmation or a bug; nothing was changed unless the message says so',
   2: 'changes are pending (`plan`), or two reports differ (`report diff`)',
   3: 'operator action required: the run halted, was paused or aborted, or another run is in progress; see the `next:` line',
-  4: 'refused: unsafe, or a precondition is not met; the cluster was not changed',
+  4: 'refused: unsafe, or a precondition is not met; the refused work has not begun',
   130: 'interrupted by Ctrl-C or a signal; run the same command to resume',
 };
 

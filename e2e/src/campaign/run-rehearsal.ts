@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { builtInServices } from '@moult/cli';
 import {
+  defaultRehearsal,
   outcomeSchema,
   rehearsalNames,
   sourcesEnvironment,
@@ -16,7 +17,7 @@ export const rehearsalDeadlineMs = 3_600_000;
 /** The rehearsals that have the name of a built-in service. Consul's is left out, because `rehearse.int.test.ts` runs it. */
 export const defaultRehearsals: readonly string[] = builtInServices
   .map(({ name }) => name)
-  .filter((name) => name !== 'consul' && rehearsalNames.includes(name));
+  .filter((name) => name !== defaultRehearsal && rehearsalNames.includes(name));
 
 /** Runs `npm run rehearse` with these flags in a new process, so that it has its own memory and no state from earlier runs. */
 export async function runRehearsal(flags: {

@@ -13,7 +13,7 @@ const tests: readonly RegExp[] = [
   /^tools\/src\/(released|saved|mutations)\//,
 ];
 
-/** Path prefixes of generic code that may still name a specific service, for compatibility with earlier Moult versions. Each has its reason. */
+/** Path prefixes of generic code that may still name a specific service, mostly for compatibility with earlier Moult versions. Each has its reason. */
 export const compatibilityFiles: Readonly<Record<string, string>> = {
   'packages/cli/src/index.ts': 'exports the services under their released names',
   'packages/cli/src/deprecated.ts': 'keeps released names',
@@ -24,6 +24,7 @@ export const compatibilityFiles: Readonly<Record<string, string>> = {
   'infra/cluster-stack/src/index.ts': 'exports that default',
   'packages/aws/src/adopted/compat.ts': 'the released form of the machine survey',
   'packages/aws/src/ec2/tags.ts': 'released client images read a tag that is named after their service',
+  'packages/rehearsal/src/bootstrap/system-packages.ts': "installs the tutorial's client for its test",
   'tools/src/tidy/service-names.ts': 'contains this list',
 };
 

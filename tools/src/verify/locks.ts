@@ -30,6 +30,7 @@ export const sharedResources: Readonly<Record<string, readonly string[]>> = {
     // These tests rehearse in random CIDR blocks, and some run Cassandra or MongoDB, which miss their deadlines on a saturated host.
     'e2e/src/own-cluster/',
     'e2e/src/described/',
+    'e2e/src/tutorial/',
     'e2e/src/versions/',
     // An emulated guest misses its own time limits without a free core.
     'e2e/src/vm/',

@@ -29,6 +29,7 @@ export function probeTestTools(machine: Machine): Promise<Probe> {
   return probeTools(machine, 'test tools', {
     bzip2: 'bzip2',
     curl: 'curl',
+    etcdctl: 'etcd-client',
     'gpg-agent': 'gpg-agent',
     jq: 'jq',
     openssl: 'openssl',

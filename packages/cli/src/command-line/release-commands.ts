@@ -123,7 +123,7 @@ const access: ReleaseCommand = {
       'key prefix or database that the application may use; default: NAME/ or NAME',
     ),
     new Option('--days <number>', 'days until the credentials expire, at most 365; default: 90'),
-    new Option('--out <folder>', 'folder to create for the credentials; default: ENVIRONMENT-SERVICE-NAME'),
+    new Option('--out <folder>', 'folder to create for the credentials; default: ENVIRONMENT-CLUSTER-NAME'),
     new Option('--yes', 'do not ask for confirmation'),
     jsonOption('print the result as JSON, including secrets, and write no files'),
   ],

@@ -36,6 +36,11 @@ test('the help fits one screen, and begins with the commands for your own cluste
   expect(moult('help', 'all').stdout).toContain('infra-postgres-v3');
 });
 
+test('a command whose reader has exited ends without a stack trace', () => {
+  const script = '{ moult service print kafka; echo "exit $?" >&2; } | true';
+  expect(spawnSync('sh', ['-c', script], options()).stderr).toBe('exit 141\n');
+});
+
 test.each([['apply'], ['infra-v2', 'rollback']])(
   'help %s shows its own options first, and an example',
   (...command) => {

@@ -14,6 +14,7 @@ const bootstrap = 'packages/rehearsal/src/bootstrap/local-cloud-main';
  * launcher as this invocation.
  */
 export async function start(program: Program, args: readonly string[]): Promise<void> {
+  process.stdout.on('error', exitIfReaderIsGone);
   process.env['MOULT_COMMAND'] ??= chooseLauncher(process.argv[1] ?? '');
   // In the bundled package, tells `test-upgrade` where the previous release is. In a checkout, `test-upgrade` packs that release itself.
   if (isThere(new URL('infra/v1/src/main.js', root).href))
@@ -36,6 +37,14 @@ export async function start(program: Program, args: readonly string[]): Promise<
     if (process.exitCode !== undefined) return;
   }
   await load(program.main);
+}
+
+/** Ends as other programs do when their reader, such as `head`, has exited. A program that has a listener of its own decides for itself. */
+function exitIfReaderIsGone(error: NodeJS.ErrnoException): void {
+  if (process.stdout.listenerCount('error') > 1) return;
+  if (error.code !== 'EPIPE') throw error;
+  // The exit code of a process that SIGPIPE has killed. Node.js ignores that signal.
+  process.exit(141);
 }
 
 /** Uses the project's tools, and in a rehearsal its images, also from a subfolder. */

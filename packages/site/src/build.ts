@@ -52,6 +52,7 @@ export async function buildSite({ root, site, files, packages }: SiteOptions): P
     Converter.EVENT_RESOLVE_BEGIN,
     ({ project }) => {
       namePages(project, root);
+      labelPlainBlocks(project);
       nameModules(project, packages);
       hideInternalExports(project, new Map(packages.flatMap(({ publicNames }) => [...publicNames])));
     },
@@ -85,6 +86,12 @@ function namePages(project: ProjectReflection, root: string): void {
     page.name = /^# (.+)$/m.exec(readFileSync(path, 'utf8'))?.[1]?.replaceAll('`', '') ?? page.name;
     page.frontmatter['group'] = sectionOf(relative(root, path));
   }
+}
+
+/** TypeDoc would highlight a code block without a language as TypeScript. In the manual, such a block is a command or its output. */
+function labelPlainBlocks({ readme = [], documents = [] }: ProjectReflection): void {
+  for (const part of [...readme, ...documents.flatMap(({ content }) => content)])
+    if (part.kind === 'code') part.text = part.text.replace(/^```\n/, '```text\n');
 }
 
 /** Names each module after its import path. */

@@ -1,7 +1,7 @@
 /** The sections of the site's menu, in order. A page belongs to the first one that matches its path. */
 export const sections: readonly (readonly [title: string, paths: RegExp])[] = [
   ['Start', /^docs\/(tutorial|concepts|troubleshooting)\.md$/],
-  ['Overview', /^docs\/[^/]+$/],
+  ['Evaluation', /^docs\/[^/]+$/],
   ['Guides', /^docs\/guides\//],
   ['Services', /^docs\/services\//],
   ['Reference', /^docs\/reference\//],

@@ -8,7 +8,7 @@ import type { ScenarioContext } from './scenario.js';
 /** The pause between two queries (ms). A query may start several programs, so it is the slower part. */
 const everyMs = 250;
 
-/** What a member still waits for before it holds a current copy of its data. Empty once it has caught up. Pure. */
+/** Lists the reasons why a member has not caught up. Empty once its data is current. Pure. */
 export function listPendingWork({ members }: Pick<ServiceSeen, 'members'>, node: string): readonly string[] {
   const answer = members.find((member) => member.node === node)?.answer;
   return answer?.kind === 'answered' ? (answer.waitsFor ?? []) : [`${node} does not answer`];

@@ -1,8 +1,15 @@
 import { requireCapability } from '@moult/service';
 import { expect, test } from 'vitest';
 import { resolveAccess } from '../definition/resolve.js';
+import { recordsOf } from '../provisioned/session/cluster-session.js';
+import { definedConsul } from '../testing/defined-consul.js';
+import { resolved } from '../testing/definitions.js';
+import { recordedSession } from '../testing/recorded-session.js';
+import { description, instances } from '../testing/test-session.js';
 import { refusedEdits } from './change-notes.js';
 import { toDeployment } from './defined-release.js';
+import { releaseName, writeDeployment } from './deployment-record.js';
+import { provisionedChange } from './provisioned-change.js';
 
 function define(changes: object = {}) {
   const written = { name: 'books', service: { name: 'ledger', version: '1.0.0' }, environments: { dev: {} } };
@@ -26,6 +33,24 @@ test('a switch between the shipped description and an edited copy is checked in 
   expect(refusedEdits(shipped, copy, null, { shippedRecipe })).toHaveLength(1);
   expect(refusedEdits(copy, shipped, null, { shippedRecipe })).toHaveLength(1);
   expect(refusedEdits(shipped, define(), null, { shippedRecipe })).toEqual([]);
+});
+
+test('a plan compares an edited copy with the shipped recipe', async () => {
+  const service = { name: 'consul', version: '1.8.7', settings: {} };
+  const current = {
+    definition: resolved('1.8.7', { name: 'consul', service }),
+    imageId: description.imageId,
+  };
+  const Tags = [{ Key: 'moult:release', Value: releaseName(current) }];
+  const { session } = recordedSession({
+    DescribeInstancesCommand: { Reservations: [{ Instances: instances.map((one) => ({ ...one, Tags })) }] },
+  });
+  await writeDeployment(recordsOf(session), { version: 1, current, previous: null, direction: 'forward' });
+  const image = { ...current.definition.image, recipe: { peerPorts: '7001' } };
+  const copy = definedConsul({ ...current.definition, image }, '.');
+  const images = { shippedRecipe: { peerPorts: '7001 7002' } } as never;
+  const change = await provisionedChange({ ...copy, images }, { ...session, account: '111111111111' });
+  await expect(change.plan()).rejects.toThrow('cannot lose 7002');
 });
 
 test('a member is rebuilt only if its image can rejoin', () => {

@@ -1,7 +1,6 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type PollResult, poll } from '@moult/aws';
 import type { ClusterSession } from '@moult/cli';
 import { type Check, type ParsedReport, parseReport } from '@moult/report';
@@ -13,6 +12,7 @@ import { nodeArgumentsFor } from '../cloud/workspace.js';
 import { encodeOrder } from './runner-order.js';
 import { RunFollower } from '../watch/journal.js';
 import type { CommandEnd } from './command-end.js';
+import { abortOnExit, followMs, followUntilExit, stalledMs } from './follow-runner.js';
 import { type ScenarioResult, runOf, type Scenario, type ScenarioContext } from './scenario.js';
 import { provedCheck } from './upgrade.js';
 
@@ -21,12 +21,6 @@ const killSteps = [
   ...['launch', 'save-snapshot', 'take-down', 'detach-volume', 'move-address', 'snapshot-volume'],
   ...['attach-volume', 'mount-volume', 'start-service', 'prove'],
 ];
-
-/** How long a runner may take to reach the step of its kill, and afterwards to write its next journal entry (ms). */
-const stalledMs = 600_000;
-
-/** Polling interval for the journal (ms). A step takes at least 100 ms. */
-const followMs = 50;
 
 /** The scenario in which the upgrade process is killed, and the same command is run again. */
 export const crashRunner: Scenario = {
@@ -52,7 +46,9 @@ async function play(stage: ScenarioContext): Promise<ScenarioResult> {
       return stage.watch.has((fact) => fact.kind === 'step-started' && fact.step === step);
     });
     stage.say(`killed the runner during ${step}; running the same command again`);
-    const end = await followUntilExit(typed(), () => follow(stage, follower));
+    const second = typed();
+    await followUntilExit(second, () => follow(stage, follower));
+    const end = await readEnd(second);
     stage.session.interrupts.first.throwIfAborted();
     if (end.says !== null) stage.say(`the second runner: ${end.says}`);
     const run = await runOf(stage);
@@ -115,9 +111,6 @@ function startRunner(
 
 type Runner = ReturnType<typeof startRunner>;
 
-/** Reads new journal entries, and returns whether there were any. */
-type Follow = () => Promise<boolean>;
-
 /** Kills a runner during a step, and returns the time. Throws an Error with the end of its output if it exits earlier. */
 async function killAt(step: string, process: Runner, hasStarted: () => Promise<boolean>): Promise<number> {
   const isIn = async (): Promise<PollResult<void>> =>
@@ -139,31 +132,11 @@ async function killAt(step: string, process: Runner, hasStarted: () => Promise<b
   return at;
 }
 
-/** Follows a runner until it exits, and kills it if its journal stands still. A slow service may need any time for the whole run. */
-async function followUntilExit(process: Runner, look: Follow): Promise<CommandEnd> {
-  const over = abortOnExit(process);
-  const limit = setTimeout(() => process.kill('SIGKILL'), stalledMs);
-  try {
-    while (!over.aborted) {
-      if (await look()) limit.refresh();
-      await sleep(followMs);
-    }
-    await look();
-  } finally {
-    clearTimeout(limit);
-    // The runner must not outlive the scenario if reading the journal fails. This has no effect if it has exited.
-    process.kill('SIGKILL');
-  }
+/** Waits for a runner to exit, and describes how it ended. */
+async function readEnd(process: Runner): Promise<CommandEnd> {
   const { exitCode, stderr } = await process;
   if (exitCode === 0) return { code: 0, says: null };
   return { code: 3, says: `it exited with ${String(exitCode)}: ${tail(stderr)}` };
-}
-
-/** A signal that aborts when the process exits. */
-function abortOnExit(process: Runner): AbortSignal {
-  const over = new AbortController();
-  void process.finally(() => over.abort(new Error('the runner has ended')));
-  return over.signal;
 }
 
 /** Polls the journal, which is the only view of a runner in another process. */

@@ -70,6 +70,20 @@ export const describedCreationInvariants: readonly DataInvariant[] = [
         test: [`${operator}/defined/recipe-rules.test.ts`, 'would separate the members'],
       },
       {
+        rule: 'a plan compares a copy of a description with the shipped recipe',
+        file: `${operator}/defined/provisioned-change.ts`,
+        find: 'kept, cluster.images)',
+        put: 'kept)',
+        test: [`${operator}/defined/recipe-rules.test.ts`, 'a plan compares an edited copy'],
+      },
+      {
+        rule: 'a rehearsal compares a copy of a description with the shipped recipe',
+        file: 'packages/rehearsal/src/own/review-change.ts',
+        find: 'null, images)',
+        put: 'null)',
+        test: ['packages/rehearsal/src/own/review-change.test.ts', 'compared with the shipped recipe'],
+      },
+      {
         rule: 'a rebuild needs an image that can rejoin',
         file: `${operator}/defined/defined-release.ts`,
         find: 'restrictToRecipe(service, definition)',

@@ -85,7 +85,7 @@ const arm64: Arm64Packages = {
 const series = Object.fromEntries(
   Array.from({ length: 14 }, (_, at) => `1.${String(at + 8)}`).map((name) => [
     name,
-    { ran: ['1.8', '1.14'].includes(name), endOfLife: 'past' },
+    { ran: ['1.8', '1.9', '1.10', '1.14'].includes(name), endOfLife: 'past' },
   ]),
 );
 

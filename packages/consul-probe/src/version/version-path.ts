@@ -93,7 +93,7 @@ function nextLongTerm(old: Version): number | null {
 
 /**
  * Whether a rollback is allowed. A rollback to an older Consul never is, even in a mixed cluster, because it may be unable to read the
- * newer data. The operator must restore the volume snapshots by hand; see docs/services/consul.md.
+ * newer data. The operator must restore the copy that the upgrade took; see docs/services/consul.md.
  */
 export function wayBack({ from, to, spread }: WayBack): Ruling {
   const [now, then] = [readVersion(from), readVersion(to)];

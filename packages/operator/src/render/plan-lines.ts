@@ -49,7 +49,9 @@ export function shortPlanLines(plan: Plan, seen: Observation, names: PlanNames):
   });
   const lines = printedPlan({ ...plan, moves }).filter((line) => line !== `plan ${plan.hash.slice(0, 12)}`);
   if (plan.resize !== undefined) return [...lines, ...describeAddresses(plan, seen, names)];
-  return [`${plan.intent} ${plan.cluster} to ${plan.release}`, ...lines.slice(1)];
+  // The first line names the image after its colon.
+  const [target = '', ...rest] = lines;
+  return [target.replace(/: image .*/, ''), ...rest];
 }
 
 /** The image that a node runs before its move. For a replaced root volume, the plan has it. Pure. */

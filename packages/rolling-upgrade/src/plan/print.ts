@@ -28,8 +28,9 @@ function describeTarget(plan: Plan): readonly string[] {
     ];
   const isRoot = plan.strategy === 'replace-root-volume';
   const template = isRoot ? '' : `, template ${plan.template.id} version ${String(plan.template.version)}`;
+  const action = plan.intent === 'heal' ? `repair ${plan.cluster} with` : `${plan.intent} ${plan.cluster} to`;
   return [
-    `${plan.intent} ${plan.cluster} to ${plan.release}: image ${plan.image.name} (${plan.image.id})${template}`,
+    `${action} ${plan.release}: image ${plan.image.name} (${plan.image.id})${template}`,
     `${String(plan.moves.length)} of ${String(plan.nodes.length)} nodes get a new ${isRoot ? 'root volume' : 'machine'} (${paceOf(plan)})`,
   ];
 }

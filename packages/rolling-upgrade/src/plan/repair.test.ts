@@ -4,6 +4,7 @@ import { Scenario } from '../simulator/scenario.js';
 import { simRules } from '../simulator/sim-rules.js';
 import { parsePlan } from './json.js';
 import type { Planned } from './plan-upgrade.js';
+import { printPlan } from './print.js';
 
 function broken(faults: Record<string, Breakage>, setup = {}): Scenario {
   const scenario = new Scenario({ seed: 1, nodes: 3, ...setup });
@@ -165,4 +166,9 @@ describe('a node that has lost its data', () => {
     await finish(scenario, await scenario.plan('create', scenario.release('1')));
     expect(scenario.world.service.upVoters()).toEqual(['kv-1', 'kv-3']);
   });
+});
+
+test('the printed plan calls it a repair', async () => {
+  const planned = await heal(broken({ 'kv-2': 'terminated' }));
+  expect(printPlan(planOf(planned))).toMatch(/^repair kv with /);
 });

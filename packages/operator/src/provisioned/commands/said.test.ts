@@ -55,7 +55,7 @@ test('a summary is an aligned table, and reports why a member is unreachable', (
   expect(lines).toEqual([
     'prod/consul, infra-v1: 1 of 1 are healthy voters',
     'node      zone  instance  image  address   service address  volume  version  role',
-    'consul-1  a     i-1       ami-1  10.0.0.4  10.0.0.16        vol-1   -        silent',
+    'consul-1  a     i-1       ami-1  10.0.0.4  10.0.0.16        vol-1   -        unreachable',
     'consul-1 does not answer: i-1 (admin@10.0.0.4:22) refuses the login',
   ]);
 });

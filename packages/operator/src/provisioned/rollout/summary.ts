@@ -209,6 +209,7 @@ function describeRole(role: NodeLine['role'], problems: NodeLine['problems'], ro
 }
 
 function nameRole(role: NodeLine['role'], roles: RoleNames): string {
+  if (role === 'silent') return 'unreachable';
   if (roles === undefined) return role;
   if (role === 'not a voter') return 'not a member';
   return role === 'leader' ? roles.leader : role.replace('voter', () => roles.follower);

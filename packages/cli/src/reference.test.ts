@@ -2,12 +2,12 @@ import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import { capabilityTable } from './testing/capability-table.js';
 import {
-  adoptedCommandTable,
-  definedCommandTable,
+  adoptedCommandList,
+  definedCommandList,
   exitCodeTable,
-  moultCommandTable,
-  releaseCommandTable,
-} from './testing/command-tables.js';
+  moultCommandList,
+  releaseCommandList,
+} from './testing/command-reference.js';
 import { configurationTable } from './testing/configuration-table.js';
 import { deadlinesTable, settingsTable } from './testing/engine-tables.js';
 
@@ -16,10 +16,10 @@ const tables: readonly (readonly [page: string, name: string, made: () => string
   ['configuration', 'settings', configurationTable],
   ['engine-settings', 'settings', settingsTable],
   ['engine-settings', 'deadlines', deadlinesTable],
-  ['commands', 'defined', definedCommandTable],
-  ['commands', 'release', releaseCommandTable],
-  ['commands', 'moult', moultCommandTable],
-  ['commands', 'adopted', adoptedCommandTable],
+  ['commands', 'defined', definedCommandList],
+  ['commands', 'release', releaseCommandList],
+  ['commands', 'moult', moultCommandList],
+  ['commands', 'adopted', adoptedCommandList],
   ['commands', 'exit-codes', exitCodeTable],
 ];
 

@@ -14,7 +14,7 @@ import { markdownTable } from './markdown-table.js';
 
 const invocation = { args: [], environment: {}, services: [] };
 
-/** The options to omit from the command tables: the commands page explains them once, and the settings have their own page. */
+/** The options to omit from the command lists: the commands page explains them once, and the settings have their own page. */
 const commonOptions: ReadonlySet<string | undefined> = new Set([
   '--json',
   '--events',
@@ -25,40 +25,40 @@ const commonOptions: ReadonlySet<string | undefined> = new Set([
   ...Object.values(sources).map(({ flag }) => flag),
 ]);
 
-/** The table of the commands for the clusters of `moult.config.ts`. */
-export function definedCommandTable(): string {
-  return tableOf(definedProgram().commands);
+/** The list of the commands for the clusters of `moult.config.ts`. */
+export function definedCommandList(): string {
+  return listCommands(definedProgram().commands);
 }
 
-/** The table of a ready-made release's commands. Commands that are identical for a defined cluster are listed by name only. */
-export function releaseCommandTable(): string {
+/** The list of a ready-made release's commands. Commands that are identical for a defined cluster are listed by name only. */
+export function releaseCommandList(): string {
   const program = new Command('');
   for (const { name, says, options, operands } of releaseCommands) {
     const command = program.command(name).description(says);
     if (operands !== undefined) command.argument(operands.are);
     for (const option of options) command.addOption(option);
   }
-  return tableWithoutShared(program.commands);
+  return listWithoutShared(program.commands);
 }
 
-/** The table of the commands that need no cluster. */
-export function moultCommandTable(): string {
+/** The list of the commands that need no cluster. */
+export function moultCommandList(): string {
   const program = new Command('');
   const { signal } = new AbortController();
   const context = { ...terminal(process.stdout, process.stderr), environment: {}, signal };
   addImageCommands(program.command('image'), context);
   reportCommands(program.command('report'), () => undefined);
   addServiceCommands(program, invocation, () => undefined);
-  return tableOf(program.commands.flatMap(({ commands }) => commands));
+  return listCommands(program.commands.flatMap(({ commands }) => commands));
 }
 
-/** The table of the commands for adopted clusters. Commands that are identical for a defined cluster are listed by name only. */
-export function adoptedCommandTable(): string {
+/** The list of the commands for adopted clusters. Commands that are identical for a defined cluster are listed by name only. */
+export function adoptedCommandList(): string {
   const program = new Command('');
   adoptCommand(program, invocation, () => undefined);
   const cluster = new Command('cluster');
   clusterCommands(cluster, invocation, () => undefined);
-  return tableWithoutShared([...program.commands, ...cluster.commands]);
+  return listWithoutShared([...program.commands, ...cluster.commands]);
 }
 
 function definedProgram(): Command {
@@ -68,24 +68,25 @@ function definedProgram(): Command {
   return program;
 }
 
-function tableWithoutShared(commands: readonly Command[]): string {
+function listWithoutShared(commands: readonly Command[]): string {
   const summaryOf = (one: Command): string => [one.name(), one.description(), optionsText(one)].join();
   const defined = new Set(definedProgram().commands.map(summaryOf));
   const shared = commands.filter((one) => defined.has(summaryOf(one)));
-  const table = tableOf(commands.filter((one) => !shared.includes(one)));
-  return `${table}\n\nAs for your own cluster: ${shared.map((one) => `\`${nameOf(one)}\``).join(', ')}.`;
+  const list = listCommands(commands.filter((one) => !shared.includes(one)));
+  return `${list}\n\nAs for your own cluster: ${shared.map((one) => `\`${nameOf(one)}\``).join(', ')}.`;
 }
 
-function tableOf(commands: readonly Command[]): string {
-  const rows = commands.map((command, at) => {
+/** One item for each command, with its options as a nested list. */
+function listCommands(commands: readonly Command[]): string {
+  const items = commands.map((command, at) => {
     const operands = command.registeredArguments.map((one) => {
       const name = `${one.name()}${one.variadic ? '...' : ''}`;
       return one.required ? ` <${name}>` : ` [${name}]`;
     });
     const options = optionsText(command, commands.slice(0, at));
-    return [`\`${nameOf(command)}${operands.join('')}\``, `${command.description()}${options}`];
+    return `- **\`${nameOf(command)}${operands.join('')}\`**: ${command.description()}${options}`;
   });
-  return markdownTable(['command', 'description and options'], rows);
+  return items.join('\n');
 }
 
 function nameOf(command: Command): string {
@@ -99,7 +100,7 @@ function optionsText({ options }: Command, earlier: readonly Command[] = []): st
     .filter(({ long }) => !commonOptions.has(long))
     .map(
       ({ flags, description }) =>
-        `<br>\`${flags}\`${described.has(flags + description) ? '' : `: ${description}`}`,
+        `\n  - \`${flags}\`${described.has(flags + description) ? '' : `: ${description}`}`,
     )
     .join('');
 }

@@ -170,5 +170,5 @@ describe('a node that has lost its data', () => {
 
 test('the printed plan calls it a repair', async () => {
   const planned = await heal(broken({ 'kv-2': 'terminated' }));
-  expect(printPlan(planOf(planned))).toMatch(/^repair kv with /);
+  expect(printPlan(planOf(planned))).toMatch(/^repair sim\/kv with infra-v1: /);
 });

@@ -34,12 +34,14 @@ export function table(measurements: readonly Measurement[]): readonly string[] {
         if (some.length === 0) return [];
         const out = medianOut(some);
         const cells = [
-          ...[latency, procedure, String(some.length), secondsText(out), secondsText(longest(some))],
-          ...[
-            secondsText(Math.max(...some.map(({ writeGapMs }) => writeGapMs))),
-            secondsText(median(some.map(({ wallMs }) => wallMs))),
-            Number.isNaN(floor) ? '' : `${(out / floor).toFixed(1)} ×`,
-          ],
+          latency,
+          procedure,
+          String(some.length),
+          secondsText(out),
+          secondsText(longest(some)),
+          secondsText(Math.max(...some.map(({ writeGapMs }) => writeGapMs))),
+          secondsText(median(some.map(({ wallMs }) => wallMs))),
+          Number.isNaN(floor) ? '' : `${(out / floor).toFixed(1)} ×`,
         ];
         return [`| ${cells.join(' | ')} |`];
       });

@@ -166,7 +166,7 @@ systemd-run -q --uid=consul --gid=consul --unit=turned /usr/local/bin/consul age
     Servers.filter(({ Voter }) => Voter)
       .map(({ Node }) => Node)
       .sort(),
-  ).toEqual([...['consul-1', 'consul-2', 'consul-3']]);
+  ).toEqual(['consul-1', 'consul-2', 'consul-3']);
   await agent.root('systemctl stop turned.service');
 });
 

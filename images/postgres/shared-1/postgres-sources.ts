@@ -64,10 +64,25 @@ const patroni: Pin = [
 
 /** The libraries of PostgreSQL and Patroni that have the same name in Debian 12 and 13. */
 const packages: readonly string[] = [
-  ...['libgssapi-krb5-2', 'liblz4-1', 'libpam0g', 'libpq5', 'libreadline8', 'libxml2', 'libxslt1.1'],
-  ...['libzstd1', 'locales', 'tzdata'],
-  ...['python3-click', 'python3-dateutil', 'python3-dnspython', 'python3-etcd', 'python3-prettytable'],
-  ...['python3-psutil', 'python3-psycopg2', 'python3-urllib3', 'python3-yaml'],
+  'libgssapi-krb5-2',
+  'liblz4-1',
+  'libpam0g',
+  'libpq5',
+  'libreadline8',
+  'libxml2',
+  'libxslt1.1',
+  'libzstd1',
+  'locales',
+  'tzdata',
+  'python3-click',
+  'python3-dateutil',
+  'python3-dnspython',
+  'python3-etcd',
+  'python3-prettytable',
+  'python3-psutil',
+  'python3-psycopg2',
+  'python3-urllib3',
+  'python3-yaml',
 ];
 
 /** The libraries of PostgreSQL 15 that only Debian 12 has. */

@@ -8,7 +8,9 @@ import { OwnClient } from './testing/own-client.js';
 const { v2 } = scripts.etcd;
 const nodes = ['etcd-1', 'etcd-2', 'etcd-3'];
 const names = [
-  ...['client-ca', 'operator', 'peer-ca'],
+  'client-ca',
+  'operator',
+  'peer-ca',
   ...nodes.flatMap((node) => [`peer-${node}`, `server-${node}`]),
 ].sort();
 

@@ -144,7 +144,10 @@ test('an instance accepts connections only from members and the operator, and it
   expect(await said(outsider.instance)).toEqual(targets.map((target) => `${target} closed`));
   // Positive control: a member's instance does reach its peers, but only on Consul's RPC and gossip ports.
   expect(await said(member)).toEqual([
-    ...[`${other}:22 closed`, `${other}:8300 open`, `${other}:8301 open`, `${other}:8500 closed`],
+    `${other}:22 closed`,
+    `${other}:8300 open`,
+    `${other}:8301 open`,
+    `${other}:8500 closed`,
   ]);
 
   const imds = 'http://169.254.169.254/latest';

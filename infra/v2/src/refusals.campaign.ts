@@ -18,10 +18,8 @@ afterAll(() => lab[Symbol.asyncDispose]());
 test('an image that was revoked is refused, and nothing is created', async () => {
   const { ec2 } = lab.clients;
   const Filters = [
-    ...[
-      { Name: 'tag:moult:image', Values: ['consul'] },
-      { Name: 'tag:moult:version', Values: ['v1'] },
-    ],
+    { Name: 'tag:moult:image', Values: ['consul'] },
+    { Name: 'tag:moult:version', Values: ['v1'] },
   ];
   const { Images = [] } = await ec2.send(new DescribeImagesCommand({ Owners: ['self'], Filters }));
   const Resources = Images.map(({ ImageId = '' }) => ImageId);

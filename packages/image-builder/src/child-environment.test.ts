@@ -28,16 +28,14 @@ afterEach(async () => {
 });
 
 const meantForOthers = [
-  ...[
-    'NODE_OPTIONS',
-    'LD_PRELOAD',
-    'GREP_OPTIONS',
-    'BASH_ENV',
-    'ENV',
-    'PYTHONPATH',
-    'GITHUB_TOKEN',
-    'LC_ALL',
-  ],
+  'NODE_OPTIONS',
+  'LD_PRELOAD',
+  'GREP_OPTIONS',
+  'BASH_ENV',
+  'ENV',
+  'PYTHONPATH',
+  'GITHUB_TOKEN',
+  'LC_ALL',
 ];
 
 /** Returns the names of the environment variables that the fake program saw when run with this first argument. */

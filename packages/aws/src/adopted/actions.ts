@@ -31,6 +31,12 @@ export const adoptedCommands: Readonly<Record<string, string>> = {
 
 /** Read-only actions that IAM cannot restrict to specific resources. */
 export const adoptedReadActions: readonly string[] = [
-  ...['DescribeImages', 'DescribeInstanceAttribute', 'DescribeInstances', 'DescribeKeyPairs'],
-  ...['DescribeReplaceRootVolumeTasks', 'DescribeSnapshots', 'DescribeVolumes', 'GetConsoleOutput'],
+  'DescribeImages',
+  'DescribeInstanceAttribute',
+  'DescribeInstances',
+  'DescribeKeyPairs',
+  'DescribeReplaceRootVolumeTasks',
+  'DescribeSnapshots',
+  'DescribeVolumes',
+  'GetConsoleOutput',
 ].map((action) => `ec2:${action}`);

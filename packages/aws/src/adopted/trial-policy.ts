@@ -10,8 +10,14 @@ export function trialEnvironment(cluster: string): string {
 
 /** The read-only actions that find leftovers of an earlier trial. */
 const looks = [
-  ...['InternetGateways', 'KeyPairs', 'LaunchTemplates', 'NetworkInterfaces', 'RouteTables'],
-  ...['SecurityGroups', 'Subnets', 'Vpcs'],
+  'InternetGateways',
+  'KeyPairs',
+  'LaunchTemplates',
+  'NetworkInterfaces',
+  'RouteTables',
+  'SecurityGroups',
+  'Subnets',
+  'Vpcs',
 ].map((things) => `ec2:Describe${things}`);
 
 /**

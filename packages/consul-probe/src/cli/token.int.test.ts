@@ -14,7 +14,9 @@ import { describeMemberReason } from '../health/reason.js';
 
 /** The ACL rules that the README lists for the probe's token. */
 const rules = [
-  ...['agent_prefix "" { policy = "read" }', 'node_prefix "" { policy = "read" }', 'operator = "read"'],
+  'agent_prefix "" { policy = "read" }',
+  'node_prefix "" { policy = "read" }',
+  'operator = "read"',
   'key_prefix "moult/watch/" { policy = "write" }',
 ].join('\n');
 

@@ -21,13 +21,17 @@ describe('the client, against a real cluster', () => {
       expect(self.raft?.term).toBeGreaterThan(0);
       const peers = await client.raftPeers('own');
       expect(peers.map(({ node, voter }) => `${String(node)} ${String(voter)}`).sort()).toEqual([
-        ...['consul-1 true', 'consul-2 true', 'consul-3 true'],
+        'consul-1 true',
+        'consul-2 true',
+        'consul-3 true',
       ]);
       expect(await client.raftPeers('leader')).toHaveLength(3);
       expect(peers.find(({ leader }) => leader)?.address).toBe(await client.statusLeader());
       expect([...(await client.statusPeers())].sort()).toEqual(peers.map(({ address }) => address).sort());
       expect((await client.agentMembers()).map(({ role, status }) => `${role} ${status}`)).toEqual([
-        ...['server alive', 'server alive', 'server alive'],
+        'server alive',
+        'server alive',
+        'server alive',
       ]);
     }
   });

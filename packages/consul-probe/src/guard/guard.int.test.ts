@@ -118,7 +118,11 @@ describe('before and after a rolling upgrade of a real cluster', () => {
     const findings = lint({ servers, voters: 3, autopilot: settings });
     expect(findings.filter(({ severity }) => severity === 'unsafe')).toEqual([]);
     expect([...new Set(findings.map(({ setting }) => setting))].sort()).toEqual([
-      ...['CleanupDeadServers', 'MinQuorum', 'bootstrap_expect', 'encrypt', 'verify_server_hostname'],
+      'CleanupDeadServers',
+      'MinQuorum',
+      'bootstrap_expect',
+      'encrypt',
+      'verify_server_hostname',
     ]);
   });
 });
@@ -126,8 +130,11 @@ describe('before and after a rolling upgrade of a real cluster', () => {
 describe('the settings of a real agent that are unsafe for a rolling upgrade', () => {
   it('are all found', async () => {
     const hcl = [
-      ...['leave_on_terminate = true', 'skip_leave_on_interrupt = false', 'disable_host_node_id = false'],
-      ...['encrypt = "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA="', 'encrypt_verify_incoming = false'],
+      'leave_on_terminate = true',
+      'skip_leave_on_interrupt = false',
+      'disable_host_node_id = false',
+      'encrypt = "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA="',
+      'encrypt_verify_incoming = false',
     ];
     await using cluster = await Cluster.start({ size: 1, raftMultiplier: 3, extra: hcl.join('\n') });
     const servers = await Promise.all(cluster.members.map(({ client }) => client.agentSelf()));
@@ -135,9 +142,13 @@ describe('the settings of a real agent that are unsafe for a rolling upgrade', (
       (one) => `${one.severity} ${one.setting}=${one.value}`,
     );
     expect(found).toEqual([
-      ...['unsafe leave_on_terminate=true', 'unsafe skip_leave_on_interrupt=false', 'unsafe bootstrap=true'],
-      ...['warning encrypt_verify_incoming=false', 'warning raft_multiplier=3'],
-      ...['warning disable_host_node_id=false', 'warning verify_server_hostname=false'],
+      'unsafe leave_on_terminate=true',
+      'unsafe skip_leave_on_interrupt=false',
+      'unsafe bootstrap=true',
+      'warning encrypt_verify_incoming=false',
+      'warning raft_multiplier=3',
+      'warning disable_host_node_id=false',
+      'warning verify_server_hostname=false',
       'warning CleanupDeadServers=unread',
     ]);
   });

@@ -17,7 +17,13 @@ describe('the secrets of a cluster', () => {
 
   it('are two CAs, two certificates per node, and the operator’s', () => {
     expect([...secrets.keys()].sort()).toEqual([
-      ...['client-ca', 'operator', 'peer-ca', 'peer-etcd-1', 'peer-etcd-2', 'server-etcd-1', 'server-etcd-2'],
+      'client-ca',
+      'operator',
+      'peer-ca',
+      'peer-etcd-1',
+      'peer-etcd-2',
+      'server-etcd-1',
+      'server-etcd-2',
     ]);
   });
 

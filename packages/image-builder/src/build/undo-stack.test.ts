@@ -27,9 +27,12 @@ test('cleanups run in reverse order, even if one fails', async () => {
   // Every cleanup is reported as a timed step, including the failed one.
   const steps = events.flatMap((event) => ('step' in event ? [`${event.kind} ${event.step}`] : []));
   expect(steps).toEqual([
-    ...['step-started remove image', 'step-done remove image'],
-    ...['step-started remove instance', 'step-failed remove instance'],
-    ...['step-started remove group', 'step-done remove group'],
+    'step-started remove image',
+    'step-done remove image',
+    'step-started remove instance',
+    'step-failed remove instance',
+    'step-started remove group',
+    'step-done remove group',
   ]);
 });
 

@@ -14,8 +14,11 @@ test('an image that is not yet visible is removed with its snapshots once it app
   });
   await removeImage(ec2, 'ami-1');
   expect(calls.map(({ action }) => action)).toEqual([
-    ...['DescribeImages', 'DescribeImages', 'DescribeImages'],
-    ...['DeregisterImage', 'DeleteSnapshot'],
+    'DescribeImages',
+    'DescribeImages',
+    'DescribeImages',
+    'DeregisterImage',
+    'DeleteSnapshot',
   ]);
 });
 

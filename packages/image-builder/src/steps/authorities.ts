@@ -14,8 +14,13 @@ const wgetConfig = `${workDir}/wgetrc`;
 
 /** Variables that override the system CA bundle for curl, OpenSSL (and so Python and Ruby), pip, git, Node.js and the AWS CLI. */
 const readers = [
-  ...['CURL_CA_BUNDLE', 'SSL_CERT_FILE', 'REQUESTS_CA_BUNDLE', 'PIP_CERT', 'GIT_SSL_CAINFO'],
-  ...['NODE_EXTRA_CA_CERTS', 'AWS_CA_BUNDLE'],
+  'CURL_CA_BUNDLE',
+  'SSL_CERT_FILE',
+  'REQUESTS_CA_BUNDLE',
+  'PIP_CERT',
+  'GIT_SSL_CAINFO',
+  'NODE_EXTRA_CA_CERTS',
+  'AWS_CA_BUNDLE',
 ];
 
 /** Reads the user's additional CA certificates; null if none are configured. Throws {@link BuildRefused}, naming the variable. */

@@ -15,7 +15,9 @@ test('an instance that EC2 does not know yet is terminated when it does', async 
   });
   await terminate(ec2, 'i-1');
   expect(calls.map(({ action }) => action)).toEqual([
-    ...['TerminateInstances', 'TerminateInstances', 'TerminateInstances'],
+    'TerminateInstances',
+    'TerminateInstances',
+    'TerminateInstances',
     'DescribeInstances',
   ]);
 });

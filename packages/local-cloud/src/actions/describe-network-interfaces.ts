@@ -94,10 +94,26 @@ async function motoInterfaces(
 
 /** The interface filters that moto supports. */
 const motoFilters: ReadonlySet<string> = new Set([
-  ...['addresses.private-ip-address', 'attachment.attachment-id', 'attachment.instance-id'],
-  ...['attachment.instance-owner-id', 'availability-zone', 'description', 'group-id', 'network-interface-id'],
-  ...['private-ip-address', 'subnet-id', 'tag-key', 'tag-value', 'vpc-id', 'interface-type', 'mac-address'],
-  ...['owner-id', 'requester-id', 'requester-managed', 'source-dest-check', 'status'],
+  'addresses.private-ip-address',
+  'attachment.attachment-id',
+  'attachment.instance-id',
+  'attachment.instance-owner-id',
+  'availability-zone',
+  'description',
+  'group-id',
+  'network-interface-id',
+  'private-ip-address',
+  'subnet-id',
+  'tag-key',
+  'tag-value',
+  'vpc-id',
+  'interface-type',
+  'mac-address',
+  'owner-id',
+  'requester-id',
+  'requester-managed',
+  'source-dest-check',
+  'status',
 ]);
 
 /** Whether the request has a filter that moto does not support. If so, none of the unattached interfaces, which moto stores, can match. */

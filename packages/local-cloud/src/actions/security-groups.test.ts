@@ -42,7 +42,10 @@ test('a group that an instance uses cannot be deleted, by id or by name', async 
     await cloud.refusal('DeleteVpc', 'VpcId=vpc-00000001'),
   ];
   expect(codes).toEqual([
-    ...['DependencyViolation', 'DependencyViolation', 'InvalidGroup.NotFound', 'MissingParameter'],
+    'DependencyViolation',
+    'DependencyViolation',
+    'InvalidGroup.NotFound',
+    'MissingParameter',
     'DependencyViolation',
   ]);
   expect(cloud.asked.filter(({ action }) => action.startsWith('Delete'))).toEqual([]);

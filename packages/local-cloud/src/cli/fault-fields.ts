@@ -1,7 +1,15 @@
 /** The numeric fields of faults. Other fields stay strings even if they look like numbers. */
 const numbers: ReadonlySet<string> = new Set([
-  ...['skip', 'count', 'percent', 'seconds', 'status', 'ms', 'maxMs', 'scale'],
-  ...['bytesPerSecond', 'operationsPerSecond'],
+  'skip',
+  'count',
+  'percent',
+  'seconds',
+  'status',
+  'ms',
+  'maxMs',
+  'scale',
+  'bytesPerSecond',
+  'operationsPerSecond',
 ]);
 
 /**

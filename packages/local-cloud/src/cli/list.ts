@@ -19,7 +19,11 @@ export async function list(options: ListOptions, terminal: Terminal): Promise<vo
     return;
   }
   const rows = clouds.map(({ cloudId, endpoint, region, pid, since }) => [
-    ...[cloudId, endpoint, region, String(pid), since],
+    cloudId,
+    endpoint,
+    region,
+    String(pid),
+    since,
   ]);
   terminal.stdout(columns([['CLOUD', 'ENDPOINT', 'REGION', 'PROCESS', 'SINCE'], ...rows]));
 }

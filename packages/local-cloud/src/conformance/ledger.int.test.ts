@@ -83,8 +83,14 @@ async function leaveAll(target: Target): Promise<void> {
 
 /** EC2's names of the resource types that are tagged with their run. */
 const kinds = [
-  ...['instance', 'image', 'snapshot', 'volume'],
-  ...['vpc', 'subnet', 'security-group', 'internet-gateway'],
+  'instance',
+  'image',
+  'snapshot',
+  'volume',
+  'vpc',
+  'subnet',
+  'security-group',
+  'internet-gateway',
 ];
 
 async function taggedTypes({ ec2 }: Target): Promise<ReadonlySet<string | undefined>> {

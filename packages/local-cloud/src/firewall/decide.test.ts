@@ -70,7 +70,10 @@ describe('groups', () => {
       machine('i-far', 9, ['h'], { placement: { vpcId: 'vpc-2' } as Instance['placement'] }),
     ];
     expect(peersOf(decided(instances, [group('g', ssh(fromGroup('h')))]).get('i-a'))).toEqual([
-      ...['10.0.0.5/32', '10.0.0.50/32', '10.0.0.51/32', '10.0.0.8/32'],
+      '10.0.0.5/32',
+      '10.0.0.50/32',
+      '10.0.0.51/32',
+      '10.0.0.8/32',
     ]);
   });
 

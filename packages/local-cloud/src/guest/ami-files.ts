@@ -6,8 +6,19 @@ import { finishWith, guestFiles, type GuestFile } from './guest-files.js';
  * `package_config/{SYSTEM_BOOT,CLOUD,EC2}`.
  */
 export const amiPackages: readonly string[] = [
-  ...['rsyslog', 'logrotate', 'unattended-upgrades', 'chrony', 'cloud-init', 'cloud-guest-utils'],
-  ...['libpam-systemd', 'apt-utils', 'iptables', 'less', 'nano', 'vim-tiny', 'whiptail'],
+  'rsyslog',
+  'logrotate',
+  'unattended-upgrades',
+  'chrony',
+  'cloud-init',
+  'cloud-guest-utils',
+  'libpam-systemd',
+  'apt-utils',
+  'iptables',
+  'less',
+  'nano',
+  'vim-tiny',
+  'whiptail',
 ];
 
 /** Where the local cloud's `cloud-init` command is placed until dpkg-divert has moved the real package's command out of the way. */

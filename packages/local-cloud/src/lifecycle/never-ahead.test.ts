@@ -66,19 +66,15 @@ test('an address that moves is assigned at once, and in the metadata when the ne
   const held = (of: 'assigned' | 'delivered') => [from, to].map((id) => network(id)?.[of].includes(address));
   const reached = () => [from, to].map((id) => host.machineById.get(id)?.addresses.includes(address));
   expect([held('assigned'), held('delivered'), reached()]).toEqual([
-    ...[
-      [false, true],
-      [true, false],
-      [true, false],
-    ],
+    [false, true],
+    [true, false],
+    [true, false],
   ]);
   release();
   await settled();
   expect([held('assigned'), held('delivered'), reached()]).toEqual([
-    ...[
-      [false, true],
-      [false, true],
-      [false, true],
-    ],
+    [false, true],
+    [false, true],
+    [false, true],
   ]);
 });

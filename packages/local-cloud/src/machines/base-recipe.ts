@@ -4,18 +4,22 @@ import { finishScript, guestFiles, type GuestFile } from '../guest/guest-files.j
 
 /** The packages that a base image needs to boot and be provisioned, in addition to Debian's essential ones. */
 const basePackages: readonly string[] = [
-  ...[
-    'systemd',
-    'systemd-sysv',
-    'dbus',
-    'udev',
-    'openssh-server',
-    'sudo',
-    'iproute2',
-    'iputils-ping',
-    'procps',
-  ],
-  ...['netbase', 'curl', 'jq', 'ca-certificates', 'e2fsprogs', 'gnupg', 'unzip'],
+  'systemd',
+  'systemd-sysv',
+  'dbus',
+  'udev',
+  'openssh-server',
+  'sudo',
+  'iproute2',
+  'iputils-ping',
+  'procps',
+  'netbase',
+  'curl',
+  'jq',
+  'ca-certificates',
+  'e2fsprogs',
+  'gnupg',
+  'unzip',
 ];
 
 /** The supported Debian suites. There are several, so that an upgrade can change the operating system. */

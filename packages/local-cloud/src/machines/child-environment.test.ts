@@ -12,8 +12,18 @@ afterEach(() => vi.unstubAllEnvs());
 
 /** Variables that change how programs behave and may be set in the user's shell for unrelated work. */
 const meantForOthers = [
-  ...['NODE_OPTIONS', 'LD_PRELOAD', 'GREP_OPTIONS', 'BASH_ENV', 'ENV', 'PYTHONWARNINGS', 'PYTHONHOME'],
-  ...['AWS_PROFILE', 'AWS_SECRET_ACCESS_KEY', 'MOTO_ACCOUNT_ID', 'GITHUB_TOKEN', 'DOCKER_DEFAULT_PLATFORM'],
+  'NODE_OPTIONS',
+  'LD_PRELOAD',
+  'GREP_OPTIONS',
+  'BASH_ENV',
+  'ENV',
+  'PYTHONWARNINGS',
+  'PYTHONHOME',
+  'AWS_PROFILE',
+  'AWS_SECRET_ACCESS_KEY',
+  'MOTO_ACCOUNT_ID',
+  'GITHUB_TOKEN',
+  'DOCKER_DEFAULT_PLATFORM',
 ];
 
 const namesIn = (text: string): readonly string[] => text.split('\n').map((line) => line.split('=')[0] ?? '');

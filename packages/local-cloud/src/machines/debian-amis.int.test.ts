@@ -8,8 +8,14 @@ beforeAll(async () => {
 afterAll(() => cloud[Symbol.asyncDispose]());
 
 const services = [
-  ...['rsyslog', 'chrony', 'unattended-upgrades', 'systemd-networkd', 'ssh', 'systemd-random-seed'],
-  ...['apt-daily.timer', 'apt-daily-upgrade.timer'],
+  'rsyslog',
+  'chrony',
+  'unattended-upgrades',
+  'systemd-networkd',
+  'ssh',
+  'systemd-random-seed',
+  'apt-daily.timer',
+  'apt-daily-upgrade.timer',
 ];
 
 test.each([

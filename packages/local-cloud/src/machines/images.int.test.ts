@@ -73,7 +73,9 @@ test('a machine knows its cloud at every boot, and nothing of that is in its ima
   const { output: before } = await cloud.run('i-a', read);
   const [own, , endpoint, , region] = before.split('\n');
   expect([own, endpoint, region]).toEqual([
-    ...['OWN=kept', 'AWS_ENDPOINT_URL=http://10.203.0.1:9', 'AWS_REGION=eu-west-1'],
+    'OWN=kept',
+    'AWS_ENDPOINT_URL=http://10.203.0.1:9',
+    'AWS_REGION=eu-west-1',
   ]);
   await cloud.host.images.capture('ami-environment', 'i-a');
   expect((await cloud.run('i-a', read)).output).toBe(before);

@@ -22,7 +22,10 @@ const world = '0.0.0.0/0';
 describe('whatever the rules', () => {
   test('the text replaces the chains atomically and hooks them in once', () => {
     expect(trafficText(closedTraffic, services, false).split('\n')).toEqual([
-      ...['*mangle', ':LC-IN - [0:0]', ':LC-OUT - [0:0]', ':LC-TRACK - [0:0]'],
+      '*mangle',
+      ':LC-IN - [0:0]',
+      ':LC-OUT - [0:0]',
+      ':LC-TRACK - [0:0]',
       '-A LC-TRACK -m conntrack --ctdir ORIGINAL -j CONNMARK --set-xmark 0x20000000/0x20000000',
       '-A LC-IN -s 169.254.169.254/32 -j RETURN',
       '-A LC-OUT -d 169.254.169.254/32 -j RETURN',
@@ -38,7 +41,8 @@ describe('whatever the rules', () => {
       '-A LC-OUT -j DROP',
       '-A PREROUTING -i eth0 -j LC-IN',
       '-A POSTROUTING -o eth0 -j LC-OUT',
-      ...['COMMIT', ''],
+      'COMMIT',
+      '',
     ]);
     expect(trafficText(closedTraffic, services, true)).not.toContain('ROUTING');
   });

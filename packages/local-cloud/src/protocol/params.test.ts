@@ -52,16 +52,19 @@ test.each(table)(
   'a malformed id of %s is named and refused with the kind’s own code',
   (kind, prefix, code) => {
     const malformed = [
-      ...[
-        '',
-        prefix,
-        `${prefix}-`,
-        `${prefix}-0123abc`,
-        `${prefix}-0123abcde`,
-        `${prefix}-0123456789abcdef01`,
-      ],
-      ...[`${prefix}-0123ABCD`, `${prefix}-0123abcg`, ` ${prefix}-0123abcd`, `${prefix}-0123abcd\n`],
-      ...[`x${prefix}-0123abcd`, `${prefix}_0123abcd`, '0123abcd'],
+      '',
+      prefix,
+      `${prefix}-`,
+      `${prefix}-0123abc`,
+      `${prefix}-0123abcde`,
+      `${prefix}-0123456789abcdef01`,
+      `${prefix}-0123ABCD`,
+      `${prefix}-0123abcg`,
+      ` ${prefix}-0123abcd`,
+      `${prefix}-0123abcd\n`,
+      `x${prefix}-0123abcd`,
+      `${prefix}_0123abcd`,
+      '0123abcd',
     ];
     for (const id of malformed) expect(refusal(kind, id)).toBe(`400 ${code}: Invalid id: "${id}"`);
   },

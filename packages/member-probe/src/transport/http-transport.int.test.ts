@@ -20,27 +20,23 @@ describe('https', () => {
     folder = await mkdtemp(join(tmpdir(), 'member-probe-tls-'));
     const [key, cert] = [join(folder, 'key.pem'), join(folder, 'cert.pem')];
     await run('openssl', [
-      ...[
-        'req',
-        '-x509',
-        '-newkey',
-        'ec',
-        '-pkeyopt',
-        'ec_paramgen_curve:prime256v1',
-        '-nodes',
-        '-days',
-        '1',
-      ],
-      ...[
-        '-keyout',
-        key,
-        '-out',
-        cert,
-        '-subj',
-        '/CN=member',
-        '-addext',
-        'subjectAltName=DNS:node-1,IP:127.0.0.1',
-      ],
+      'req',
+      '-x509',
+      '-newkey',
+      'ec',
+      '-pkeyopt',
+      'ec_paramgen_curve:prime256v1',
+      '-nodes',
+      '-days',
+      '1',
+      '-keyout',
+      key,
+      '-out',
+      cert,
+      '-subj',
+      '/CN=member',
+      '-addext',
+      'subjectAltName=DNS:node-1,IP:127.0.0.1',
     ]);
     ca = await readFile(cert, 'utf8');
     server = createServer({ key: await readFile(key), cert: ca }, (_, answer) => answer.end('here'));

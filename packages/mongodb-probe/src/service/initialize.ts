@@ -18,8 +18,13 @@ const privileges: Readonly<Record<Exclude<User, 'admin'>, readonly Document[]>> 
     {
       resource: cluster,
       actions: [
-        ...['getCmdLineOpts', 'getParameter', 'inprog', 'serverStatus'],
-        ...['replSetGetConfig', 'replSetGetStatus', 'replSetStateChange'],
+        'getCmdLineOpts',
+        'getParameter',
+        'inprog',
+        'serverStatus',
+        'replSetGetConfig',
+        'replSetGetStatus',
+        'replSetStateChange',
       ],
     },
     {

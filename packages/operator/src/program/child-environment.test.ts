@@ -32,9 +32,21 @@ test.each([
 
 test('Terraform gets the AWS and provider variables, and no secrets of other programs', () => {
   const needed = given(
-    ...['PATH', 'HOME', 'LC_ALL', 'https_proxy', 'NO_PROXY', 'SSL_CERT_FILE', 'AWS_PROFILE', 'AWS_CA_BUNDLE'],
-    ...['AWS_ENDPOINT_URL', 'AWS_ENDPOINT_URL_S3', 'AWS_WEB_IDENTITY_TOKEN_FILE', 'SSH_AUTH_SOCK'],
-    ...['TF_PLUGIN_CACHE_DIR', 'TF_TOKEN_app_terraform_io', 'ASDF_DATA_DIR'],
+    'PATH',
+    'HOME',
+    'LC_ALL',
+    'https_proxy',
+    'NO_PROXY',
+    'SSL_CERT_FILE',
+    'AWS_PROFILE',
+    'AWS_CA_BUNDLE',
+    'AWS_ENDPOINT_URL',
+    'AWS_ENDPOINT_URL_S3',
+    'AWS_WEB_IDENTITY_TOKEN_FILE',
+    'SSH_AUTH_SOCK',
+    'TF_PLUGIN_CACHE_DIR',
+    'TF_TOKEN_app_terraform_io',
+    'ASDF_DATA_DIR',
   );
   const others = given('GITHUB_TOKEN', 'DATABASE_URL', 'NODE_OPTIONS', 'LD_PRELOAD', 'npm_config_dry_run');
   expect(childEnvironment('terraform', { ...needed, ...others })).toEqual(needed);

@@ -42,15 +42,13 @@ describe('the output of a run', () => {
     );
     const steps = shownBy(events).flatMap((line) => /^\S+ {2}\S+ +(\S+) +✓/.exec(line)?.[1] ?? []);
     expect([...new Set(steps)]).toEqual([
-      ...[
-        'launch',
-        'test-replacement',
-        'attach-volume',
-        'move-address',
-        'mount-volume',
-        'start-service',
-        'prove',
-      ],
+      'launch',
+      'test-replacement',
+      'attach-volume',
+      'move-address',
+      'mount-volume',
+      'start-service',
+      'prove',
     ]);
   });
 

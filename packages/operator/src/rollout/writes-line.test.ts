@@ -21,8 +21,13 @@ test('a gap in the writes is reported once when it grows long, and again when it
     return told.line?.trim() ?? null;
   });
   expect(lines).toEqual([
-    ...[null, 'writes are accepted', null, 'no write was accepted for 2.6 s', null],
-    ...['writes are accepted again, after 3.4 s at most', null],
+    null,
+    'writes are accepted',
+    null,
+    'no write was accepted for 2.6 s',
+    null,
+    'writes are accepted again, after 3.4 s at most',
+    null,
   ]);
 });
 

@@ -18,8 +18,16 @@ import { provedCheck } from './upgrade.js';
 
 /** The steps of the first node's replacement at which the upgrade process may be killed. The random seed chooses one. */
 const killSteps = [
-  ...['launch', 'save-snapshot', 'take-down', 'detach-volume', 'move-address', 'snapshot-volume'],
-  ...['attach-volume', 'mount-volume', 'start-service', 'prove'],
+  'launch',
+  'save-snapshot',
+  'take-down',
+  'detach-volume',
+  'move-address',
+  'snapshot-volume',
+  'attach-volume',
+  'mount-volume',
+  'start-service',
+  'prove',
 ];
 
 /** The scenario in which the upgrade process is killed, and the same command is run again. */

@@ -7,8 +7,14 @@ import { fiveNodes, plainUpgrade, replaceUpgrade, waves } from './upgrade.js';
 
 /** Every scenario that can be rehearsed; the first is the default. */
 export const scenarios: readonly Scenario[] = [
-  ...[plainUpgrade, replaceUpgrade, fiveNodes, badImage, crashRunner, loseAMember],
-  ...[...apiFaults, staleReads],
+  plainUpgrade,
+  replaceUpgrade,
+  fiveNodes,
+  badImage,
+  crashRunner,
+  loseAMember,
+  ...apiFaults,
+  staleReads,
   waves,
 ];
 

@@ -41,8 +41,10 @@ test('without a terminal, the status is printed as plain lines every ten seconds
   pass(20_000);
   expect(written).toEqual([
     '   0.0 s ── upgrade\n',
-    ...['  10.0 s    kv-1 leader   term 4\n', '  10.0 s    writes 25/s\n'],
-    ...['  20.0 s    kv-1 leader   term 4\n', '  20.0 s    writes 25/s\n'],
+    '  10.0 s    kv-1 leader   term 4\n',
+    '  10.0 s    writes 25/s\n',
+    '  20.0 s    kv-1 leader   term 4\n',
+    '  20.0 s    writes 25/s\n',
     // Once the cluster status is no longer displayed, the screen prints a progress line for the phase instead.
     '  30.0 s    ... upgrade (30 s): writes 25/s\n',
   ]);

@@ -37,10 +37,12 @@ test('two failed queries in a row are an absence between the adjacent responses,
 test('a node’s absences never overlap, however late its responses arrive', () => {
   const samples = [
     sample(0, 10, voter),
-    ...[sample(100, 1_100, silent), sample(200, 1_200, silent)],
+    sample(100, 1_100, silent),
+    sample(200, 1_200, silent),
     // This query is sent before the next two and answered after them.
     sample(300, 1_250, voter),
-    ...[sample(400, 1_400, silent), sample(500, 1_500, silent)],
+    sample(400, 1_400, silent),
+    sample(500, 1_500, silent),
     sample(600, 700, voter),
     sample(2_990, 2_999, voter),
   ];

@@ -213,7 +213,15 @@ describe('the timeline', () => {
     expect(lanes.map(({ node }) => node)).toEqual([null, 'kv-1', 'kv-2', 'kv-3']);
     const phases = lanes[1]?.spans.map(({ phase }) => phase) ?? [];
     expect([...new Set(phases)]).toEqual([
-      ...['boot', 'test', 'prepare', 'fence', 'move', 'start', 'catch-up', 'bake', 'retire'],
+      'boot',
+      'test',
+      'prepare',
+      'fence',
+      'move',
+      'start',
+      'catch-up',
+      'bake',
+      'retire',
     ]);
   });
 

@@ -11,7 +11,11 @@ test('consecutive spans get the full height', () => {
 
 test('a span that overlaps a chain of others gets its own row', () => {
   expect(places(span(0, 3), span(3, 6), span(4, 20), span(6, 9), span(20, 30))).toEqual([
-    ...['0/1', '0/2', '1/2', '0/2', '0/1'],
+    '0/1',
+    '0/2',
+    '1/2',
+    '0/2',
+    '0/1',
   ]);
 });
 

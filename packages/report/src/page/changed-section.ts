@@ -60,7 +60,10 @@ function versions({ nodes }: RunReport, when: 'before' | 'after'): string {
 function sources({ image: { from, to } }: Changed): Markup {
   const rows = [from, to].flatMap((image) =>
     (image?.sources ?? []).map(({ name, version, sha256, from: origin }) => [
-      ...[name, version, image === null ? '' : `${image.name} ${image.version}`, describeOrigin(origin)],
+      name,
+      version,
+      image === null ? '' : `${image.name} ${image.version}`,
+      describeOrigin(origin),
       html`<code title="${sha256}">${short(sha256)}</code>`,
     ]),
   );

@@ -15,7 +15,8 @@ export function checksSection({ checks }: RunReport): Section {
   const order: readonly Check['held'][] = ['no', 'undecided', 'yes'];
   const sorted = [...checks].sort((a, b) => order.indexOf(a.held) - order.indexOf(b.held));
   const rows = sorted.map(({ name, held, evidence }) => [
-    ...[name, html`<span class="held ${held}">${words[held]}</span>`],
+    name,
+    html`<span class="held ${held}">${words[held]}</span>`,
     evidence,
   ]);
   return {

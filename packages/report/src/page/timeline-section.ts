@@ -42,8 +42,12 @@ function marks(report: RunReport): Markup | null {
 function lanesTable(report: RunReport): Markup {
   const rows = report.timeline.lanes.flatMap(({ node, spans }) =>
     spans.map(({ phase, step, attempt, from, to, state, says }) => [
-      ...[node ?? 'cluster', attempt === 1 ? step : `${step}, attempt ${attempt}`, phaseWord(phase)],
-      ...[sinceStart(report, from), duration(to - from), state],
+      node ?? 'cluster',
+      attempt === 1 ? step : `${step}, attempt ${attempt}`,
+      phaseWord(phase),
+      sinceStart(report, from),
+      duration(to - from),
+      state,
       says,
     ]),
   );

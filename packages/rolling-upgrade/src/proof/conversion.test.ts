@@ -44,7 +44,12 @@ test('every node gets the image first; then one member converts, and the others 
   expect(aftermath(scenario.world, plan)).toEqual([]);
   expect(await snapshotOfLeftData(scenario)).toBe('at rest');
   expect(await steps(scenario)).toEqual([
-    ...['set-guard', 'check-data', 'convert-data', 'copy-data', 'snapshot-volume', 'restore-guard'],
+    'set-guard',
+    'check-data',
+    'convert-data',
+    'copy-data',
+    'snapshot-volume',
+    'restore-guard',
   ]);
   expect(await scenario.plan('upgrade', scenario.release('3', { convertsFrom: '2' }))).toMatchObject({
     kind: 'nothing-to-do',

@@ -49,9 +49,14 @@ test('a stage is written only once every node has the previous one, and each get
   });
   expect(code).toBe(0);
   expect(story).toEqual([
-    ...['every node has edition 0', 'none → prepared', 'prepared → a'],
-    ...['every node has edition 1', 'a → b'],
-    ...['every node has edition 2', 'b → clean-up', 'clean-up → none'],
+    'every node has edition 0',
+    'none → prepared',
+    'prepared → a',
+    'every node has edition 1',
+    'a → b',
+    'every node has edition 2',
+    'b → clean-up',
+    'clean-up → none',
   ]);
   expect(await readSecretsNote(recordsOf(session))).toEqual({ edition: 2, stage: null, writing: null });
 });

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { expectReason, type Laboratory } from '@moult/laboratory';
 import { MemberSession, memberRoute, secretOf } from '@moult/member-probe';
 import type { ClusterConnection, ServiceDefinition } from '@moult/service';
@@ -71,6 +72,30 @@ async function outliveChange(
   process.stdout.write(`${await team.moult(next)}\n`);
   expect(await team.moult('status dev')).not.toMatch(/^next:|reject/m);
   expect(await readStarts()).toEqual(starts);
+}
+
+/** Deletes the secrets of `dev` that no node has a copy of, and recovers as docs/guides/restore-a-secret.md says. */
+export async function outliveDeletedSecrets({ service, lab, team }: Place): Promise<void> {
+  const secrets = lab.secrets();
+  const passwords = (await secrets.list()).filter((name) => name.startsWith('password-'));
+  const replacements = new Map(passwords.map((name) => [name, randomBytes(24).toString('hex')]));
+  if (service.name === 'cassandra') {
+    const { nodes } = await lab.describe();
+    const lines = nodes.map(({ serviceAddress, name }) => `${serviceAddress} ${name}\n`);
+    replacements.set('addresses', lines.join(''));
+  }
+  await secrets.delete([...replacements.keys()]);
+
+  const said = await team.moult('apply dev --yes', 4);
+  process.stdout.write(`${said}\n`);
+  expectReason({ said }, 'secret-missing');
+  expect(said).toContain('--reset-logins');
+
+  for (const [name, value] of replacements) await secrets.replace(name, value);
+  const reset = await team.moult('renew-certificates dev --reset-logins');
+  for (const name of passwords) expect(reset).toContain(`/${name}`);
+  expect(await team.moult('status dev')).not.toMatch(/^next:|reject/m);
+  await team.moult('apply dev --yes');
 }
 
 async function changePostgresPasswords({ nodes }: ClusterConnection, lab: Laboratory): Promise<void> {

@@ -2,7 +2,7 @@ import { asService, builtInServices } from '@moult/cli';
 import { imageStore, Laboratory } from '@moult/laboratory';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { AdvisedCluster, findNext } from './advised-cluster.js';
-import { outliveChangedLogin } from './changed-login.js';
+import { outliveChangedLogin, outliveDeletedSecrets } from './changed-login.js';
 import { defineSmallCluster } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
 import { data, troubles } from './troubles.js';
@@ -137,6 +137,10 @@ systemctl daemon-reload`;
       cluster.writeDuring(() => haltRun(cluster)));
 
   test('a changed login is named and reset', () => cluster.writeDuring(() => outliveChangedLogin(cluster)));
+
+  // No client writes meanwhile, because the test's client uses the deleted passwords too.
+  if (name === 'mongodb' || name === 'cassandra')
+    test('deleted passwords are replaced with new ones', () => outliveDeletedSecrets(cluster));
 
   // No client writes meanwhile, because a recovery loses the writes that have not reached the survivor.
   test('a damaged majority leads to a recovery, and never to a rebuild', async () => {

@@ -51,7 +51,7 @@ export type NodeNamer = (address: string) => string;
 /** Cassandra knows its members only by address, so the nodes of an adopted cluster are named `ip-10-0-1-5`. */
 export async function namerOf(connection: ClusterConnection): Promise<NodeNamer> {
   if (connection.adopted !== undefined) return (address) => `ip-${address.replaceAll(/[^\da-f]/g, '-')}`;
-  const lines = (await secretOf(connection, secretNames.addresses)).split('\n');
+  const lines = (await secretOf(connection, secretNames.addresses)).split(/\r?\n/);
   const names = new Map(lines.map((line) => line.split(' ') as [string, string]));
   return (address) => names.get(address) ?? address;
 }

@@ -1,7 +1,8 @@
 import { createHash, X509Certificate } from 'node:crypto';
-import type { ClusterLayout, SecretStore } from '@moult/service';
+import type { ClusterLayout } from '@moult/service';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { CqlMember } from '../client/member.js';
+import { createStore } from '../test-support/memory-store.js';
 import { rebuild } from './rebuild.js';
 import { resize } from './resize.js';
 import { listReplicaSets, parseInitialSize, ringPlace } from './ring-place.js';
@@ -15,19 +16,6 @@ const createNode = (at: number) => ({
 
 function createLayout(length: number): ClusterLayout {
   return { environment: 'prod', cluster: 'db', nodes: Array.from({ length }, (_, at) => createNode(at)) };
-}
-
-function createStore(values = new Map<string, string>()): SecretStore {
-  return {
-    path: '/moult/prod/db',
-    ensure: (name, make) =>
-      Promise.resolve(values.has(name) ? 'found' : (values.set(name, make()), 'created')),
-    replace: (name, value) => Promise.resolve(void values.set(name, value)),
-    list: () => Promise.resolve([...values.keys()]),
-    read: (names) => Promise.resolve(new Map([...values].filter(([name]) => names.includes(name)))),
-    delete: (names) => Promise.resolve(void names.map((name) => values.delete(name))),
-    deleteAll: () => Promise.reject(new Error('not used')),
-  };
 }
 
 async function createSecrets(size: number, preset?: number) {

@@ -1,23 +1,20 @@
 import { expect, test } from 'vitest';
-import { ringPlace } from './ring-place.js';
+import { createStore } from '../test-support/memory-store.js';
+import { ensureSecrets } from './secrets.js';
 
-test('tokens are evenly spaced and go round the nodes, racks are zones, and each zone has one seed', () => {
-  const nodes = [0, 1, 2, 3].map((at) => ({
-    name: `db-${at}`,
-    zone: `zone-${at % 3}`,
-    serviceAddress: `10.0.0.${at}`,
-  }));
-  const places = nodes.map(
-    (_, at) =>
-      JSON.parse(ringPlace({ environment: 'prod', cluster: 'db', nodes }, at)) as { tokens: string[] },
-  );
-  expect(places[3]).toMatchObject({
-    cluster: 'prod-db',
-    rack: 'zone-0',
-    seeds: ['10.0.0.0', '10.0.0.1', '10.0.0.2'],
-  });
-  const inTurn = Array.from({ length: 64 }, (_, at) =>
-    BigInt(places[at % 4]?.tokens[Math.floor(at / 4)] ?? ''),
-  );
-  expect(inTurn).toEqual(inTurn.map((_, at) => -(2n ** 63n) + 2n ** 57n + BigInt(at) * 2n ** 58n));
+const nodes = [{ name: 'db-1', zone: 'a', serviceAddress: '10.0.0.16' }];
+const remedies = ['--reset-logins', 'one line for each node', '/run/cassandra/secrets'];
+
+test.each([
+  ['password-moult', '--reset-logins'],
+  ['addresses', 'one line for each node'],
+  ['ring-db-1', '/run/cassandra/secrets'],
+])('the refusal for a deleted %s names only the remedy that works for it', async (name, remedy) => {
+  const values = new Map<string, string>();
+  const ensure = () =>
+    ensureSecrets(createStore(values), { environment: 'prod', cluster: 'db', nodes }, Date.now());
+  await ensure();
+  values.delete(name);
+  const said = await ensure().then(() => '', String);
+  expect(remedies.filter((one) => said.includes(one))).toEqual([remedy]);
 });

@@ -76,8 +76,8 @@ export async function ensureSecrets(
     const ofNodes = nodes.flatMap(({ name }) => [secretNames.server(name), secretNames.ring(name)]);
     const missing = [...operatorSecrets, ...ofNodes].filter((name) => !present.includes(name));
     if (missing.length === 0) return;
-    const because = `${missing.join(', ')} below ${store.path} cannot be generated again. Store lost secrets again: a running node has its own in /run/cassandra/secrets.`;
-    throw CommandFailed.of('secret-missing', 4, because);
+    const because = `${missing.join(', ')} below ${store.path} cannot be generated again.`;
+    throw CommandFailed.of('secret-missing', 4, [because, ...new Set(missing.map(describeRemedy))]);
   }
   const stores = { nodes: store, operators: restricted?.operators };
   const isMarked = (await store.ensure(unfinished, () => 'yes')) === 'found';
@@ -87,4 +87,13 @@ export async function ensureSecrets(
   for (const role of roles) await store.replace(secretNames.password(role), newPassword());
   await storeRing(store, layout, { from: 0, initial: preset > 0 ? preset : nodes.length });
   await store.delete([unfinished]);
+}
+
+/** Says how to store a deleted secret again. A node has only the CA's certificate, its own certificate and its ring configuration. */
+function describeRemedy(name: string): string {
+  if (name === secretNames.addresses)
+    return 'Store addresses again, with one line for each node: its service address, a space and its name.';
+  if (roles.map(secretNames.password).includes(name))
+    return 'No node has the passwords. Store a new password, and then run renew-certificates with --reset-logins.';
+  return 'Copy certificates and ring configurations back from /run/cassandra/secrets on the running node that uses them.';
 }

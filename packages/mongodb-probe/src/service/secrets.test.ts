@@ -19,6 +19,18 @@ test('a complete set is never changed, even if one of its secrets is lost', asyn
   expect(values).toEqual(before);
 });
 
+test.each([
+  ['password-admin', ['--reset-logins']],
+  ['keyfile', ['/run/mongodb/secrets']],
+  ['server-mongodb-0', ['/run/mongodb/secrets']],
+])('the refusal for a deleted %s names only the remedy that works for it', async (name, expected) => {
+  const values = new Map<string, string>();
+  await ensure(memorySecrets(values));
+  values.delete(name);
+  const said = await ensure(memorySecrets(values)).then(() => '', String);
+  expect(['--reset-logins', '/run/mongodb/secrets'].filter((one) => said.includes(one))).toEqual(expected);
+});
+
 test('an interrupted set is created anew as a whole', async () => {
   const values = new Map<string, string>();
   const store = memorySecrets(values);

@@ -44,8 +44,8 @@ export async function ensureSecrets(
     ];
     const missing = wanted.filter((name) => !present.includes(name));
     if (missing.length === 0) return;
-    const because = `${missing.join(', ')} below ${store.path} cannot be generated again, because the members would reject new ones. Store them again: a running node has its certificate and the key file in /run/mongodb/secrets.`;
-    throw CommandFailed.of('secret-missing', 4, because);
+    const because = `${missing.join(', ')} below ${store.path} cannot be generated again, because the members would reject new ones.`;
+    throw CommandFailed.of('secret-missing', 4, [because, ...new Set(missing.map(describeRemedy))]);
   }
   const stores = { nodes: store, operators: restricted?.operators };
   await store.replace(unfinished, 'yes');
@@ -54,4 +54,11 @@ export async function ensureSecrets(
   await store.replace(secretNames.keyFile, generateKey());
   for (const user of users) await store.replace(secretNames.password(user), newPassword());
   await store.delete([unfinished]);
+}
+
+/** Says how to store a deleted secret again. A node has only the CA's certificate, its own certificate and the key file. */
+function describeRemedy(name: string): string {
+  if (users.map(secretNames.password).includes(name))
+    return 'No node has the passwords. Store a new password, and then run renew-certificates with --reset-logins.';
+  return 'Copy certificates and the key file back from /run/mongodb/secrets on a running node that uses them.';
 }

@@ -5,6 +5,7 @@ import type { ClusterConnection, ServiceDefinition } from '@moult/service';
 import cassandra from 'cassandra-driver';
 import { MongoClient } from 'mongodb';
 import { expect } from 'vitest';
+import { findNext } from './advised-cluster.js';
 import type { TeamFolder } from './team-folder.js';
 
 interface Place {
@@ -90,12 +91,26 @@ export async function outliveDeletedSecrets({ service, lab, team }: Place): Prom
   process.stdout.write(`${said}\n`);
   expectReason({ said }, 'secret-missing');
   expect(said).toContain('--reset-logins');
+  const status = await team.moult('status dev');
+  process.stdout.write(`${status}\n`);
+  expect(status).not.toMatch(/moult (replace|restore)/);
 
   for (const [name, value] of replacements) await secrets.replace(name, value);
   const reset = await team.moult('renew-certificates dev --reset-logins');
   for (const name of passwords) expect(reset).toContain(`/${name}`);
   expect(await team.moult('status dev')).not.toMatch(/^next:|reject/m);
   await team.moult('apply dev --yes');
+}
+
+/** Deletes the certificate with which Moult queries etcd, and recovers by doing only what `apply` prints. */
+export async function outliveDeletedCertificate({ lab, team }: Place): Promise<void> {
+  const instances = await lab.instances();
+  await lab.secrets().delete(['operator']);
+  const said = await team.moult('apply dev --yes', 4);
+  expectReason({ said }, 'secret-missing');
+  process.stdout.write(`${said}\n${await team.moult(findNext(said))}\n`);
+  await team.moult('plan dev');
+  expect(await lab.instances()).toEqual(instances);
 }
 
 async function changePostgresPasswords({ nodes }: ClusterConnection, lab: Laboratory): Promise<void> {

@@ -2,7 +2,7 @@ import { asService, builtInServices } from '@moult/cli';
 import { imageStore, Laboratory } from '@moult/laboratory';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { AdvisedCluster, findNext } from './advised-cluster.js';
-import { outliveChangedLogin, outliveDeletedSecrets } from './changed-login.js';
+import { outliveChangedLogin, outliveDeletedCertificate, outliveDeletedSecrets } from './changed-login.js';
 import { defineSmallCluster } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
 import { data, troubles } from './troubles.js';
@@ -141,6 +141,9 @@ systemctl daemon-reload`;
   // No client writes meanwhile, because the test's client uses the deleted passwords too.
   if (name === 'mongodb' || name === 'cassandra')
     test('deleted passwords are replaced with new ones', () => outliveDeletedSecrets(cluster));
+
+  if (name === 'etcd')
+    test('a deleted certificate is generated again', () => outliveDeletedCertificate(cluster));
 
   // No client writes meanwhile, because a recovery loses the writes that have not reached the survivor.
   test('a damaged majority leads to a recovery, and never to a rebuild', async () => {

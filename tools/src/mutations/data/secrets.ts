@@ -32,7 +32,7 @@ export const secretInvariants: readonly DataInvariant[] = [
       {
         rule: 'ensureSecrets checks for a lost set',
         file: operator.ensureSecrets,
-        find: 'await refuseMissingSecrets(stores);',
+        find: 'if (provisioning.operatorSecrets.length > 0) await refuseMissingSecrets(stores);',
         put: ';',
         test: [operator.ensureSecretsTest, 'missing secrets are generated only if no instance runs'],
       },

@@ -11,6 +11,7 @@ import { type ClusterSession, secretsOf } from '../session/cluster-session.js';
 import { omitNewNodes } from '../session/resize-state.js';
 import { changeLines } from '../stack/change-lines.js';
 import { isLockedOut } from '../stack/choose-spec.js';
+import { refuseLostSecrets } from '../stack/ensure-secrets.js';
 import { refuseForbidden } from '../stack/refuse-forbidden.js';
 import type { StackRequest } from '../stack/stack-request.js';
 import { refuseBusyVolumes } from '../stack/volume-changes.js';
@@ -61,7 +62,8 @@ export async function previewStack(
   const step = changes.some(({ type }) => type === 'aws_launch_template') ? 1 : 0;
   const launchTemplate = { ...running.launchTemplate, version: running.launchTemplate.version + step };
   const description = { ...running, release: release.name, imageId: id, launchTemplate };
-  const [cautions, observed] = [await readCautions(session), healthyOrNull(await observing)];
+  const cautions = await readCautions(session);
+  const observed = await reviewObservation(session, running, await observing);
   return {
     hasChanges,
     result,
@@ -97,9 +99,16 @@ async function previewGrowths(
 /**
  * Returns null if a member was unhealthy, so that the planner observes again: the query may have timed out because Terraform was using all
  * of this machine's CPU.
+ * @throws {CommandFailed} (4) if a lost secret keeps the members from being queried.
  */
-function healthyOrNull(seen: Observation | null): Observation | null {
-  return seen === null || isWaitedFor(seen) ? null : seen;
+async function reviewObservation(
+  session: ClusterSession,
+  running: ClusterDescription,
+  seen: Observation | null,
+): Promise<Observation | null> {
+  if (seen !== null && !isWaitedFor(seen)) return seen;
+  await refuseLostSecrets(session, omitNewNodes(running));
+  return null;
 }
 
 async function observeIfReachable(

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { clusterInstances, secretLagMs } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { CommandFailed } from '@moult/service';
+import { CommandFailed, type SecretStore } from '@moult/service';
 import { type ClusterSession, storesOf, secretsOf } from '../session/cluster-session.js';
 import { ensureArchiveKey } from './archive.js';
 import { allowedOperatorSecrets } from '../session/cluster-secrets.js';
@@ -57,10 +57,54 @@ export async function restoreSecrets(
   session: ClusterSession,
   description: ClusterDescription,
 ): Promise<void> {
+  if ((await listLostSecrets(session)).length > 0) await ensureSecrets(session, description);
+}
+
+/**
+ * Refuses a plan if a secret that is needed to query the members is lost, because they would all appear unreachable. Changes nothing.
+ * @throws {CommandFailed} (4) with the service's own remedy, or with the command that generates the secret again.
+ */
+export async function refuseLostSecrets(
+  session: ClusterSession,
+  description: ClusterDescription,
+): Promise<void> {
+  if ((await listLostSecrets(session)).length === 0) return;
+  // Parameter Store's listing may lag behind a secret that was just stored again.
+  await sleep(secretLagMs);
+  const lost = await listLostSecrets(session);
+  if (lost.length === 0) return;
+  const { release, typed } = session;
+  const stores = storesOf(session);
+  const secrets = stores.secrets.nodes;
+  await refuseMissingSecrets(stores);
+  // The service rejects this dry run if it cannot generate a lost secret again.
+  await requireProvisioning(release).ensureSecrets(
+    ignoreWrites(secrets),
+    description,
+    session.now().getTime(),
+  );
+  const because = `The members cannot be queried without ${lost.join(', ')} below ${secrets.path}. A repair stores the missing secrets again.`;
+  throw CommandFailed.of('secret-missing', 4, because, typed.by(description.release, 'create'));
+}
+
+async function listLostSecrets(session: ClusterSession): Promise<readonly string[]> {
   const { operatorSecrets } = requireProvisioning(session.release);
-  if (operatorSecrets.length === 0) return;
+  if (operatorSecrets.length === 0) return [];
   const present = await secretsOf(session).nodes.list();
-  if (operatorSecrets.some((name) => !present.includes(name))) await ensureSecrets(session, description);
+  return operatorSecrets.filter((name) => !present.includes(name));
+}
+
+function ignoreWrites(store: SecretStore): SecretStore {
+  const ignore = (): Promise<void> => Promise.resolve();
+  return {
+    path: store.path,
+    list: () => store.list(),
+    read: (names) => store.read(names),
+    ensure: async (name) => ((await store.list()).includes(name) ? 'found' : 'created'),
+    replace: ignore,
+    delete: ignore,
+    deleteAll: ignore,
+  };
 }
 
 /**

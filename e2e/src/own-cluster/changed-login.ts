@@ -93,7 +93,7 @@ export async function outliveDeletedSecrets({ service, lab, team }: Place): Prom
   expect(said).toContain('--reset-logins');
   const status = await team.moult('status dev');
   process.stdout.write(`${status}\n`);
-  expect(status).not.toMatch(/moult (replace|restore)/);
+  expect(findNext(status)).toMatch(/^plan dev/);
 
   for (const [name, value] of replacements) await secrets.replace(name, value);
   const reset = await team.moult('renew-certificates dev --reset-logins');

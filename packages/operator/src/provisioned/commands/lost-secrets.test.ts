@@ -1,5 +1,6 @@
 // @module-tag programs
 import type { ClusterSecrets } from '@moult/aws';
+import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { requireCapability } from '@moult/service';
 import { postgres } from '@moult/postgres-probe/service';
@@ -7,6 +8,7 @@ import { fakeTerraform } from '../../testing/fake-terraform.js';
 import { recordedSession } from '../../testing/recorded-session.js';
 import { description, instances } from '../../testing/test-session.js';
 import { applyStackWithSecrets } from '../rollout/apply-stack.js';
+import { describeCluster } from '../rollout/finish-creation.js';
 
 test('applying a stack does not generate a replacement for a lost gossip key while instances run', async () => {
   const account = recordedSession({ DescribeInstancesCommand: { Reservations: [{ Instances: instances }] } });
@@ -35,4 +37,20 @@ test('a lost PostgreSQL password is not replaced with a new one', async () => {
     requireCapability(postgres, 'provisioning').ensureSecrets(secrets, description, Date.now()),
   ).rejects.toThrow('superuser-password');
   expect(stored).toEqual(before);
+});
+
+test.each([
+  ['names lost secrets if instances run', instances, true],
+  ['does not miss the secrets of a cluster without instances', [], false],
+])('status %s', async (_, Instances, isNamed) => {
+  const { session } = recordedSession({ DescribeInstancesCommand: { Reservations: [{ Instances }] } });
+  const service = { ...session.release.service, provisioning: requireCapability(postgres, 'provisioning') };
+  const { ports } = new Scenario({ seed: 1, nodes: 3, running: 'nothing' }).hands();
+  const { repair } = await describeCluster(
+    { ...session, release: { ...session.release, service } },
+    description,
+    { eyes: ports },
+  );
+  expect(repair?.problems.join().includes('superuser-password')).toBe(isNamed);
+  expect(repair?.next === 'npx infra-v1 plan').toBe(isNamed);
 });

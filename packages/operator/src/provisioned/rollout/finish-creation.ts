@@ -13,6 +13,7 @@ import type { ObservedCluster } from '../engine/open-cluster.js';
 import { accessContext, allowedOperatorSecrets } from '../session/cluster-secrets.js';
 import { omitNewNodes } from '../session/resize-state.js';
 import { nodesOf } from '../engine/release-of.js';
+import { adviseLostSecrets } from '../stack/ensure-secrets.js';
 import { adviseExpiry } from './expired-certificates.js';
 import { readImageCautions } from './image-cautions.js';
 import { addInitialSize } from './lost-replicas.js';
@@ -136,8 +137,10 @@ export async function describeCluster(
   const route = sshRoute({ ...config, cloud, user, auth: await session.login() });
   const summary = summarise(description, { seen, instances, cautions }, route, config);
   const repair = repairAdvice(session, await addInitialSize(session, omitNewNodes(description)), seen);
-  const expired = await adviseExpiry(session);
-  if (expired !== null) return { ...summary, repair: { out: repair.out, ...expired } };
+  // A cluster without instances may not have its secrets yet.
+  const isUnobserved = instances.length > 0 && repair.out.length === seen.service.members.length;
+  const first = (isUnobserved ? await adviseLostSecrets(session) : null) ?? (await adviseExpiry(session));
+  if (first !== null) return { ...summary, repair: { out: repair.out, ...first } };
   return repair.out.length === 0 && repair.cure === undefined ? summary : { ...summary, repair };
 }
 

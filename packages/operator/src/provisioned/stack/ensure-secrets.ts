@@ -6,6 +6,7 @@ import { type ClusterSession, storesOf, secretsOf } from '../session/cluster-ses
 import { ensureArchiveKey } from './archive.js';
 import { allowedOperatorSecrets } from '../session/cluster-secrets.js';
 import { isSettled, readSecretsNote } from '../../operations/secrets-note.js';
+import type { RepairAdvice } from '../../rollout/managed-cluster.js';
 import { withClusterLease } from './with-cluster-lease.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
 import type { ClusterStores } from '../session/cluster-stores.js';
@@ -83,8 +84,26 @@ export async function refuseLostSecrets(
     description,
     session.now().getTime(),
   );
-  const because = `The members cannot be queried without ${lost.join(', ')} below ${secrets.path}. A repair stores the missing secrets again.`;
+  const because = `${describeLostSecrets(session, lost)} A repair stores the missing secrets again.`;
   throw CommandFailed.of('secret-missing', 4, because, typed.by(description.release, 'create'));
+}
+
+/** The advice if a lost secret keeps the members from being queried, otherwise null. */
+export async function adviseLostSecrets(session: ClusterSession): Promise<Omit<RepairAdvice, 'out'> | null> {
+  // A caller that may not list the secrets still gets the rest of the status.
+  const lost = await listLostSecrets(session).catch(() => []);
+  if (lost.length === 0) return null;
+  return {
+    problems: [`${describeLostSecrets(session, lost)} The next command says how to store them again.`],
+    next: session.typed.other('plan'),
+    cure: 'in-place',
+    comesFirst: true,
+  };
+}
+
+function describeLostSecrets(session: ClusterSession, lost: readonly string[]): string {
+  const { path } = secretsOf(session).nodes;
+  return `Moult cannot query the members, because these secrets are missing below ${path}: ${lost.join(', ')}.`;
 }
 
 async function listLostSecrets(session: ClusterSession): Promise<readonly string[]> {

@@ -122,13 +122,52 @@ test('a created cluster gives applications no permission on the cluster', { time
   expect(await runTool(grant, await issueAccess())).toContain('ClusterAuthorizationException');
 });
 
+/** Creates a topic whose only replica is on this broker. */
+async function createSoloTopic(name: string, broker: number): Promise<void> {
+  await administer(
+    `TopicCommand --create --topic ${name} --replica-assignment ${String(broker)} --config min.insync.replicas=1`,
+  );
+}
+
+test(
+  'a rebuild is refused if it destroys the only replica of a topic, until that loss is accepted',
+  { timeout },
+  async () => {
+    await createSoloTopic('Solo', 2);
+    const instance = await cluster.lab.instanceOf('kafka-2');
+    const expectRefusal = async () => {
+      const said = await team.moult('replace dev kafka-2 --rebuild --yes', 4);
+      expectReason({ said }, 'state-at-risk');
+      expect(said).toContain('--accept-loss Solo');
+    };
+    await expectRefusal();
+    expect(await administer('TopicCommand --describe --topic Solo')).toContain('Leader: 2');
+    await cluster.lab.root('kafka-2', 'systemctl stop kafka');
+    await expectRefusal();
+    expect(await cluster.lab.instanceOf('kafka-2')).toBe(instance);
+
+    await team.moult('replace dev kafka-2 --rebuild --yes --accept-loss Solo');
+    expect(await team.moult('journal dev --json')).toContain('The loss of Solo is accepted');
+    await administer('TopicCommand --delete --topic Solo');
+  },
+);
+
+test('a rebuild passes if every topic has another replica', { timeout }, async () => {
+  const voters = await readVoters();
+  await team.moult('replace dev kafka-3 --rebuild --yes');
+  expect((await readVoters())['3']).not.toBe(voters['3']);
+  await expectAllRecords();
+});
+
 test(
   'a created cluster recovers from a deleted volume, whose node becomes a new voter',
   { timeout },
   async () => {
     const voters = await readVoters();
+    await createSoloTopic('gone', 3);
     await cluster.deleteVolume('kafka-3');
-    await team.moult('replace dev kafka-3 --yes');
+    expect(await team.moult('replace dev kafka-3 --yes')).toContain('the only copy of the topic gone');
+    await administer('TopicCommand --delete --topic gone');
     expect(await readVoters()).toEqual({
       ...voters,
       3: expect.not.stringContaining(voters['3'] ?? '') as unknown,
@@ -138,21 +177,31 @@ test(
 );
 
 test(
-  'a created cluster is upgraded and finalized, and keeps its minimum of in-sync replicas',
+  "a rollback is refused before it stops a broker once Kafka's own tool has raised the features",
   { timeout },
   async () => {
     await team.edit(before, after);
     await cluster.build();
     await team.moult('apply dev --yes');
-    await team.moult('finalize dev --yes');
-    expect(await administer('FeatureCommand describe')).toMatch(
-      /metadata\.version.*FinalizedVersionLevel: 4\.1/,
-    );
-    expect(await administer('TopicCommand --describe --topic orders')).toContain('min.insync.replicas=2');
-    expectReason({ said: await team.moult('rollback dev', 4) }, 'no-way-back');
+    const instances = await cluster.lab.instances();
+    for (const levels of ['--feature group.version=1', '--release-version 4.0']) {
+      await administer(`FeatureCommand upgrade ${levels}`);
+      expectReason({ said: await team.moult('rollback dev --yes', 4) }, 'no-way-back');
+    }
+    expect(await cluster.lab.instances()).toEqual(instances);
     await expectAllRecords();
   },
 );
+
+test('an upgraded cluster is finalized, and keeps its minimum of in-sync replicas', { timeout }, async () => {
+  await team.moult('finalize dev --yes');
+  expect(await administer('FeatureCommand describe')).toMatch(
+    /metadata\.version.*FinalizedVersionLevel: 4\.1/,
+  );
+  expect(await administer('TopicCommand --describe --topic orders')).toContain('min.insync.replicas=2');
+  expectReason({ said: await team.moult('rollback dev', 4) }, 'no-way-back');
+  await expectAllRecords();
+});
 
 test('a created cluster rotates its certificates', { timeout }, async () => {
   const readCertificate = () => cluster.lab.root('kafka-2', 'cat /run/moult-service/secrets/node.crt');

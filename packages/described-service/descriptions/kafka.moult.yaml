@@ -68,9 +68,30 @@ unproved: [marker]
 finalize:
   ask: { levels: { program: kafka, run: [features], as: text, shared: true, when: has(node.broker) } }
   done: levels.extract('metadata.version.*FinalizedVersionLevel. ([0-9.]+)') == series
+  # Kafka's own tool can raise each feature by itself. A release refuses to start if it does not support a finalized level.
+  # The series are those of LATEST_PRODUCTION in the classes of org.apache.kafka.server.common, up to 4.4.0.
+  levels:
+    metadata.version: levels.extract('metadata.version.*FinalizedVersionLevel. ([0-9.]+)')
+    kraft.version: "levels.matches('kraft.version.*FinalizedVersionLevel. [1-9]') ? '3.9' : ''"
+    group.version: "levels.matches('group.version.*FinalizedVersionLevel. [1-9]') ? '4.0' : ''"
+    transaction.version: "levels.matches('transaction.version.*FinalizedVersionLevel. [1-9]') ? '4.0' : ''"
+    eligible.leader.replicas.version: "levels.matches('replicas.version.*FinalizedVersionLevel. [1-9]') ? '4.0' : ''"
+    share.version: >-
+      levels.matches('share.version.*FinalizedVersionLevel. [2-9]') ? '4.4' :
+      levels.matches('share.version.*FinalizedVersionLevel. 1') ? '4.1' : ''
+    streams.version: "levels.matches('streams.version.*FinalizedVersionLevel. [1-9]') ? '4.2' : ''"
   call: { program: kafka, run: [finalize], when: has(node.broker) }
   refusalExitCode: 65
   change: raise metadata.version and the other feature levels to those of {series}
+
+onlyCopies:
+  name: topic
+  list:
+    program: kafka
+    run: [only-copies, '{rejoiningId}']
+    when: has(node.broker)
+    match: '^(?<name>\S+) (?<detail>\d+ of \d+ partitions)$'
+  items: answer
 
 # Every created node is both controller and broker.
 create:

@@ -34,11 +34,13 @@ export function descriptionsIn(folder: string): readonly DescriptionFile[] {
 }
 
 /**
- * The digests of the descriptions that released commits shipped: that of eb48edb5, if it had one, and that of 5c8f9523. Today's files keep
- * all of their checks and calls.
+ * The digests of the descriptions that earlier versions of Moult shipped, oldest first. Today's files keep all of their checks and calls.
  */
 const releasedDigests: Readonly<Record<string, readonly string[]>> = {
-  kafka: ['047fcc8da82ace365d9401b246d07cd85092bec6edafc3fec41badd3ff8bae60'],
+  kafka: [
+    '047fcc8da82ace365d9401b246d07cd85092bec6edafc3fec41badd3ff8bae60',
+    '3db789d1eef64bd5fbf879faa072a222c0754dd567bc7fc6507bd35e0e3f8b92',
+  ],
   nomad: [
     '4ee38398d9fd55aee6024129433bd0e9afdf8e581fe5c06dcf927e219416fde7',
     'df4e2fe04b5b2b3bcd8c2c77db010eee94b3e8a5ed5c34546fffa2c2d298c1f1',

@@ -154,9 +154,8 @@ test.each([
   ['features-finalized', 'yes'],
   ['topics-error', 'unknown'],
 ])('the answer %s means finalized: %s', async (name, finalized) => {
-  expect((await observe(['1', '4'], { tools: { FeatureCommand: await readRecording(name) } })).facts).toEqual(
-    { finalized },
-  );
+  const { facts } = await observe(['1', '4'], { tools: { FeatureCommand: await readRecording(name) } });
+  expect(facts).toMatchObject({ finalized });
 });
 
 const inFiles = await readRecording('configs');

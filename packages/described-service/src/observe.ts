@@ -11,7 +11,7 @@ import type { Description } from './format/description.js';
 import type { LoadedDescription } from './format/load.js';
 import { type QueryContext, queryMembers } from './members/query.js';
 import type { MemberState } from './members/state.js';
-import { cautionsOf, nameUpgradeFact } from './rules.js';
+import { cautionsOf, nameLevelFact, nameUpgradeFact } from './rules.js';
 
 /** Observes the members of a described service. `traits` are those of the plan. */
 export async function observeService(
@@ -75,8 +75,11 @@ function listFacts({ finalize }: Description, states: readonly MemberState[]): P
       because === null ? [] : [[nameUpgradeFact(check, version), because] as const],
     ),
   );
+  const levels = states.flatMap(({ levels: own = {} }) =>
+    Object.entries(own).map(([feature, series]) => [nameLevelFact(feature), series] as const),
+  );
   const facts = {
-    ...Object.fromEntries(failed),
+    ...Object.fromEntries([...failed, ...levels]),
     ...(finalize !== undefined && { finalized: summarizeFinalized(states) }),
   };
   return Object.keys(facts).length === 0 ? {} : { facts };

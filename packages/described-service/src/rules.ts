@@ -35,7 +35,12 @@ export function rulesOf({ name, path, description, digest }: LoadedDescription):
         ? listed
         : (refuseUnprepared(description, { from, to, facts }) ?? listed);
     },
-    wayBack: (way) => refuseFinalized(way) ?? ruling('rollbacks', way.from, way.to),
+    wayBack: (way) => {
+      const listed = ruling('rollbacks', way.from, way.to);
+      const levels = description.finalize?.levels;
+      if (levels === undefined) return refuseFinalized(way) ?? listed;
+      return listed.kind === 'refused' ? listed : compareLevels(Object.keys(levels), way);
+    },
   };
 }
 
@@ -89,6 +94,33 @@ function refuseFinalized({ from, to, spread, facts }: WayBack): Ruling | undefin
   return {
     kind: 'refused',
     because: finalized === 'yes' ? `${from} is finalized` : `it is unknown whether ${from} is finalized`,
+  };
+}
+
+/** The name of the fact with the oldest release series that supports a feature's level. Pure. */
+export function nameLevelFact(feature: string): string {
+  return `finalize.levels.${feature}`;
+}
+
+/**
+ * Safety rule: a rollback does not start a release that lacks a feature level of the cluster. Levels that cannot be read do not block it,
+ * because the failure that calls for the rollback may be the cause.
+ */
+function compareLevels(features: readonly string[], { to, facts = {} }: WayBack): Ruling {
+  const target = to.split('.', 2).join('.');
+  const unsupported = features.flatMap((feature) => {
+    const needed = facts[nameLevelFact(feature)];
+    return needed !== undefined && needed.localeCompare(target, 'en', { numeric: true }) > 0
+      ? `the finalized level of ${feature} needs ${needed} or newer`
+      : [];
+  });
+  if (unsupported.length > 0) return { kind: 'refused', because: unsupported.join('; ') };
+  // `finalized` is also unknown while the members run different series.
+  const isRead = features.some((feature) => nameLevelFact(feature) in facts);
+  if (isRead || facts['finalized'] !== 'unknown') return { kind: 'allowed' };
+  return {
+    kind: 'allowed',
+    caution: `The feature levels cannot be read. If one was raised beyond ${target}, the first node will not start.`,
   };
 }
 

@@ -127,7 +127,7 @@ export type {
 } from './perform/ports.js';
 export type { ServiceDriver } from './perform/service-driver.js';
 export { type Belongings, type Eyes } from './deprecated.js';
-export type { DataLoss } from './plan/data-loss.js';
+export { type DataLoss, dataLossOf } from './plan/data-loss.js';
 export { type NodeTarget, nodeTargetSchema } from './model/node-targets.js';
 export { diagnose, type Diagnosis, type NextRepair } from './plan/diagnosis.js';
 export type { Selection } from './plan/repair.js';

@@ -90,6 +90,6 @@ export type {
   WorkloadConnection,
   WorkloadScripts,
 } from './workload.js';
-export type { Rebuild, RebuildContext } from './rebuild.js';
+export type { OnlyCopy, Rebuild, RebuildContext } from './rebuild.js';
 export type { Resize, ResizeStores } from './resize.js';
 export { type LogSignature, redactLog, type UnitDiagnostics } from './diagnostics.js';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Replication } from '../client/ring.js';
-import { ownerOf, replicaGroups, replicasByRange } from './placement.js';
+import { listUnreplicatedKeyspaces, ownerOf, replicaGroups, replicasByRange } from './placement.js';
 
 /** Builds a ring with one token per node. The letter in a node's name is its rack, and upper case puts it in the second data centre. */
 function ringOf(names: string) {
@@ -64,6 +64,22 @@ test('groups include system_auth, need a quorum of the factor, and omit the keys
 test('system_auth does not count if clients need no login', () => {
   const ring = { entries: ringOf('a1 b1 c1'), keyspaces: new Map([['system_auth', simple(1)]]) };
   expect(replicaGroups(ring, { needsLogin: false })).toEqual([]);
+});
+
+test('a keyspace is unreplicated on a node only if no data centre has another replica', () => {
+  const keyspaces = new Map([
+    ['Solo', simple(1)],
+    ['local_only', byRack({ dc1: '1' })],
+    ['remote_only', byRack({ dc2: '1' })],
+    ['both', byRack({ dc1: '1', dc2: '1' })],
+    ['pair', simple(2)],
+    ['moult', simple(1)],
+    ['system', { class: 'x.LocalStrategy' }],
+  ]);
+  expect(listUnreplicatedKeyspaces({ entries: ringOf('a1 A1 b1'), keyspaces }, 'a1')).toEqual([
+    'Solo',
+    'local_only',
+  ]);
 });
 
 test('a range includes its last token, and the first one wraps around', () => {

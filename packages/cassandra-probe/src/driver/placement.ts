@@ -81,6 +81,15 @@ export function replicaGroups(
   });
 }
 
+/** The keyspaces of applications with a token range whose only replica, in all data centres, is this node. Pure. */
+export function listUnreplicatedKeyspaces({ entries, keyspaces }: Ring, node: string): readonly string[] {
+  const isAlone = (replicas: readonly string[]): boolean => replicas.length === 1 && replicas[0] === node;
+  return [...keyspaces]
+    .filter(([keyspace]) => !dispensable.includes(keyspace))
+    .filter(([, replication]) => replicasByRange(entries, replication).some((range) => isAlone(range.flat())))
+    .map(([keyspace]) => keyspace);
+}
+
 /** The node whose range contains a token. */
 export function ownerOf(entries: readonly RingEntry[], token: bigint): string | undefined {
   return (entries.find((entry) => entry.token >= token) ?? entries[0])?.node;

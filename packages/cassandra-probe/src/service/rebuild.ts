@@ -1,12 +1,16 @@
 import { runOnNode } from '@moult/member-probe';
-import type { Rebuild, RebuildContext } from '@moult/service';
+import type { OnlyCopy, Rebuild, RebuildContext } from '@moult/service';
 import { memberOf, namerOf } from '../client/connect.js';
-import { readFacts } from '../client/facts.js';
+import { readFacts, readIdentity } from '../client/facts.js';
 import { isInRing, readRing } from '../client/ring.js';
+import { listUnreplicatedKeyspaces } from '../driver/placement.js';
 import { buildOnceScript, dropIns, scriptMs, volumePath } from './node-scripts.js';
 
 /** The directory on the data volume that a node streams into. */
 export const streamDirectory = 'cassandra.streamed';
+
+/** The deadline of a query (ms). A peer that hangs must not use up the 15 s of an operation. */
+const peerMs = 10_000;
 
 const program = '/usr/lib/moult/cassandra-rebuild';
 
@@ -94,12 +98,28 @@ systemd-run -q --collect nodetool reloadseeds`;
 /** Rebuilds a node from the other replicas. The program is sent over SSH, so that it also works with older images. */
 export const rebuild: Rebuild = {
   needs: 'quorum',
+  listOnlyCopies,
   // The replacement takes over the host id and the tokens, and with them the hints that its peers hold.
   remove: () => Promise.resolve(),
   clear: ['cassandra', streamDirectory],
   create: ['founded', 'version'],
   add: addNode,
 };
+
+/** Safety rule: every peer that responds is queried, because one of them may not know a new keyspace yet. */
+async function listOnlyCopies({ connection, node }: RebuildContext): Promise<readonly OnlyCopy[]> {
+  const [nameOf, limits] = [await namerOf(connection), { deadlineMs: peerMs }];
+  const replies = await Promise.allSettled(
+    connection.nodes.map(async (name) => {
+      const peer = memberOf(connection, name);
+      return readRing(peer, await readIdentity(peer, nameOf, limits), nameOf, limits);
+    }),
+  );
+  const rings = replies.flatMap((reply) => (reply.status === 'fulfilled' ? reply.value : []));
+  if (rings.length === 0) throw new Error(`no peer of ${node.name} reports the ring`);
+  const keyspaces = new Set(rings.flatMap((ring) => listUnreplicatedKeyspaces(ring, node.name)));
+  return [...keyspaces].toSorted().map((name) => ({ name, what: `a part of the keyspace ${name}` }));
+}
 
 /** Prepares an empty node to replace itself if it is in the ring, and else to bootstrap. A rebuild and a resize can each meet both cases. */
 export async function addNode(context: RebuildContext): Promise<void> {
@@ -120,8 +140,7 @@ export async function readState({
   connection,
   node,
 }: RebuildContext): Promise<'absent' | 'joined' | 'joining'> {
-  // A peer that hangs must not use up the 15 s of an operation.
-  const [nameOf, limits] = [await namerOf(connection), { deadlineMs: 10_000 }];
+  const [nameOf, limits] = [await namerOf(connection), { deadlineMs: peerMs }];
   const replies = await Promise.allSettled(
     connection.nodes.map(async (name) => {
       const peer = memberOf(connection, name);

@@ -23,10 +23,10 @@ export const noWrites: Option = new Option('--no-writes', 'do not write a test k
 /** Lets a planned change lose the named state. */
 export const acceptLossOption: Option = new Option(
   '--accept-loss <names>',
-  'logical replication slots that may be lost, separated by commas; recorded in the journal',
+  'replication slots, or data without another copy, that may be lost, separated by commas; recorded in the journal',
 ).argParser((text, earlier: readonly string[] | undefined) => [
   ...(earlier ?? []),
-  ...text.split(',').map((name) => name.trim().toLowerCase()),
+  ...text.split(',').map((name) => name.trim()),
 ]);
 
 /** Lets a run stop a node although the named data is unavailable meanwhile. */
@@ -85,6 +85,7 @@ const rolls: readonly ReleaseCommand[] = [
     options: [
       new Option('--rebuild', 'discard the data of these nodes, and copy it from the other members'),
       new Option('--yes', 'do not ask for confirmation before a rebuild'),
+      acceptLossOption,
       acceptDowntimeOption,
       noWrites,
       ...resultAndEvents,

@@ -107,6 +107,19 @@ classify_partitions() {
     }'
 }
 
+# list_only_copies ID: prints a line for each topic with partitions whose only replica is on that broker, which may be down.
+list_only_copies() {
+  run_tool TopicCommand --command-config --describe | awk -v id="${1:?}" '
+    # The tool may print an error and still exit with 0.
+    /^Error/ { print; exit 1 }
+    $3 == "Partition:" {
+      partitions[$2]++
+      if ($7 != "Replicas:") { print "unexpected line:", $0; exit 1 }
+      if ($8 == id && !lost[$2]++) topics[++count] = $2
+    }
+    END { for (i = 1; i <= count; i++) print topics[i], lost[topics[i]], "of", partitions[topics[i]], "partitions" }'
+}
+
 # Prints the highest min.insync.replicas of the brokers, and the value that they all have once eligible leader replicas are enabled.
 #
 # Enabling that feature deletes the values of single brokers. Unless the cluster has a dynamic default, the active controller also makes
@@ -167,6 +180,7 @@ node) describe_node ;;
 quorum) run_tool MetadataQuorumCommand --command-config describe --replication ;;
 features) run_tool FeatureCommand --command-config describe ;;
 partitions) classify_partitions ;;
+only-copies) list_only_copies "$1" ;;
 create-topic) run_tool TopicCommand --command-config --create --if-not-exists --topic moult --partitions 6 "$@" ;;
 write) run_tool ConsoleProducer --producer.config --topic moult --sync --request-required-acks all ;;
 finalize) finalize ;;

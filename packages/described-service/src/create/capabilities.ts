@@ -32,7 +32,7 @@ export function buildCreationCapabilities({ name, path, description }: LoadedDes
     access: buildAccess(create),
     ...(clientPort !== undefined && { client: buildClient(create, clientPort) }),
     ...(rotation !== undefined && { rotations: { default: rotation } }),
-    ...(rejoin !== undefined && { rebuild: buildRebuild(name, rejoin) }),
+    ...(rejoin !== undefined && { rebuild: buildRebuild(name, description, rejoin) }),
     ...(backup !== undefined && { backup: buildBackup(name, create, server.openFile) }),
     whyMissing: {
       backup: `${file} does not say that one volume holds all data (create.backup)`,

@@ -133,10 +133,12 @@ export interface Description extends Readonly<
   readonly finalize?: {
     readonly ask?: Queries;
     readonly done: string;
+    readonly levels?: Readonly<Record<string, string>>;
     readonly call: Change;
     readonly refusalExitCode?: number;
     readonly change: string;
   };
+  readonly onlyCopies?: { readonly name: string; readonly list: Call; readonly items: string };
   readonly create?: Creation;
   readonly workload?: DescribedWorkload;
 }

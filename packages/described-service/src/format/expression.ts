@@ -79,6 +79,13 @@ export function evaluateNames(answers: Answers, expression: string): readonly st
   throw new Error('the result is not a list of texts');
 }
 
+/** The list that an expression gives, with its maps as objects. Throws for any other result. */
+export function evaluateList(answers: Answers, expression: string): readonly unknown[] {
+  const result = evaluate(answers, expression);
+  if (!Array.isArray(result)) throw new Error('the result is not a list');
+  return result.map((one: unknown): unknown => (one instanceof Map ? Object.fromEntries(one) : one));
+}
+
 /** The value of a path or an expression; undefined unless there is exactly one. */
 export function valueAt(answers: Answers, source: string): string | undefined {
   try {

@@ -15,11 +15,11 @@ export interface Problem {
 
 /** The keys that hold a call, a condition, a value, a list and plain text. */
 const callPlace =
-  /^(((safeToStop|caughtUp|safeToUpgrade|finalize)\.)?ask\.[^.]+|needs\.\d+\.(list|test)|handOver|snapshot|marker\.\w+|finalize\.call|(before|after)\w+\.[^.]+(\.save|\.undo)?)$/;
+  /^(((safeToStop|caughtUp|safeToUpgrade|finalize)\.)?ask\.[^.]+|needs\.\d+\.(list|test)|onlyCopies\.list|handOver|snapshot|marker\.\w+|finalize\.call|(before|after)\w+\.[^.]+(\.save|\.undo)?)$/;
 const conditionPlace = /^(healthy\.\d+|roles\..+|finalize\.done|\w+\.checks\.\d+\.that)$/;
 const valuePlace =
-  /^(version|leader|position|member|same|(voters|members|directories|needs\.\d+\.items)\.\d+|(requires\.\d+|marker\.read|before\w+\.[^.]+\.save)\.value|\w+\.checks\.\d+\.show)$/;
-const listPlace = /^safeToStop\.downtime\.\d+\.items$/;
+  /^(version|leader|position|member|same|(voters|members|directories|needs\.\d+\.items)\.\d+|(requires\.\d+|marker\.read|before\w+\.[^.]+\.save)\.value|\w+\.checks\.\d+\.show|finalize\.levels\..+)$/;
+const listPlace = /^(safeToStop\.downtime\.\d+|onlyCopies)\.items$/;
 const textPlace =
   /^(cautions\.\d+|(requires|safeToStop\.downtime)\.\d+\.because|\w+\.checks\.\d+\.otherwise)$/;
 
@@ -129,7 +129,7 @@ function patternProblems(pattern: string): readonly string[] {
 
 function variablesAt([key = '']: readonly string[], description: Description): readonly string[] {
   if (key === 'needs') return ['list', 'answer'];
-  if (/^(marker|before)/.test(key)) return ['answer'];
+  if (/^(marker|before|onlyCopies)/.test(key)) return ['answer'];
   const section = sections.find((one) => one === key);
   const calls = Object.entries({ ...description.ask, ...(section && description[section]?.ask) });
   const names = calls.flatMap(([name, call]) => (key !== 'when' || isPlain(call) ? name : []));
@@ -195,6 +195,7 @@ function ownPlaceholders(place: string, { snapshot }: Description): readonly str
   if (/^needs\.\d+\.test\./.test(place)) return ['item'];
   if (/^before\w+\.[^.]+\.undo\./.test(place)) return ['saved'];
   if (/^finalize\.(call\.|change)/.test(place)) return ['version', 'series'];
+  if (place.startsWith('onlyCopies.list.')) return ['rejoiningAddress', 'rejoiningId'];
   if (place.startsWith('handOver.')) return ['to'];
   if (place.startsWith('marker.write.')) return ['marker'];
   return place.startsWith('snapshot.inspect.') && snapshot?.run === undefined ? ['file'] : [];

@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import { creationSchema } from './creation.js';
 import { type Description, proofs } from './description.js';
-import { duration, durationUpTo, name, port, script } from './values.js';
+import { companionSchema, serverSchema } from './server.js';
+import { duration, durationUpTo, name, script } from './values.js';
 import { workloadSchema } from './workload.js';
 
 /** The maximum number of status calls in a description. They run in parallel, and OpenSSH allows only ten sessions per connection. */
@@ -26,19 +27,6 @@ const steps = z.array(
 
 const upgrade = 'must be a step such as "1.9 -> 1.10", "1.9+ -> +2" or "1.9+ -> newer"';
 const upgrades = z.array(z.string(upgrade).regex(/^\d+\.\d+\+? *-> *(\d+\.(\d+|x)|\+\d+|newer)$/, upgrade));
-
-const server = z.strictObject({
-  process: z
-    .string()
-    .regex(/^[\w.-]{1,15}$/, 'must be a process name of at most 15 characters')
-    .describe('Part of the process name.'),
-  openFile: z
-    .string()
-    .regex(/^[\w.*-][\w.*/-]*$/, 'must be a path relative to the data directory')
-    .describe(
-      'A file that the server keeps open, relative to its data directory; "." for its working directory.',
-    ),
-});
 
 const query = z.strictObject({
   get: url.exactOptional().describe('Sends GET to this path of the API.'),
@@ -128,23 +116,9 @@ const downtime = z
 
 /** Validates the shape of a description. `references.ts` checks how its parts refer to each other. */
 export const descriptionSchema: z.ZodType<Description> = z.strictObject({
-  server: server
-    .extend({
-      port: port.describe('The usual port of its API.'),
-      otherPorts: z
-        .array(port)
-        .exactOptional()
-        .describe('The ports of other roles. If omitted, all ports of the server are searched.'),
-      files: z
-        .array(z.string().regex(/^[\w./-]+$/, 'must be a path without spaces or wildcards'))
-        .exactOptional()
-        .describe(
-          'Configuration to carry to new root volumes: absolute, or relative to a directory on the command line.',
-        ),
-    })
-    .describe('Finds the server, its unit and its data on a machine.'),
+  server: serverSchema.describe('Finds the server, its unit and its data on a machine.'),
   companions: z
-    .array(server)
+    .array(companionSchema)
     .max(4)
     .exactOptional()
     .describe('Other servers on the machine that stop and start with it.'),
@@ -268,6 +242,10 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
     .strictObject({
       ask: ownQueries,
       done: condition.describe('Holds once the running version is finalized.'),
+      levels: z
+        .record(z.string().min(1), path)
+        .exactOptional()
+        .describe('For each feature, the oldest release series that supports its level, or "" if all do.'),
       call: timed,
       refusalExitCode: z
         .int()
@@ -279,6 +257,14 @@ export const descriptionSchema: z.ZodType<Description> = z.strictObject({
     })
     .exactOptional()
     .describe('The change that `finalize` makes, which rules out a rollback.'),
+  onlyCopies: z
+    .strictObject({
+      name: z.string().min(1).describe('Names an item in messages, such as "topic".'),
+      list: query.extend({ when }).describe('Sent to another member. Its answer is called `answer`.'),
+      items: condition.describe('A list of names, or of maps with `name` and `detail`.'),
+    })
+    .exactOptional()
+    .describe('Lists the data that only the node of a rebuild has. Its loss must be accepted by name.'),
   create: creationSchema.exactOptional().describe('How to build its image and create its clusters.'),
   workload: workloadSchema.exactOptional().describe('How a rehearsal writes keys and reads them back.'),
 });

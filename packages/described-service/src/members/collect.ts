@@ -106,14 +106,15 @@ export class FurtherCalls {
           if (call.shared !== true)
             return applies(call, respondent) ? respondent.member.ask(call, this.#input) : null;
           const key = JSON.stringify(call);
-          if (!this.#shared.has(key)) this.#shared.set(key, this.#askAny(name, call));
+          if (!this.#shared.has(key)) this.#shared.set(key, this.askAny(name, call));
           return this.#shared.get(key);
         }),
       ),
     );
   }
 
-  async #askAny(name: string, call: Call): Promise<unknown> {
+  /** Sends a call to a member that meets its `when`, and after a failure to another. Rejects if none answers. */
+  async askAny(name: string, call: Call): Promise<unknown> {
     let failure: unknown = new Error(`no member that can answer the call ${name} is up`);
     for (const member of listRecipients(call, this.#respondents).slice(0, maxRecipients)) {
       try {

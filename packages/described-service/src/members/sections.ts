@@ -1,6 +1,6 @@
 import { reasonOf } from '@moult/member-probe';
 import type { Description, Section } from '../format/description.js';
-import { testCondition } from '../format/expression.js';
+import { type Answers, testCondition, valueAt } from '../format/expression.js';
 import { type Respondent, toAnswers } from './collect.js';
 import { addVersion, failedChecks, findDowntime } from './conclude.js';
 import type { MemberState } from './state.js';
@@ -23,7 +23,10 @@ export function judgeSection(
   const redact = (text: string): string => respondent.member.redact(text);
   if ('done' in given) {
     const result = testCondition(answers, given.done);
-    return { finalize: typeof result === 'string' ? redact(result) : result };
+    return {
+      finalize: typeof result === 'string' ? redact(result) : result,
+      ...(given.levels !== undefined && { levels: readLevels(given.levels, answers) }),
+    };
   }
   if (section === 'safeToUpgrade')
     return {
@@ -37,6 +40,18 @@ export function judgeSection(
     ...('downtime' in given && { downtime: items.map((one) => ({ ...one, name: redact(one.name) })) }),
     ...(blockers.length > 0 && { whyDowntimeUnknown: redact(blockers.join('; ')) }),
   };
+}
+
+function readLevels(
+  sources: Readonly<Record<string, string>>,
+  answers: Answers,
+): NonNullable<MemberState['levels']> {
+  return Object.fromEntries(
+    Object.entries(sources).flatMap(([feature, source]) => {
+      const [series] = /^\d+\.\d+/.exec(valueAt(answers, source) ?? '') ?? [];
+      return series === undefined ? [] : [[feature, series]];
+    }),
+  );
 }
 
 function judgeUnchecked(

@@ -38,6 +38,8 @@ export interface MemberState extends Omit<Reported, 'leader'> {
   readonly whyDowntimeUnknown?: string;
   /** Whether its version is finalized, or why that is unknown. Omitted if it was not checked. */
   readonly finalize?: boolean | string;
+  /** For each feature of `finalize.levels` that could be read and rules out a release series, the oldest series that supports it. */
+  readonly levels?: Readonly<Record<string, string>>;
   /** The value of the marker in its own data. */
   readonly marker?: string | undefined;
 }

@@ -73,7 +73,7 @@ export interface RolloutOptions extends CommandOptions {
   readonly acceptDowntime?: readonly string[] | undefined;
 }
 
-/** The options of a command that is refused if it would lose state, such as a logical replication slot. */
+/** The options of a command that is refused if it would lose state, such as a logical replication slot or the only copy of a topic. */
 export interface LossOptions extends CommandOptions {
   /** The names of the state that may be lost, which the journal records. */
   readonly acceptLoss?: readonly string[] | undefined;
@@ -183,7 +183,7 @@ export interface Cluster extends AsyncDisposable {
   repair(options?: RolloutOptions): Promise<ChangeResult>;
   replace(
     nodes: readonly string[],
-    options?: RolloutOptions & { readonly rebuild?: boolean | undefined },
+    options?: LossOptions & RolloutOptions & { readonly rebuild?: boolean | undefined },
   ): Promise<ChangeResult>;
   /** Moves the leader to `node`, by default the most advanced member that can lead, and waits until the cluster is healthy. */
   switchover(node?: string, options?: LossOptions): Promise<SwitchoverResult>;

@@ -1,15 +1,20 @@
 import { isPlannedChange, type Plan, type StateAtRisk } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 
+/** A message describes at most this many items. The option that accepts their loss names all. */
+const maxShown = 20;
+
 /**
- * The state that a planned change would lose. Without a plan, it is what a later replacement of nodes would lose. A repair or a rollback
- * only warns, because it must not be delayed. Pure.
+ * The state that a plan would lose. Without a plan, it is what a later replacement of nodes would lose. A repair or a rollback must not be
+ * delayed, so only the data that it discards counts. Pure.
  */
 export function selectLost(atRisk: readonly StateAtRisk[], plan: Plan | null): readonly StateAtRisk[] {
-  if (plan !== null && !isPlannedChange(plan)) return [];
+  const rebuilt = (plan?.moves ?? []).flatMap(({ node, rebuild }) => (rebuild === true ? node : []));
+  const discarded = atRisk.filter(({ onlyOn }) => onlyOn !== undefined && rebuilt.includes(onlyOn));
+  if (plan !== null && !isPlannedChange(plan)) return discarded;
   const converts = plan?.conversion !== undefined;
   if (plan?.moves.length === 0 && !converts) return [];
-  return atRisk.filter(({ lostBy }) => converts || lostBy !== 'conversion');
+  return atRisk.filter(({ lostBy, onlyOn }) => onlyOn === undefined && (converts || lostBy !== 'conversion'));
 }
 
 /**
@@ -20,26 +25,44 @@ export function refuseLoss(lost: readonly StateAtRisk[], accepted: readonly stri
   // A conversion does not drop such state, but halts at it, after every node has been replaced.
   const blocking = lost.filter(({ lostBy }) => lostBy === 'conversion').map(({ says }) => says);
   if (blocking.length > 0) throw CommandFailed.of('state-at-risk', 4, blocking);
-  const open = lost.filter(({ name }) => !accepted.includes(name));
+  const open = lost.filter((one) => !isAccepted(one, accepted));
   if (open.length === 0) return;
   throw CommandFailed.of('state-at-risk', 4, [
-    ...open.map(({ says }) => says),
+    ...describeLosses(open),
     `To accept the loss instead, repeat the command with --accept-loss ${listNames(lost).join(',')}.`,
   ]);
 }
 
+/** The sentences about lost state, and its total if that is known. Pure. */
+export function describeLosses(lost: readonly StateAtRisk[]): readonly string[] {
+  const shown = lost.slice(0, maxShown).map(({ says }) => says);
+  const omitted = lost.length > maxShown ? `, of which the first ${String(maxShown)} are listed` : '';
+  const listed = lost.filter(({ isUnlisted }) => isUnlisted !== true);
+  if (listed.length === 0) return shown;
+  const bound = listed.length < lost.length ? 'at least ' : '';
+  return [...shown, `Total: ${bound}${String(listed.length)}${omitted}.`];
+}
+
 /** Whether a run may move leadership although that loses the state of this name. Pure. */
 export function mayLose(name: string, plan: Plan | undefined, accepted: readonly string[] = []): boolean {
-  return accepted.includes(name) || (plan !== undefined && !isPlannedChange(plan));
+  return isAccepted({ name }, accepted) || (plan !== undefined && !isPlannedChange(plan));
 }
 
 /** The sentence with which the journal records an accepted loss. Empty if none of the state at risk is accepted. Pure. */
 export function describeAcceptedLoss(
-  atRisk: readonly Pick<StateAtRisk, 'name'>[],
+  atRisk: readonly Pick<StateAtRisk, 'name' | 'onlyOn'>[],
   accepted: readonly string[] = [],
 ): readonly string[] {
-  const names = listNames(atRisk).filter((name) => accepted.includes(name));
+  const names = listNames(atRisk.filter((one) => isAccepted(one, accepted)));
   return names.length === 0 ? [] : [`The loss of ${names.join(', ')} is accepted with --accept-loss.`];
+}
+
+/** The names of a node's data must match exactly, because two of them may differ only in case. Other state has names in lower case. */
+function isAccepted(
+  { name, onlyOn }: Pick<StateAtRisk, 'name' | 'onlyOn'>,
+  accepted: readonly string[],
+): boolean {
+  return accepted.some((one) => one === name || (onlyOn === undefined && one.toLowerCase() === name));
 }
 
 function listNames(atRisk: readonly Pick<StateAtRisk, 'name'>[]): readonly string[] {

@@ -40,7 +40,7 @@ export class SimulatedTerraform {
   #open(spec: ClusterSpec): object {
     return {
       keepTainted: () => Promise.resolve(),
-      plan: () => Promise.resolve({ changes: this.#plan(spec), outputs: [] }),
+      plan: () => Promise.resolve({ changes: [...this.#plan(spec), ...this.#planVolumes()], outputs: [] }),
       explained: (plan: object) => Promise.resolve(plan),
       apply: () => Promise.resolve(spec).then((applied) => this.#apply(applied)),
       [Symbol.asyncDispose]: () => Promise.resolve(),
@@ -56,6 +56,12 @@ export class SimulatedTerraform {
     return isSame
       ? []
       : [{ address: 'aws_launch_template.nodes', type: 'aws_launch_template', action: 'update' }];
+  }
+
+  #planVolumes(): readonly PlannedChange[] {
+    return this.stack.nodes
+      .filter(({ volumeId }) => !this.#scenario.world.cloud.disks.has(volumeId))
+      .map(({ name }) => ({ address: `aws_ebs_volume.${name}`, type: 'aws_ebs_volume', action: 'create' }));
   }
 
   #apply(spec: ClusterSpec): void {
@@ -76,9 +82,13 @@ export class SimulatedTerraform {
     this.#userData = spec.userData;
     this.#account.releases.set(version, release);
     this.#account.store.objects.set(stateKey, terraformState(this.stack));
+    if (this.#planVolumes().length === 0) return;
     recreateVolumes(
       this.#scenario,
       nodes.map(({ name }) => name),
     );
+    // Terraform waits until EC2 lists a new volume.
+    const { time, profile } = this.#scenario.world;
+    time.pass(2 * profile.staleMs);
   }
 }

@@ -6,4 +6,8 @@ export interface StateAtRisk {
   readonly says: string;
   /** Present if only a conversion of the data loses it. The operator must then remove it first, and cannot just accept the loss. */
   readonly lostBy?: 'conversion';
+  /** Present if only a rebuild of this node loses it. */
+  readonly onlyOn?: string;
+  /** Present if the members cannot tell what would be lost. `name` is then the node's. */
+  readonly isUnlisted?: true;
 }

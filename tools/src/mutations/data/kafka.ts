@@ -57,8 +57,8 @@ export const kafkaInvariants: readonly DataInvariant[] = [
       {
         rule: 'a printed error is no answer',
         file: calls,
-        find: 'print; exit 1',
-        put: 'next',
+        find: 'print; exit 1 } /^Topic:/',
+        put: 'next }\n/^Topic:/',
         test: [tests, 'passes no check'],
       },
       {

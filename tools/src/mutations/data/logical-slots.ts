@@ -113,13 +113,13 @@ export const logicalSlotInvariants: readonly DataInvariant[] = [
     rules: [
       inOperator('rollout/state-at-risk')(
         'each loss is named',
-        '!accepted.includes(name));',
+        '!isAccepted(one, accepted));',
         'accepted.length === 0);',
         'until every loss',
       ),
       inOperator('rollout/state-at-risk')(
         'a repair only warns',
-        'if (plan !== null && !isPlannedChange(plan)) return [];',
+        'if (plan !== null && !isPlannedChange(plan)) return discarded;',
         '',
         'failed node',
       ),

@@ -19,7 +19,10 @@ const moves = [{ node: 'b', place: 'unhealthy', rebuild: true }];
 function confirming(rebuild: object | undefined, excused: string[], answer: boolean) {
   const session = { release: { service: { name: 'kv', rebuild } }, typed };
   const planned = { kind: 'planned', plan: { moves, excused } };
-  return confirmRebuild(session as never, planned as never, () => Promise.resolve(answer));
+  return confirmRebuild(session as never, planned as never, () => Promise.resolve(answer), {
+    atRisk: [],
+    alreadyLost: [],
+  });
 }
 
 test('data is discarded only after confirmation, and only if the service can rebuild the member now', async () => {

@@ -6,6 +6,8 @@ import type { PlannedRollout, RolloutRequest } from '../../rollout/managed-clust
 import { decideAction } from '../../rollout/admit-action.js';
 import { planRollout } from '../../rollout/plan-rollout.js';
 import { resumeRun, startRun } from '../../rollout/run-rollout.js';
+import { describeLosses } from '../../rollout/state-at-risk.js';
+import { addRebuildLosses, findRebuildLosses, type RebuildLosses } from '../rollout/only-copies.js';
 import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import { reapplyStack, repairTarget } from '../rollout/repair-target.js';
 import { observeStack } from '../rollout/stack-target.js';
@@ -33,36 +35,42 @@ export async function replace(given: ClusterSession, asked: Selection, confirm: 
     const because = `A repair of ${moves.map(({ node }) => node).join(', ')} is under way.`;
     throw CommandFailed.of('under-way', 4, because, session.typed.other('status'));
   }
-  const request: RolloutRequest = {
-    intent: 'heal',
-    last: cluster.last,
-    only,
-    acceptedDowntime: session.acceptedDowntime,
-  };
   const isLocked = await isLockedOut(session, cluster.stack);
   const stack = isLocked ? await reapplyStack(session, cluster.stack, only) : cluster.stack;
   await restoreSecrets(session, stack);
   const seen = await observeStack(session, stack);
+  const losses = await findRebuildLosses(session, stack, { only, seen });
+  const request: RolloutRequest = {
+    intent: 'heal',
+    last: cluster.last,
+    only,
+    acceptedLosses: session.acceptedLosses,
+    // Data that may be lost may also be unavailable. The plan is refused unless all of these losses are accepted.
+    acceptedDowntime: [
+      ...(session.acceptedDowntime ?? []),
+      ...losses.atRisk.flatMap(({ name, isUnlisted }) => (isUnlisted ? [] : name)),
+    ],
+  };
+  const plan = async (on: ClusterDescription, observed: Observation) => {
+    const target = await repairTarget(session, on, {
+      last: cluster.last,
+      only,
+      observed: addRebuildLosses(observed, losses),
+    });
+    return { target, planned: await planRollout(target, request) };
+  };
   const blank = blankVolumes(stack, seen, only);
   const expected = { ...seen, cloud: { ...seen.cloud, volumes: [...seen.cloud.volumes, ...blank] } };
-  const checked = await repairTarget(session, stack, { ...request, only, observed: expected });
-  const first = await planRollout(checked, request);
-  await confirmRebuild(session, first, confirm);
+  const first = await plan(stack, expected);
+  await confirmRebuild(session, first.planned, confirm, losses);
   // Terraform creates a blank volume in place of a missing one.
   const ready = blank.length === 0 ? stack : await reapplyStack(session, stack, only);
   await holdServiceAddresses(session.clients.ec2Reads, ready, session.typed);
-  const target =
-    blank.length === 0
-      ? checked
-      : await repairTarget(session, ready, {
-          ...request,
-          only,
-          observed: await observeStack(session, ready),
-        });
-  const planned = target === checked ? first : await planRollout(target, request);
+  const { target, planned } =
+    blank.length === 0 ? first : await plan(ready, await observeStack(session, ready));
   if (planned.kind !== 'planned') throw new Error('the plan does not include the requested nodes');
-  if (rebuiltBy(planned).some((node) => !rebuiltBy(first).includes(node)))
-    await confirmRebuild(session, planned, confirm);
+  if (rebuiltBy(planned).some((node) => !rebuiltBy(first.planned).includes(node)))
+    await confirmRebuild(session, planned, confirm, losses);
   return startRun(cluster, { target, planned, last: cluster.last });
 }
 
@@ -102,6 +110,7 @@ export async function confirmRebuild(
   { release: { service }, typed }: Pick<ClusterSession, 'release' | 'typed'>,
   planned: PlannedRollout,
   confirm: Confirm,
+  { atRisk, alreadyLost }: RebuildLosses,
 ): Promise<void> {
   const nodes = rebuiltBy(planned);
   if (planned.kind !== 'planned' || nodes.length === 0) return;
@@ -113,8 +122,8 @@ export async function confirmRebuild(
     throw CommandFailed.of('other-node-out', 4, because, typed.other('status'));
   }
   const question = `Discard the data of ${nodes.join(', ')}, and copy it from the other members? A snapshot of the volume is kept.`;
-  // The plan, which has this warning too, is printed only after the confirmation.
-  const warning = service.lostSettings?.rebuild;
-  if (!(await confirm(warning === undefined ? question : `${warning} ${question}`)))
+  // The plan is printed only after the confirmation.
+  const warnings = [...describeLosses(atRisk), ...alreadyLost, service.lostSettings?.rebuild ?? []].flat();
+  if (!(await confirm([...warnings, question].join(' '))))
     throw CommandFailed.of('declined', 1, 'The confirmation was declined: no node was changed.');
 }

@@ -35,6 +35,8 @@ export interface LoadInput {
   readonly survivor?: string | undefined;
   /** Whether this cluster has point-in-time recovery, and so an archive of its own. */
   readonly hasArchive?: boolean;
+  /** Whether the data comes from another environment. The script must then disable everything that would act on other systems. */
+  readonly isCopy?: boolean;
 }
 
 /** A restore method in which every member is stopped and loads its own copy of the backup. */
@@ -155,10 +157,7 @@ export interface ArchiveSupport {
    * while there is progress. After `done`, a second line has a small snapshot for all nodes, in Base64.
    */
   buildRecoveryScript(recovery: ArchiveRecovery): string;
-  /**
-   * Checks the recovered data, and prints `done` or `failed` with a description. In a copy, it also disables everything that would act on
-   * other systems. Idempotent.
-   */
+  /** Checks the recovered data, and prints `done` or `failed` with a description. Idempotent. */
   buildCheckScript?(recovery: ArchiveRecovery): string;
   /** A shell condition that holds if this member runs and is not the leader. Such a node is preferred for the recovery. */
   readonly isFollowerScript?: string;
@@ -226,6 +225,11 @@ export type BackupSupport = (SnapshotMethod | VolumeMethod) & {
    * ones.
    */
   readonly issuedSecrets?: readonly string[];
+  /**
+   * For a service that disables subscriptions and scheduled jobs in a copy: the lines that say what is disabled, and how to enable it. It is
+   * retried until it resolves.
+   */
+  describeCopy?(context: RestoreContext): Promise<readonly string[]>;
   /** A sentence that is printed after a restore: what the operator still has to do. */
   readonly afterRestore?: string;
   /** Stores the secrets that restored members must read at their start. It must be idempotent. */

@@ -92,6 +92,7 @@ export const soakParts: Parts = {
     'e2e/src/own-cluster/point-in-time.',
     'e2e/src/own-cluster/repair.',
     'e2e/src/own-cluster/restore.',
+    'e2e/src/own-cluster/restored-subscriber.',
     'e2e/src/own-cluster/unarchived-wal.',
   ],
   maintenance: [

@@ -88,7 +88,7 @@ export class ArchiveData {
     const input = { cluster, restore: this.#restore, ageMs: 0, volume: dataPath, source, hasArchive };
     for (const member of nodes.members) {
       const load = this.#support.buildLoadScript(
-        { ...input, node: member.name },
+        { ...input, node: member.name, isCopy: this.#source !== null },
         this.#recovery,
         member === seed.member,
       );

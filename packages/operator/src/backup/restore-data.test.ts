@@ -1,4 +1,5 @@
 import { CreateVolumeCommand, DescribeVolumeStatusCommand, EC2ServiceException } from '@aws-sdk/client-ec2';
+import type { OfflineLoader } from '@moult/service';
 import { expect, test, vi } from 'vitest';
 import { backup } from '../compat/session.js';
 import { SshPools } from '../provisioned/engine/open-cluster.js';
@@ -6,6 +7,7 @@ import { named } from '../testing/aws-clients.js';
 import { BackupAccount } from '../testing/backup-account.js';
 import { describeDowntime } from './downtime-estimate.js';
 import { abandonRestore, restore } from './restore.js';
+import { backupsOf, findBackup } from './stored-backups.js';
 
 const confirm = () => Promise.resolve(true);
 const newest = { id: undefined, from: undefined, confirm };
@@ -150,4 +152,19 @@ test.each<[string, Partial<Parameters<typeof describeDowntime>[0]>, string[]]>([
     ...size,
   });
   expect(lines.join(' ').match(/[\d.]+ (min|h)\b/g)).toEqual(durations);
+});
+
+test('the loader learns whether the backup is from another environment', async () => {
+  const script = vi.fn<OfflineLoader['script']>(() => '#load');
+  const { session } = new BackupAccount({ loader: { kind: 'offline', directory: 'kv', script } });
+  await backup(session, { operands: [], keepDays: undefined, confirm, answer: () => undefined });
+  const manifest = await findBackup(session, { environment: 'prod', id: undefined });
+  const content = await backupsOf(session).read(manifest);
+  await backupsOf(session, 'live').write({ ...manifest, environment: 'live' }, content);
+  for (const from of ['live', undefined]) {
+    const isCopy = from !== undefined;
+    script.mockClear();
+    await restore(session, { ...newest, from });
+    expect(script.mock.calls.map(([input]) => input.isCopy)).toEqual([isCopy, isCopy, isCopy]);
+  }
 });

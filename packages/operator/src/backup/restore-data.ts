@@ -167,8 +167,10 @@ export class RestoreData {
     const { restore, snapshot, stream, manifest, survivor } = this.#job;
     const { description: cluster, service } = this.#nodes.target;
     const nowMs = Date.parse(manifest.at) + ageMs;
-    const hasArchive = this.#nodes.leased.session.release.archive !== undefined;
-    const load = { cluster, restore, ageMs, nowMs, hasArchive, service: service.name, loader };
+    const { release, config } = this.#nodes.leased.session;
+    const hasArchive = release.archive !== undefined;
+    const isCopy = manifest.environment !== config.environment;
+    const load = { cluster, restore, ageMs, nowMs, hasArchive, isCopy, service: service.name, loader };
     if (manifest.data.kind === 'snapshot') return { ...load, data: stream ?? snapshot };
     const own = manifest.volumes?.[name];
     const data = await this.#sources.attach(own ?? manifest.data.snapshot, instance, initializationMiBps);

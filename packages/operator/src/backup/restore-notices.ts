@@ -20,10 +20,7 @@ export async function sayLostWrites(
   say(`All data of ${clusterLabel(config)} is replaced. Writes after ${manifest.at} are lost${earlier}.`);
   sayLostSettings(session);
   const isOwn = manifest.environment === config.environment;
-  if (!isOwn && time !== undefined)
-    say(
-      `${manifest.environment} keeps its data. The copy starts with subscriptions and scheduled jobs disabled.`,
-    );
+  if (!isOwn) sayCopyIsSeparate(session, manifest.environment);
   if (!isOwn || time !== undefined) return;
   // Only the copies of runs count, because a restore also takes snapshots of empty and damaged volumes.
   const newest = (await upgradeCopies(session, manifest.environment)).findLast(
@@ -35,6 +32,12 @@ export async function sayLostWrites(
     say(
       `If the quorum is lost but a member still has its data, keep that instead: ${typed.other('restore', '--from-survivor')}`,
     );
+}
+
+function sayCopyIsSeparate({ release, say }: ClusterSession, source: string): void {
+  say(`${source} keeps its data.`);
+  if (release.service.backup?.describeCopy !== undefined)
+    say('The copy starts with subscriptions and scheduled jobs disabled.');
 }
 
 function sayLostSettings({ release, say }: ClusterSession): void {

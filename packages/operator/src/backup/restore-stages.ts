@@ -104,6 +104,17 @@ export class RestoreStages {
       ]);
       throw new Error([`not healthy: ${unhealthy.join(', ')}`, ...causes].join('; '));
     });
+    await this.#sayDisabled();
+  }
+
+  /** It is part of the last stage, so that a restore which is killed before it has printed this prints it when it resumes. */
+  async #sayDisabled(): Promise<void> {
+    const context = this.#buildContext();
+    if (context.isCopy !== true) return;
+    const lines = await this.#nodes.retry('the list of what is disabled in the copy', async () =>
+      this.#support.describeCopy?.(context),
+    );
+    for (const line of lines ?? []) this.#nodes.leased.session.say(line);
   }
 
   async #startMembers(beforeStart?: string): Promise<void> {

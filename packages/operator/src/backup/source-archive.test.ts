@@ -1,6 +1,6 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { allows, type PolicyDocument } from '@moult/aws';
-import type { BackupSupport } from '@moult/service';
+import { type ArchiveSupport, type BackupSupport, requireCapability } from '@moult/service';
 import { expect, test, vi } from 'vitest';
 import { restoreDefined } from '../defined/restore.js';
 import { archiveKey, openBackupKeys } from '../provisioned/stack/archive.js';
@@ -95,4 +95,22 @@ test('the service learns whether it has restored a copy', async () => {
   Object.assign(session.release.service.backup ?? {}, { repairLogins });
   for (const from of ['live', undefined]) await restore(session, { ...request, from });
   expect(repairLogins.mock.calls.map(([{ isCopy }]) => isCopy)).toEqual([true, false]);
+});
+
+test("the archive's loader learns whether it loads a copy, and only a copy prints what is disabled", async () => {
+  const { session } = await createAccount();
+  const buildLoadScript = vi.fn<ArchiveSupport['buildLoadScript']>(() => '#load');
+  const backup = requireCapability(session.release.service, 'backup');
+  Object.assign(backup, {
+    archive: { ...backup.archive, buildLoadScript },
+    describeCopy: () => Promise.resolve(['enable the feed;']),
+  });
+  for (const from of ['live', undefined]) {
+    const isCopy = from !== undefined;
+    const said: string[] = [];
+    buildLoadScript.mockClear();
+    await restore({ ...session, say: (line) => void said.push(line) }, { ...request, from });
+    expect(buildLoadScript.mock.calls.map(([input]) => input.isCopy)).toEqual([isCopy, isCopy, isCopy]);
+    expect(said.includes('enable the feed;')).toBe(isCopy);
+  }
 });

@@ -1,6 +1,7 @@
 // @module-tag programs
 import { spawnSync } from 'node:child_process';
 import {
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
@@ -29,6 +30,9 @@ function createFolder(files: Readonly<Record<string, string>>) {
     'bin/runuser': '#!/bin/sh\nuser=$2; shift 3; RUNS_AS=$user exec "$@"',
     'lib/postgresql/17/bin/postgres': `#!/bin/sh\n${postgres}`,
     'lib/postgresql/17/bin/pg_controldata': '#!/bin/sh',
+    'bin/chown': '#!/bin/sh',
+    'bin/mktemp': '#!/bin/sh\necho $FOLDER/secrets',
+    'lib/moult/secrets': '#!/bin/sh\nmkdir "$1"; touch "$1/$3" "$1/$4"',
   };
   for (const [name, text] of Object.entries({ ...programs, ...files })) {
     const path = join(folder, name);
@@ -48,13 +52,10 @@ function createFolder(files: Readonly<Record<string, string>>) {
 const time = '2026-01-31T14:05:00Z';
 
 /** Checks a recovered copy with these databases. Those that end in `!` are half dropped. */
-function check(names: readonly string[], files: Readonly<Record<string, string>> = {}, isCopy = false) {
+function check(names: readonly string[], files: Readonly<Record<string, string>> = {}) {
   const listed = names.map((name) => `${name.endsWith('!') ? 't' : 'f'}\t${btoa(name)}\n`).join('');
   const { folder, run, readSessions } = createFolder({ listed, 'data/PG_VERSION': '17', ...files });
-  const source = isCopy ? { source: { bucket: 'state', environment: 'prod' } } : {};
-  const { said } = run(
-    postgresBackup.archive?.buildCheckScript?.({ folder, time, serviceVersion: '17.1', ...source }),
-  );
+  const { said } = run(postgresBackup.archive?.buildCheckScript?.({ folder, time, serviceVersion: '17.1' }));
   return { said, sessions: readSessions() };
 }
 
@@ -72,11 +73,6 @@ test('a half dropped database is accepted only at the last commit', () => {
   expect(checkAt('')).toMatch(/^failed /);
   expect(checkAt('2026-01-31T14:04:00.000000Z')).toMatch(/^failed .*--to 2026-01-31T14:04:00.000000Z$/);
   expect(checkAt('2026-01-31T14:05:00.000000Z')).toMatch(/^done DROP DATABASE had begun for shop/);
-});
-
-test('subscriptions and jobs are disabled only in a copy of another environment', () => {
-  expect(check(['shop'], {}, true).sessions).toMatch(/subenabled = false, subslotname = null.*pg_cron/);
-  expect(check(['shop']).sessions).not.toContain('update');
 });
 
 const snapshot = {
@@ -124,19 +120,18 @@ test.each([
   expect(run(`echo ${word}`).said).toBe(`${folder}/source/postgres/${selected}`);
 });
 
+const omitEtcd = (script = '') => script.replace(/^rm -rf \S+\/etcd$.*^mv -T \S+ \S+\/etcd$/ms, '');
+
 test('the recovered data is changed only by postgres, who cannot write through a link to a file of root', () => {
   const { folder, run, readSessions } = createFolder({
-    'bin/chown': '#!/bin/sh',
-    'bin/mktemp': '#!/bin/sh\necho $FOLDER/secrets',
     'bin/runuser': '#!/bin/sh\nuser=$2; shift 3; RUNS_AS=$user exec "$@" 7<&-',
-    'lib/moult/secrets': '#!/bin/sh\nmkdir "$1"; touch "$1/$3" "$1/$4"',
     'staged/data/postgresql.auto.conf': '',
     'root-only/file': 'of root',
   });
   const recovery = { folder: `${folder}/staged`, time, serviceVersion: '17.1' };
   const script = postgresBackup.archive?.buildLoadScript(describeLoad(folder), recovery, true) ?? '';
-  // Only root has the descriptor through which the link leads. The lines that load etcd's data are left out.
-  const load = `exec 7<${folder}/root-only\n${script.replace(/^rm -rf \S+\/etcd$.*^mv -T \S+ \S+\/etcd$/ms, '')}`;
+  // Only root has the descriptor through which the link leads.
+  const load = `exec 7<${folder}/root-only\n${omitEtcd(script)}`;
   symlinkSync('/proc/self/fd/7/file', `${folder}/staged/data/moult-history`);
   expect(run(load).said).toContain('moult-history');
   expect(readFileSync(`${folder}/root-only/file`, 'utf8')).toBe('of root');
@@ -144,4 +139,45 @@ test('the recovered data is changed only by postgres, who cannot write through a
   expect(run(load)).toEqual({ status: 0, said: '' });
   expect(readFileSync(`${folder}/postgres/17/moult-history`, 'utf8')).toBe('r\n');
   expect(readSessions()).toContain('postgres as postgres: alter role');
+});
+
+/** Loads a backup with the databases `shop` and `half`, which is half dropped. `files` are in its data directory. */
+function loadBackup(
+  kind: 'point in time' | 'volume',
+  isCopy: boolean,
+  files: Readonly<Record<string, string>> = {},
+) {
+  const data = kind === 'volume' ? 'postgres.restored' : 'staged/data';
+  const own = Object.entries({ 'postgresql.auto.conf': '', ...files });
+  const { folder, run, readSessions } = createFolder({
+    listed: `f\t${btoa('shop')}\nt\t${btoa('half')}\n`,
+    'source/postgres/major': '17\n',
+    ...Object.fromEntries(own.map(([name, text]) => [`${data}/${name}`, text])),
+  });
+  const input = { ...describeLoad(folder), isCopy };
+  const recovery = { folder: `${folder}/staged`, time, serviceVersion: '17.1' };
+  const script =
+    kind === 'volume'
+      ? (postgresBackup.loader as OfflineLoader).script(input)
+      : postgresBackup.archive?.buildLoadScript(input, recovery, true);
+  expect(run(`cd ${folder}\n${omitEtcd(script)}`)).toEqual({ status: 0, said: '' });
+  return { sessions: readSessions(), hasRecord: existsSync(`${folder}/postgres/17/moult-disabled`) };
+}
+
+test.each(['volume', 'point in time'] as const)(
+  'the load of a %s disables subscriptions and jobs only in a copy of another environment',
+  (kind) => {
+    const { sessions } = loadBackup(kind, true);
+    expect(sessions).toMatch(/^shop as postgres: .*subenabled = false, subslotname = null.*pg_cron/m);
+    expect(sessions).not.toContain('half');
+    expect(loadBackup(kind, false).sessions).not.toContain('update');
+  },
+);
+
+test('a repeated load keeps its record of what it disabled, and a copy of a copy does not inherit one', () => {
+  const loadAfter = (restore: string) =>
+    loadBackup('point in time', true, { 'moult-history': `${restore}\n`, 'moult-disabled': 'lines' })
+      .hasRecord;
+  expect(loadAfter('r')).toBe(true);
+  expect(loadAfter('earlier')).toBe(false);
 });

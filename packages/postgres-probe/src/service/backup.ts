@@ -5,6 +5,7 @@ import { databaseAccess, passwordNames } from '../client/member.js';
 import { inSession } from '../client/session.js';
 import { archiveMonitor } from './archive-state.js';
 import { restoreGrants } from './access.js';
+import { buildDisableScript, buildRecordRemoval, describeDisabledAutomation } from './automation.js';
 import { secondRole } from './passwords.js';
 import { buildCheckScript, runAsPostgres, singleUserSettings } from './recovered-copy.js';
 import { readPosition } from './recovery.js';
@@ -40,8 +41,8 @@ const archive: ArchiveSupport = {
     const words = [time, parseMajor(serviceVersion), ...(source ? [source.bucket, source.environment] : [])];
     return `/usr/lib/moult/archive recover ${folder} ${words.map(quoteForShell).join(' ')}`;
   },
-  buildCheckScript: ({ folder, time, serviceVersion, source }) =>
-    buildCheckScript(folder, time, parseMajor(serviceVersion), source !== undefined),
+  buildCheckScript: ({ folder, time, serviceVersion }) =>
+    buildCheckScript(folder, time, parseMajor(serviceVersion)),
   isFollowerScript: `[ "$(timeout 10 runuser -u postgres -- psql -XAtq -h /run/postgres -c 'select pg_is_in_recovery()' 2>/dev/null)" = t ]`,
   copyProgram: '/usr/lib/moult/archive-wal',
   monitor: archiveMonitor,
@@ -88,6 +89,7 @@ case $control in *WARNING* | *warning*) echo 'the control file of PostgreSQL is 
     script: loadScript,
   },
   readPosition,
+  describeCopy: ({ reach }) => describeDisabledAutomation(restoredMembers(reach)),
   afterRestore:
     'The restored data needs a new WAL archive. With pointInTimeRecovery it has one, and a base backup follows; an archive_command of your own is off now.',
   repairLogins: async ({ reach, operators, isCopy = false }) => {
@@ -132,9 +134,13 @@ echo "$major" >${volume}/postgres/major`;
  * cluster's passwords, so that the backup's are never valid here. Safety rule: the restored WAL files have the same names as the original
  * cluster's, so it starts a new history in Moult's archive, and turns any other archiving off.
  */
-function seedScript({ volume, restore, hasArchive = false }: LoadInput, copy: string): string {
+function seedScript(
+  { volume, restore, hasArchive = false, isCopy = false }: LoadInput,
+  copy: string,
+): string {
   const { superuser, replication } = passwordNames;
   const prepare = `copy=$1 programs=$2 major=$3
+grep -qsx ${restore} "$copy/moult-history" || ${buildRecordRemoval()}
 echo ${restore} >"$copy/moult-history"
 rm -f "$copy/postmaster.pid"
 # A standby's data needs archive recovery, because crash recovery would ignore a timeline that its control file does not name yet.
@@ -146,6 +152,7 @@ elif [ "$("$programs/postgres" -D "$copy" -C archive_mode)" != off ]; then
 fi
 rm -f "$copy"/pg_wal/archive_status/*.ready
 "$programs/postgres" --single -D "$copy" ${singleUserSettings} postgres >/dev/null
+${isCopy ? buildDisableScript() : ''}
 sync -f "$copy"
 mv -T "$copy" ${volume}/postgres/"$major"`;
   return `secrets=$(mktemp -d /run/moult-secrets.XXXXXX)

@@ -38,36 +38,11 @@ const checkFiles = `begin; create extension if not exists plpgsql; do $$ declare
 end $$; rollback`;
 
 /**
- * Safety rule: a copy does not consume or drop its source's replication slots, and runs none of its jobs a second time. A subscription
- * loses its slot name too, or DROP SUBSCRIPTION on the copy would drop the slot at the publisher. TimescaleDB has moved its table of jobs.
+ * Shell code that runs SQL in every database, through the caller's function `run_in DATABASE`. It runs in the parent of the data directory,
+ * and leaves the file `databases` there. It skips the databases that are half dropped, and lists them in `$dropped`. Pure.
  */
-const disableAutomation = `create extension if not exists plpgsql; do $$ declare jobs record; begin
-  set local session_replication_role = replica;
-  update pg_subscription set subenabled = false, subslotname = null where subenabled or subslotname is not null;
-  for jobs in select member.oid::regclass as name, known.change
-    from (values ('pg_cron', 'job', 'active = false'), ('pg_partman', 'part_config', 'automatic_maintenance = ''off'''),
-      ('timescaledb', 'bgw_job', 'scheduled = false')) known (extension, name, change)
-    join pg_extension on extname = known.extension
-    join pg_depend on refobjid = pg_extension.oid and classid = 'pg_class'::regclass and deptype = 'e'
-    join pg_class member on member.oid = objid and relname = known.name and relkind = 'r'
-  loop execute format('update %s set %s', jobs.name, jobs.change); end loop;
-end $$`;
-
-/**
- * The script that opens every database of a recovered copy, and prints `done` or `failed` with a description. Safety rule: a database that
- * is half dropped fails the restore. If its drop had begun before the last commit, restoring to exactly that commit accepts the loss. Older
- * images do not record that commit, and also replay the beginning of a later drop.
- */
-export function buildCheckScript(folder: string, time: string, major: string, isCopy: boolean): string {
-  const script = `cd "$1"
-# A restore that an earlier Moult began may have loaded the data without a check.
-[ -d data ] || { echo 'done it is already loaded'; exit 0; }
-fail() { printf 'failed %s' "$1" | tr -c '[:print:]' ' ' | head -c 600; exit 0; }
-run_in() {
-  /usr/lib/postgresql/${major}/bin/postgres --single -D "$PWD/data" ${singleUserSettings} -c archive_mode=off -- "$1" >/dev/null 2>check.log ||
-    fail "the database $1 is unusable: $(grep -E 'ERROR|FATAL|PANIC' check.log | tail -n 1)"
-}
-run_in postgres <<EOF
+export function buildDatabaseLoop(sql: string): string {
+  return `run_in postgres <<EOF
 $(printf %s ${toLine(listDatabases)})
 EOF
 dropped=
@@ -76,9 +51,26 @@ while read -r is_dropped encoded; do
   name=\${name%.}
   if [ "$is_dropped" = t ]; then dropped="$dropped, $name"; continue; fi
   run_in "$name" <<EOF
-$(printf '%s\\n' ${toLine(checkFiles)} ${isCopy ? toLine(disableAutomation) : ''})
+$(printf %s ${toLine(sql)})
 EOF
-done <databases
+done <databases`;
+}
+
+/**
+ * The script that opens every database of a recovered copy, and prints `done` or `failed` with a description. Safety rule: a database that
+ * is half dropped fails the restore. If its drop had begun before the last commit, restoring to exactly that commit accepts the loss. Older
+ * images do not record that commit, and also replay the beginning of a later drop.
+ */
+export function buildCheckScript(folder: string, time: string, major: string): string {
+  const script = `cd "$1"
+# A restore that an earlier Moult began may have loaded the data without a check.
+[ -d data ] || { echo 'done it is already loaded'; exit 0; }
+fail() { printf 'failed %s' "$1" | tr -c '[:print:]' ' ' | head -c 600; exit 0; }
+run_in() {
+  /usr/lib/postgresql/${major}/bin/postgres --single -D "$PWD/data" ${singleUserSettings} -c archive_mode=off -- "$1" >/dev/null 2>check.log ||
+    fail "the database $1 is unusable: $(grep -E 'ERROR|FATAL|PANIC' check.log | tail -n 1)"
+}
+${buildDatabaseLoop(checkFiles)}
 [ -n "$dropped" ] || { echo 'done every database is intact'; exit 0; }
 dropped="DROP DATABASE had begun for \${dropped#, }"
 [ -e last-commit ] || fail "$dropped. Choose a time that a later commit separates from the drop, or update the image with build --refresh."

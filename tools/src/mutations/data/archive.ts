@@ -29,6 +29,8 @@ const copy = target(`${backup}/archive-data.ts`, `${backup}/source-archive`);
 const abandon = target(`${backup}/restore.ts`, `${backup}/source-archive`);
 const create = target('packages/operator/src/defined/restore.ts', `${backup}/source-archive`);
 const grant = target('packages/aws/src/backup/archive-grant.ts', `${backup}/source-archive`);
+const volumeLoad = target(`${backup}/restore-data.ts`, `${backup}/restore-data`);
+const finish = target(`${backup}/restore-stages.ts`, `${backup}/source-archive`);
 const judge = target(`${cluster}/judge-archive.ts`, `${cluster}/archive-status`);
 
 /** Invariants of point-in-time recovery. */
@@ -45,7 +47,6 @@ export const archiveInvariants: readonly DataInvariant[] = [
       leftovers('a segment stays until uploaded', '$((failures + 1)); break;', '1;', 'hands over'),
       leftovers('copies leave room', 'has_room "$leftovers" 0 20', 'true', 'without room'),
       check('a half dropped database fails', '[ "$is_dropped" = t ]', 'false', 'half dropped'),
-      check('a copy runs no jobs', 'isCopy ? toLine', 'false ? toLine', 'jobs are disabled'),
       load('root accepts only a version', "grep -ax '[1-9][0-9]'", 'grep .', 'selects the folder'),
       load('root reads no link', '[ "$(realpath "$file")" = "$file" ]', 'true', 'root refuses'),
       repair('a failing archive spares repairs', "intent !== 'heal' ||", 'true ||', 'lets another'),
@@ -76,6 +77,24 @@ export const archiveInvariants: readonly DataInvariant[] = [
       copy('an older image is refused', 'await this.#requireCopySupport();', '', 'older image'),
       create('an older image creates no copy', 'requireCopySupport(cluster, request);', '', 'not created'),
       abandon('abandoning revokes the grant', 'isPointInTime(id) &&', 'false &&', 'abandoning'),
+    ],
+  },
+  {
+    id: 'passive-copy',
+    rules: [
+      load('a copy runs no jobs', 'isCopy ? build', 'false ? build', 'disables subscriptions'),
+      load('a restore in place keeps its jobs', 'isCopy ? build', 'true ? build', 'disables subscriptions'),
+      load('a repeated load keeps its record', 'grep -qsx ${restore}', 'false', 'keeps its record'),
+    ],
+    callSites: [
+      volumeLoad('a backup is loaded as a copy', 'hasArchive, isCopy,', 'hasArchive,', 'another environment'),
+      copy(
+        'a point in time is loaded as a copy',
+        'isCopy: this.#source !== null',
+        'isCopy: false',
+        'loads a copy',
+      ),
+      finish('a copy says what is disabled', 'await this.#sayDisabled();', '', 'loads a copy'),
     ],
   },
 ];

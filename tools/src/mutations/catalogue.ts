@@ -31,6 +31,7 @@ import { newNodeInvariants } from './data/new-nodes.js';
 import { newerRecordInvariants } from './data/newer-records.js';
 import { operationInvariants } from './data/operations.js';
 import { postgresInvariants } from './data/postgres.js';
+import { productionInvariants } from './data/production.js';
 import { remedyInvariants } from './data/remedies.js';
 import { removalInvariants } from './data/removal.js';
 import { restoreCheckInvariants } from './data/restore-checks.js';
@@ -119,6 +120,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...roleInvariants,
   ...newNodeInvariants,
   ...archiveInvariants,
+  ...productionInvariants,
   ...logicalSlotInvariants,
   ...imageInvariants,
   ...newerRecordInvariants,

@@ -187,7 +187,7 @@ const forMatrix = (steps: string): string => steps.replaceAll('inputs.', 'matrix
 const backUpAll = (
   install: string,
 ): string => `# Backs up every cluster that Moult created, daily. It uses the variables and the secret that moult.yml lists.
-# GitHub can delay or drop scheduled runs, so set backup.maxAge in moult.config.ts and monitor moult status.
+# GitHub can delay or drop scheduled runs, so monitor moult status, which reports an overdue backup.
 name: Moult backup
 
 on:

@@ -57,7 +57,7 @@ test('the age is that of the newest backup that can be restored', async () => {
       { ...one, id, at: account.now.toISOString(), requiresLogin: true },
       await store.read(one),
     );
-  const { backup } = await readMonitoring(session, '1h');
+  const { backup } = await readMonitoring(session, { maxAge: '1h' });
   expect(backup).toMatchObject({ ageSeconds: 7_200, isOverdue: true, unrestorable: { id } });
 });
 

@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import * as backups from '../backup/restorable-backups.js';
 import { readMonitoring } from './monitoring.js';
 import { ArchiveAccount } from '../testing/archive-account.js';
 import { type ArchiveState, judgeArchive } from './judge-archive.js';
@@ -24,7 +25,10 @@ async function readStatus(state: ArchiveState | null) {
   const account = await ArchiveAccount.create();
   account.monitors = state === null ? {} : { 'i-2': JSON.stringify(state) };
   const said: string[] = [];
-  const status = await readMonitoring({ ...account.session, say: (line) => void said.push(line) }, '26h');
+  const status = await readMonitoring(
+    { ...account.session, say: (line) => void said.push(line) },
+    { maxAge: '26h' },
+  );
   return { ...status, said: said.join('\n') };
 }
 
@@ -49,13 +53,28 @@ test("status has the leader's ranges, gaps, backlog and base backup, and misses 
 test('status does not take the lock of a restore, which a hanging query would keep', async () => {
   const account = await ArchiveAccount.create();
   Object.assign(account, { isLocked: true, monitors: { 'i-2': JSON.stringify(working) } });
-  expect((await readMonitoring(account.session, '26h')).archive?.problems).toEqual([]);
+  expect((await readMonitoring(account.session, { maxAge: '26h' })).archive?.problems).toEqual([]);
 });
 
 test('an archive that no member reports is unknown, and does not count as a backup', async () => {
   const { archive, backup } = await readStatus(null);
   expect(archive).toMatchObject({ ranges: null, backlog: null, problems: [{ kind: 'unknown' }] });
   expect(backup?.isOverdue).toBe(true);
+});
+
+test('beside an old backup, a working archive satisfies only the default limit', async () => {
+  const restorable = { id: 'old', at: formatClock('00:00') };
+  const assess = vi.spyOn(backups, 'assessBackups').mockResolvedValue({ restorable } as never);
+  onTestFinished(() => assess.mockRestore());
+  const account = await ArchiveAccount.create();
+  const session = { ...account.session, now: () => new Date(minutes(27 * 60)) };
+  const isOverdue = async (state: ArchiveState, limit: Parameters<typeof readMonitoring>[1]) => {
+    account.monitors = { 'i-2': JSON.stringify(state) };
+    return (await readMonitoring(session, limit)).backup?.isOverdue;
+  };
+  expect(await isOverdue(working, { maxAge: '26h', isDefault: true })).toBe(false);
+  expect(await isOverdue({ ...working, failedFile: 'A' }, { maxAge: '26h', isDefault: true })).toBe(true);
+  expect(await isOverdue(working, { maxAge: '26h' })).toBe(true);
 });
 
 test('an older image has unknown ranges, and no problem', async () => {

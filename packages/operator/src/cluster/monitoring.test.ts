@@ -2,7 +2,10 @@ import { expect, test } from 'vitest';
 import { describeExpiry } from '../adopted/certificate-ends.js';
 import { backup } from '../compat/session.js';
 import { BackupAccount } from '../testing/backup-account.js';
-import { readMonitoring } from './monitoring.js';
+import { definedConsul } from '../testing/defined-consul.js';
+import { resolved } from '../testing/definitions.js';
+import { SimulatedOperator } from '../testing/simulated-operator.js';
+import { chooseBackupLimit, readMonitoring } from './monitoring.js';
 
 test('a backup is overdue if maxAge is set, and the newest is older or missing', async () => {
   const { session } = new BackupAccount();
@@ -12,7 +15,8 @@ test('a backup is overdue if maxAge is set, and the newest is older or missing',
     now: () => new Date(start + hours * 3_600_000),
     say: (line: string) => void said.push(line),
   });
-  const read = async (hours: number, maxAge?: string) => (await readMonitoring(after(hours), maxAge)).backup;
+  const read = async (hours: number, maxAge?: string) =>
+    (await readMonitoring(after(hours), maxAge === undefined ? undefined : { maxAge })).backup;
   expect(await read(0)).toEqual({ id: null, at: null, ageSeconds: null, isOverdue: false });
   expect(await read(0, '2h')).toMatchObject({ isOverdue: true });
   const request = {
@@ -27,11 +31,32 @@ test('a backup is overdue if maxAge is set, and the newest is older or missing',
   expect(said.filter((line) => /^warning: .*maxAge/.test(line))).toHaveLength(2);
 });
 
+test('only production has a default limit, and only if Moult can back up its service', () => {
+  const production = { ...definedConsul(resolved(), '.'), requireRehearsal: false };
+  const { backup: _, ...withoutBackups } = production.service;
+  const choose = (changes: Partial<typeof production>) => chooseBackupLimit({ ...production, ...changes });
+  expect(choose({})).toEqual({ maxAge: '26h', isDefault: true });
+  expect(choose({ environment: 'staging' })).toBeUndefined();
+  expect(choose({ service: withoutBackups })).toBeUndefined();
+  expect(choose({ access: { backup: { maxAge: false } } })).toBeUndefined();
+  expect(choose({ access: { backup: { maxAge: '7d' } } })).toEqual({ maxAge: '7d' });
+});
+
+test('status reports production as overdue until its first backup', async () => {
+  const operator = new SimulatedOperator();
+  expect((await operator.run('status')).status?.backup?.isOverdue).toBe(true);
+  await operator.run('backup');
+  expect((await operator.run('status')).status?.backup?.isOverdue).toBe(false);
+});
+
 test('a part that cannot be read is null, and not empty', async () => {
   const { session } = new BackupAccount();
   const denied = { send: () => Promise.reject(new Error('denied')) } as never;
   const clients = { ...session.clients, s3: denied, ssm: denied };
-  expect(await readMonitoring({ ...session, clients }, '1h')).toEqual({ backup: null, certificates: null });
+  expect(await readMonitoring({ ...session, clients }, { maxAge: '1h' })).toEqual({
+    backup: null,
+    certificates: null,
+  });
 });
 
 test('the days are negative as soon as a certificate has expired', () => {

@@ -3,16 +3,38 @@ import { errorMessage } from '@moult/rolling-upgrade';
 import { describeExpiry } from '../adopted/certificate-ends.js';
 import { assessBackups, describeUnrestorable } from '../backup/restorable-backups.js';
 import { parseDuration } from '../config/duration.js';
+import { isProduction } from '../config/production.js';
+import type { DefinedCluster } from '../defined/context.js';
 import { type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
 import { readArchiveStatus } from './archive-status.js';
 import type { ArchiveStatus, ClusterStatus } from './results.js';
 
 type Monitoring = Required<Pick<ClusterStatus, 'backup' | 'certificates'>> & Pick<ClusterStatus, 'archive'>;
 
+/** The age at which the newest backup is overdue. */
+interface BackupLimit {
+  readonly maxAge: string;
+  /** Present if the definition sets no limit. */
+  readonly isDefault?: true;
+}
+
+/** A daily schedule, and two hours for a late or slow backup. */
+const productionMaxAge = '26h';
+
+/** Safety rule: production has a limit unless its definition turns that off. Undefined if there is no limit. Pure. */
+export function chooseBackupLimit(
+  cluster: Pick<DefinedCluster, 'access' | 'environment' | 'requireRehearsal' | 'service'>,
+): BackupLimit | undefined {
+  const maxAge = cluster.access.backup?.maxAge;
+  if (maxAge !== undefined) return maxAge === false ? undefined : { maxAge };
+  const needsBackups = isProduction(cluster) && cluster.service.backup !== undefined;
+  return needsBackups ? { maxAge: productionMaxAge, isDefault: true } : undefined;
+}
+
 /** Reads the archive's state, the newest restorable backup and the stored certificates, and warns of an overdue backup. A part that cannot be read is null. */
 export async function readMonitoring(
   session: ClusterSession,
-  maxAge: string | undefined,
+  limit: BackupLimit | undefined,
 ): Promise<Monitoring> {
   const warn = (what: string) => (error: unknown) => {
     session.say(`warning: cannot read the ${what}: ${errorMessage(error)}`);
@@ -20,7 +42,7 @@ export async function readMonitoring(
   };
   const archive = await readArchiveStatus(session);
   const [backup, certificates] = await Promise.all([
-    readBackupAge(session, archive, maxAge).catch(warn('backups')),
+    readBackupAge(session, archive, limit).catch(warn('backups')),
     readCertificates(session).catch(warn('certificates')),
   ]);
   return { backup, certificates, ...(archive && { archive }) };
@@ -29,26 +51,49 @@ export async function readMonitoring(
 async function readBackupAge(
   session: ClusterSession,
   archive: ArchiveStatus | undefined,
-  maxAge = '',
+  limit: BackupLimit | undefined,
 ): Promise<Monitoring['backup']> {
   const { restorable, ...problem } = await assessBackups(session);
   if (problem.unrestorable !== undefined) session.say(describeUnrestorable(session, problem.unrestorable));
   const noun = `${problem.unrestorable === undefined ? '' : 'restorable '}${archive === undefined ? '' : 'snapshot '}backup`;
-  const limitMs = parseDuration(maxAge) ?? Infinity;
-  const report = (state: string, isOverdue: boolean): void => {
-    const warning = `warning: ${state}, but backup.maxAge is ${maxAge}. To take one: ${session.typed.other('backup')}`;
-    session.say(isOverdue ? warning : state);
+  const report = (state: string, ageMs: number | null): boolean => {
+    const isOverdue = limit !== undefined && exceedsLimit(limit, ageMs, archive);
+    session.say(isOverdue ? describeOverdue(session, state, limit) : state);
+    return isOverdue;
   };
-  if (restorable == null) {
-    // A working archive counts only in a cluster without backups, so that a schedule of backups that has stopped is still noticed.
-    const isOverdue = limitMs !== Infinity && archive?.problems.length !== 0;
-    report(`there is no ${noun}`, isOverdue);
-    return { id: null, at: null, ageSeconds: null, isOverdue, ...problem };
-  }
+  if (restorable == null)
+    return {
+      id: null,
+      at: null,
+      ageSeconds: null,
+      isOverdue: report(`there is no ${noun}`, null),
+      ...problem,
+    };
   const { id, at } = restorable;
   const ageMs = Math.max(0, session.now().getTime() - Date.parse(at));
-  report(`the newest ${noun}, ${id}, is ${(ageMs / 3_600_000).toFixed(1)} h old`, ageMs > limitMs);
-  return { id, at, ageSeconds: Math.floor(ageMs / 1_000), isOverdue: ageMs > limitMs, ...problem };
+  const isOverdue = report(`the newest ${noun}, ${id}, is ${(ageMs / 3_600_000).toFixed(1)} h old`, ageMs);
+  return { id, at, ageSeconds: Math.floor(ageMs / 1_000), isOverdue, ...problem };
+}
+
+/** `ageMs` is null if there is no backup. */
+function exceedsLimit(
+  { maxAge, isDefault }: BackupLimit,
+  ageMs: number | null,
+  archive: ArchiveStatus | undefined,
+): boolean {
+  // A team that sets a limit and has backups relies on their schedule, so an archive must not hide that it has stopped.
+  const acceptsArchive = isDefault === true || ageMs === null;
+  if (acceptsArchive && archive?.problems.length === 0) return false;
+  return ageMs === null || ageMs > (parseDuration(maxAge) ?? 0);
+}
+
+function describeOverdue(
+  { typed }: ClusterSession,
+  state: string,
+  { maxAge, isDefault }: BackupLimit,
+): string {
+  const origin = isDefault === true ? ' by default in production' : '';
+  return `warning: ${state}, but backup.maxAge is ${maxAge}${origin}. To take one: ${typed.other('backup')}`;
 }
 
 async function readCertificates(session: ClusterSession): Promise<Monitoring['certificates']> {

@@ -20,7 +20,7 @@ import type { ConnectRequest } from '../tunnel/with-tunnel.js';
 import type { ClusterStatus, NodeStatus } from './api.js';
 import { withManaged } from './change-commands.js';
 import type { Command } from './command.js';
-import { readMonitoring } from './monitoring.js';
+import { chooseBackupLimit, readMonitoring } from './monitoring.js';
 import { withAdopted, withProvisioned, withProvisionedOptions } from './open-command.js';
 
 /** Prints the current run and the health of every member, and passes both to `answer`. */
@@ -42,7 +42,7 @@ export function readStatus(command: Command, answer: (status: ClusterStatus) => 
         return {
           ...details,
           cluster,
-          ...(await readMonitoring(session, command.cluster.access.backup?.maxAge)),
+          ...(await readMonitoring(session, chooseBackupLimit(command.cluster))),
         };
       };
       return clusterStatus({ ...managed, describe }, (status) =>

@@ -65,7 +65,7 @@ export interface ClusterStatus {
     readonly id: string | null;
     readonly at: string | null;
     readonly ageSeconds: number | null;
-    /** Whether `backup.maxAge` is set, and no backup is that recent. A cluster without backups may have a working archive instead. */
+    /** Whether no backup is as recent as `backup.maxAge` requires. A working archive satisfies production's default. */
     readonly isOverdue: boolean;
     /** Present if `restore` would refuse the newest backup. */
     readonly unrestorable?: { readonly id: string; readonly because: string };

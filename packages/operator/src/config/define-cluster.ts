@@ -175,8 +175,11 @@ export interface ClusterOptions {
   readonly pointInTimeRecovery?:
     | boolean
     | { readonly retentionDays?: number; readonly baseBackupHours?: number };
-  /** `status` warns if the newest backup is older than `maxAge`, such as `26h` or `7d`. */
-  readonly backup?: { readonly maxAge?: string };
+  /**
+   * `status` reports the backup as overdue if it is older than `maxAge`, such as `26h` or `7d`. `false` sets no limit. Default in production:
+   * `26h`, which a working WAL archive satisfies too.
+   */
+  readonly backup?: { readonly maxAge?: string | false };
   /** Whether a new cluster requires clients to authenticate. Default: true. */
   readonly authentication?: boolean;
   /** `swap` (default): a new instance boots before the old one stops. `replace`: afterwards. */

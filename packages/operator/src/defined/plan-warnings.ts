@@ -2,6 +2,7 @@ import type { EC2Client } from '@aws-sdk/client-ec2';
 import { findInstanceType } from '@moult/aws';
 import type { ServiceImages } from '@moult/image-builder';
 import { errorMessage } from '@moult/rolling-upgrade';
+import { isProduction } from '../config/production.js';
 import { readPin } from '../definition/lock-file.js';
 import type { ResolvedCluster } from '../definition/resolved.js';
 import type { DefinedCluster } from './context.js';
@@ -46,10 +47,6 @@ function seriesWarnings(
       : []),
     ...(ran ? [] : [`${subject} has never run in Moult's tests. Rehearse it first.`]),
   ];
-}
-
-function isProduction({ environment, requireRehearsal }: DefinedCluster): boolean {
-  return requireRehearsal || /^prod(uction)?(?![a-z])/.test(environment ?? '');
 }
 
 async function readSizeWarnings(

@@ -70,7 +70,12 @@ test.each([
   [{}, { volume: { type: 'gp2', throughput: 125 } }, 'cannot be set for gp2'],
   [{}, { adopted: 'a', backup: { maxAge: '1d' } }, 'backup: is not supported'],
   [{}, { backup: { maxAge: '26' } }, 'backup.maxAge: must be an age'],
+  [{}, { backup: { maxAge: true } }, 'backup.maxAge: must be an age'],
   [{}, { adopted: 'a', pointInTimeRecovery: true }, 'pointInTimeRecovery: is not supported'],
 ])('the service keys %j with the overrides %j are refused', async (service, prod, message) => {
   await expect(resolve(service, prod)).rejects.toThrow(message);
+});
+
+test('an environment can turn off the age limit of backups', async () => {
+  await expect(resolve({}, { backup: { maxAge: false } })).resolves.toHaveProperty('name');
 });

@@ -83,7 +83,7 @@ const serviceOptions = {
   upgradeFrom: major.exactOptional(),
 };
 
-const ageMessage = "must be an age like '90m', '26h' or '7d'";
+const ageMessage = "must be an age like '90m', '26h' or '7d', or false";
 
 const options = {
   image: keys({
@@ -156,8 +156,8 @@ const options = {
     .exactOptional(),
   backup: keys({
     maxAge: z
-      .string(ageMessage)
-      .refine((age) => (parseDuration(age) ?? 0) > 0, ageMessage)
+      .union([z.string(), z.literal(false)], ageMessage)
+      .refine((age) => age === false || (parseDuration(age) ?? 0) > 0, ageMessage)
       .exactOptional(),
   }).exactOptional(),
   authentication: yesOrNo.exactOptional(),

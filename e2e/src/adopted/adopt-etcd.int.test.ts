@@ -47,7 +47,7 @@ async function versionsSeen(): Promise<readonly string[]> {
 const code = ({ code: exit, said }: Ended): string => (exit === 0 ? 'done' : `${String(exit)}: ${said}`);
 
 const upgrade = (): readonly string[] =>
-  ['cluster', 'upgrade', 'kv', '--image', owner.images.v2].concat('--service-version', '3.5.16');
+  ['cluster', 'upgrade', 'kv', '--image', owner.images.v2].concat('--service-version', '3.5.30');
 
 test('a Terraform-managed cluster with the team’s own images is adopted by tag', async () => {
   const adopted = await owner.moult([
@@ -86,7 +86,7 @@ test('it is upgraded under traffic, stopped after the first node, and rolled bac
     if (/retire-old +✓/.test(line)) stop();
   });
   expect(stopped.code, stopped.said).toBe(130);
-  expect((await versions()).toSorted()).toEqual(['3.4.23', '3.4.23', '3.5.16']);
+  expect((await versions()).toSorted()).toEqual(['3.4.23', '3.4.23', '3.5.30']);
   // The stopped upgrade has released its lease, so `rollback` works without running `pause` first.
   expect(code(await owner.moult(['cluster', 'rollback', 'kv']))).toBe('done');
   expect(await versions()).toEqual(['3.4.23', '3.4.23', '3.4.23']);
@@ -141,7 +141,7 @@ test('a second upgrade completes, and the owner’s Terraform plans no change', 
   expect(JSON.parse(await readFile(file, 'utf8'))).toMatchObject({ verdict: { kind: 'passed' } });
   expect(out.counts).toHaveLength(3);
   expect(Math.min(...out.counts)).toBeGreaterThan(0);
-  expect(await versions()).toEqual(['3.5.16', '3.5.16', '3.5.16']);
+  expect(await versions()).toEqual(['3.5.30', '3.5.30', '3.5.30']);
   expect(await owner.drift()).toBe('nothing');
 });
 

@@ -18,7 +18,7 @@ test('an adopted cluster accepts the commands of a defined one, and check-image 
   };
   const definition = {
     name: 'legacy',
-    service: { name: 'etcd', version: '3.5.16' },
+    service: { name: 'etcd', version: '3.5.30' },
     image: { id: owner.images.v2 },
     environments: { prod: { adopted: 'kv', requireRehearsal: true } },
   };
@@ -37,6 +37,6 @@ test('an adopted cluster accepts the commands of a defined one, and check-image 
 
   await moult('rehearse prod');
   await moult('apply prod plan.json');
-  expect(await moult('status prod')).toContain('3.5.16');
+  expect(await moult('status prod')).toContain('3.5.30');
   await moult('plan prod');
 }, 1_200_000);

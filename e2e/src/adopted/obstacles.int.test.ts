@@ -41,7 +41,7 @@ const adopt = [
   ...['adopt', 'kv', '--tag', 'Role=etcd', '--reached-at', 'private'],
   ...['--terraform', 'ignores-ami', '--yes'],
 ];
-const plan = (image: string) => ['cluster', 'plan', 'kv', '--image', image, '--service-version', '3.5.16'];
+const plan = (image: string) => ['cluster', 'plan', 'kv', '--image', image, '--service-version', '3.5.30'];
 
 /** Expects exit code 4 with this reason, and output that names `detail`. */
 function refused(ended: Ended, reason: Reason, detail = ''): void {
@@ -254,7 +254,7 @@ test('data on root volumes is moved to data volumes, and then the nodes are upgr
   done(await owner.moult(plan(image).map((word) => (word === 'plan' ? 'upgrade' : word))));
   const { data } = await owner.moult(['cluster', 'status', 'kv', '--json']);
   const { members } = JSON.parse(data) as { members: { answer: { version?: string } }[] };
-  expect(members.map(({ answer }) => answer.version)).toEqual(['3.5.16', '3.5.16', '3.5.16']);
+  expect(members.map(({ answer }) => answer.version)).toEqual(['3.5.30', '3.5.30', '3.5.30']);
   expect(await owner.drift()).toBe('nothing');
 });
 

@@ -105,7 +105,7 @@ test.each(commits)(
       '--image',
       owner.images.v2,
       '--service-version',
-      '3.5.16',
+      '3.5.30',
       '--settings',
       settings,
     ];
@@ -122,7 +122,7 @@ test.each(commits)(
     const resumed = await owner.moult(upgrade);
     expect(resumed.code, resumed.said).toBe(0);
     expect((await progress()).phase).toEqual({ kind: 'finished', outcome: 'done', left: [] });
-    expect(await Promise.all(addresses.map(etcdVersion))).toEqual(['3.5.16', '3.5.16', '3.5.16']);
+    expect(await Promise.all(addresses.map(etcdVersion))).toEqual(['3.5.30', '3.5.30', '3.5.30']);
     expect(await traffic.lost()).toEqual([]);
     // An empty Terraform plan proves that no instance, address or data volume was replaced.
     expect(await owner.drift()).toBe('nothing');

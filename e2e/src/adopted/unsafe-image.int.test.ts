@@ -31,7 +31,7 @@ const upgradeTo = (image: string) => [
   '--image',
   image,
   '--service-version',
-  '3.5.16',
+  '3.5.30',
 ];
 const callsOf = (action: string) => owner.place.local?.calls({ action, outcome: 'ok' }).length;
 

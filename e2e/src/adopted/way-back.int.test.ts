@@ -55,7 +55,7 @@ async function roots(): Promise<readonly string[]> {
 }
 
 function upgrade(image: string, killAt?: RegExp): Promise<Ended> {
-  const command = ['cluster', 'upgrade', 'kv', '--image', image, '--service-version', '3.5.16'];
+  const command = ['cluster', 'upgrade', 'kv', '--image', image, '--service-version', '3.5.30'];
   return owner.moult(command, (line, stop) => {
     if (killAt?.test(line) === true) stop('SIGKILL');
   });

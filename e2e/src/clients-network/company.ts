@@ -103,7 +103,7 @@ export class Company implements AsyncDisposable {
       cwd: workspace,
       env: {
         ...this.place.access.env,
-        ENV: 'prod',
+        ENV: 'live',
         MOULT_KEY_PAIR: 'team',
         MOULT_IDENTITY_FILE: join(this.#folder, 'team.key'),
         MOULT_DATA_VOLUME_GIB: '1',
@@ -140,7 +140,7 @@ export class Company implements AsyncDisposable {
 
   get #applications(): OwnersConfiguration {
     const variables = {
-      environment: 'prod',
+      environment: 'live',
       image: this.#variables['image'] ?? '',
       subnet: this.network.subnets[0] ?? '',
       bastion_group: this.network.bastion_group,
@@ -151,7 +151,7 @@ export class Company implements AsyncDisposable {
 
   /** The public address of each running instance of a cluster; null if it has none. */
   async publicAddresses(cluster: string): Promise<readonly (string | null)[]> {
-    const of = { environment: 'prod', cluster };
+    const of = { environment: 'live', cluster };
     const machines = await clusterInstances(this.place.clients.ec2Reads, of);
     return machines
       .filter(({ state }) => state === 'running')

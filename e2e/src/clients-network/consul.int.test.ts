@@ -42,7 +42,7 @@ async function reservations(): Promise<readonly string[]> {
 /** The configuration that the guide's commands write for the application's own Consul agent. */
 async function ownAgent(): Promise<string> {
   const read = async (cluster: string, name: string): Promise<string> => {
-    const of = new ClusterSecrets(company.place.clients.ssm, { environment: 'prod', cluster });
+    const of = new ClusterSecrets(company.place.clients.ssm, { environment: 'live', cluster });
     return (await of.read([name])).get(name) ?? '';
   };
   return agentConfiguration({
@@ -146,7 +146,7 @@ test('Consul’s web UI opens through the bastion', async () => {
   const end = await company.type(before, ['connect', '--ui', '--', process.execPath, '-e', look]);
   expect(outcome(end)).toBe('done');
   expect(end.data).toMatch(/^200 .*<title>Consul/s);
-  const [, page = ''] = /^prod\/consul: (http:\S+\/ui\/)$/m.exec(end.said) ?? [];
+  const [, page = ''] = /^live\/consul: (http:\S+\/ui\/)$/m.exec(end.said) ?? [];
   expect(await company.shownPages()).toEqual([page]);
 });
 

@@ -35,7 +35,7 @@ const backedUp = new Map(
   ['orders/customer-17', 'rehearsal/traffic/000', 'rehearsal/loaded/0000'].map((key) => [key, secret]),
 );
 
-/** A running `moult rehearse --data-from prod`. */
+/** A running `moult rehearse --data-from live`. */
 class Rehearsal implements AsyncDisposable {
   said = '';
   readonly child;
@@ -50,7 +50,7 @@ class Rehearsal implements AsyncDisposable {
     ];
     const env = { PATH: process.env['PATH'], HOME: process.env['HOME'], ...team.variables };
     const options = { cwd: team.path, env, extendEnv: false, reject: false, stdin: 'ignore' } as const;
-    this.child = execa(process.execPath, [...main, '--data-from', 'prod', ...flags], options);
+    this.child = execa(process.execPath, [...main, '--data-from', 'live', ...flags], options);
     this.child.stderr.on('data', (chunk: Buffer) => {
       this.said += chunk.toString();
       process.stdout.write(chunk);
@@ -110,7 +110,7 @@ async function inventory({ clients: { ec2Reads, s3, ssm }, bucket }: Laboratory)
     endpoints: VpcEndpoints.filter(({ State }) => State?.toLowerCase() !== 'deleted'),
     images: (await ec2Reads.send(new DescribeImagesCommand({ Owners: ['self'] }))).Images,
     objects: (await s3.send(new ListObjectsV2Command({ Bucket: bucket }))).Contents,
-    secrets: await ClusterSecrets.clustersOf(ssm, 'prod'),
+    secrets: await ClusterSecrets.clustersOf(ssm, 'live'),
   };
 }
 
@@ -153,14 +153,14 @@ async function inspectCopy(lab: Laboratory, environment: string): Promise<void> 
     .poll(upgradedData, { timeout: 180_000, interval: 1_000 })
     .toBe(`orders/customer-17\n${secret}`);
 
-  const [copy, prod] = [await lab.describe(environment, cluster), await lab.describe('prod', cluster)];
+  const [copy, prod] = [await lab.describe(environment, cluster), await lab.describe('live', cluster)];
   const VolumeIds = copy.nodes.map(({ volumeId }) => volumeId);
   const { Volumes } = await ec2Reads.send(new DescribeVolumesCommand({ VolumeIds }));
   expect(Volumes).toMatchObject(VolumeIds.map(() => ({ Size: 2, VolumeType: 'gp2' })));
 
   using inProd = await listenAt(prod.cidr);
   using inCopy = await listenAt(copy.cidr);
-  const [original] = await clusterInstances(ec2Reads, { environment: 'prod', cluster });
+  const [original] = await clusterInstances(ec2Reads, { environment: 'live', cluster });
   expect(await inProd.answers(original?.id ?? '')).toBe('outside');
   // The isolated node must reach neither test server. 28 is curl's exit code for a timeout.
   expect(await Promise.all([inProd.answers(node), inCopy.answers(node)])).toEqual(['28', '28']);
@@ -176,14 +176,17 @@ async function inspectCopy(lab: Laboratory, environment: string): Promise<void> 
 
 async function createProduction(team: TeamFolder, lab: Laboratory): Promise<string> {
   const { MOULT_TERRAFORM = '', MOULT_TF_CLI_CONFIG_FILE = '' } = process.env;
-  team.variables = { ...lab.env('prod'), MOULT_TERRAFORM, MOULT_TF_CLI_CONFIG_FILE, MOULT_HOME: '' };
+  team.variables = { ...lab.env('live'), MOULT_TERRAFORM, MOULT_TF_CLI_CONFIG_FILE, MOULT_HOME: '' };
   await team.moult(`init etcd --name ${cluster} --service-version 3.5.16`);
   await team.removeProductionSize();
   const network = `network: { cidr: '10.${String(await takeBlock(64, 26))}.0.0/16' }`;
   await team.edit('nodes: 3', `volume: { sizeGiB: 2, type: 'gp2' }, ${network}`);
   const build = `build --subnet ${await bakerySubnet(lab.clients.ec2)}`;
   await team.moult(build);
-  await team.moult('apply prod --yes');
+  // Production is not created on this version, so the environment becomes production once its cluster exists.
+  await team.edit('prod: { requireRehearsal: true }', 'live: {}');
+  await team.moult('apply live --yes');
+  await team.edit('live: {}', 'live: { requireRehearsal: true }');
   return build;
 }
 
@@ -197,13 +200,13 @@ test('a rehearsal upgrades an isolated copy of the backup while a client writes 
   await using team = await TeamFolder.withCheckout();
   await using lab = await Laboratory.open(etcdService, 3, [], { imageStore });
   const build = await createProduction(team, lab);
-  await using opened = await lab.openForObservation('prod', cluster);
+  await using opened = await lab.openForObservation('live', cluster);
   const members = etcdService.members(opened.reach);
   await members.write(backedUp);
   const changes = lab.changes();
-  await expectRefusal(team, 'backup-not-found', 'backup prod');
+  await expectRefusal(team, 'backup-not-found', 'backup live');
   expect(lab.changes()).toEqual(changes);
-  await team.moult('backup prod');
+  await team.moult('backup live');
   await team.edit('3.5.16', '3.5.30');
   await expectRefusal(team, 'image-not-found', 'build');
   await team.moult(build);
@@ -251,7 +254,7 @@ test('a rehearsal upgrades an isolated copy of the backup while a client writes 
   }
   await writing;
   expect(written.size).toBeGreaterThan(100);
-  await using afterwards = await lab.openForObservation('prod', cluster);
+  await using afterwards = await lab.openForObservation('live', cluster);
   // Read all keys with one prefix query per member. The helper `missing` would open a connection for each of more than a thousand keys.
   for (const node of afterwards.reach.nodes) {
     const member = await etcdMember(afterwards.reach, node);

@@ -44,7 +44,7 @@ async function onNode(environment: string, command: string): Promise<string> {
 }
 
 async function missingValues(): Promise<readonly string[]> {
-  await using opened = await lab.openForObservation('prod', 'orders');
+  await using opened = await lab.openForObservation('live', 'orders');
   return await etcdService.members(opened.reach).missing(values);
 }
 
@@ -60,7 +60,7 @@ test(
 );
 
 test(
-  'apply creates staging and prod from one pinned image, with the file and the setting',
+  'apply creates staging and live from one pinned image, with the file and the setting',
   async () => {
     lab = await Laboratory.open(etcdService, 3, [], { imageStore: join(team.path, '.moult/images') });
     cleanUp.push(() => lab[Symbol.asyncDispose]());
@@ -73,51 +73,55 @@ test(
     expect(await team.moult('apply staging', 1)).toContain('reason: confirmation-required');
     expect(await ids('staging')).toEqual([]);
     await team.moult('apply staging --yes');
-    await team.moult('apply prod --yes');
-    expect(await ids('prod')).toHaveLength(3);
-    expect(await images('prod')).toEqual(await images('staging'));
-    expect(await readFile(join(team.path, 'moult.lock.json'), 'utf8')).toContain((await images('prod'))[0]);
-    expect(await onNode('prod', 'cat /etc/motd')).toContain('payments team');
-    expect(await onNode('prod', 'curl -s 127.0.0.1:2381/metrics | grep ^etcd_server_quota')).toContain(
+    expect(await team.moult('apply prod --yes', 4)).toContain('reason: unsafe-version');
+    // Production is not created on this version, so the environment becomes production once its cluster exists.
+    await team.edit('prod: { requireRehearsal: true }', 'live: {}');
+    await team.moult('apply live --yes');
+    await team.edit('live: {}', 'live: { requireRehearsal: true }');
+    expect(await ids('live')).toHaveLength(3);
+    expect(await images('live')).toEqual(await images('staging'));
+    expect(await readFile(join(team.path, 'moult.lock.json'), 'utf8')).toContain((await images('live'))[0]);
+    expect(await onNode('live', 'cat /etc/motd')).toContain('payments team');
+    expect(await onNode('live', 'curl -s 127.0.0.1:2381/metrics | grep ^etcd_server_quota')).toContain(
       '5.36870912e+08',
     );
-    await using opened = await lab.openForObservation('prod', 'orders');
+    await using opened = await lab.openForObservation('live', 'orders');
     await etcdService.members(opened.reach).write(values);
-    await team.moult('plan prod');
+    await team.moult('plan live');
   },
   stepMs,
 );
 
 test(
-  'prod refuses the next version until it is rehearsed, and a stale plan too',
+  'live refuses the next version until it is rehearsed, and a stale plan too',
   async () => {
     await team.edit('3.5.16', '3.5.30');
     await team.moult(build);
-    const before = await ids('prod');
-    expect(await team.moult('plan prod --out plan.json', 2)).toContain(
+    const before = await ids('live');
+    expect(await team.moult('plan live --out plan.json', 2)).toContain(
       'service.version: "3.5.16" → "3.5.30"',
     );
-    expect(await team.moult('apply prod plan.json', 4)).toContain('reason: not-rehearsed');
-    expect(await team.moult('rehearse prod')).toMatch(/3\.5\.16 → 3\.5\.30[^]*PASSED/);
+    expect(await team.moult('apply live plan.json', 4)).toContain('reason: not-rehearsed');
+    expect(await team.moult('rehearse live')).toMatch(/3\.5\.16 → 3\.5\.30[^]*PASSED/);
     await team.edit("'t3.small'", "'t3.medium'");
-    expect(await team.moult('apply prod plan.json', 4)).toContain('reason: stale-plan');
+    expect(await team.moult('apply live plan.json', 4)).toContain('reason: stale-plan');
     await team.edit("'t3.medium'", "'t3.small'");
-    expect(await ids('prod')).toEqual(before);
-    await team.moult('apply prod plan.json');
-    expect(await team.moult('status prod')).toContain('3.5.30');
+    expect(await ids('live')).toEqual(before);
+    await team.moult('apply live plan.json');
+    expect(await team.moult('status live')).toContain('3.5.30');
     expect(await missingValues()).toEqual([]);
-    expect(await team.moult('apply prod plan.json', 4)).toContain('reason: stale-plan');
+    expect(await team.moult('apply live plan.json', 4)).toContain('reason: stale-plan');
   },
   stepMs,
 );
 
 test('every resource has the tags, including those that the upgrade made', async () => {
   const { ec2Reads } = lab.clients;
-  const resources = await listResources(ec2Reads, 'prod');
+  const resources = await listResources(ec2Reads, 'live');
   const own = {
     Owners: ['self'],
     Filters: [{ Name: 'tag:moult:image', Values: ['etcd'] }],
-    ImageIds: await images('prod'),
+    ImageIds: await images('live'),
   };
   const { Images = [] } = await ec2Reads.send(new DescribeImagesCommand(own));
   const snapshots = Images.flatMap(({ BlockDeviceMappings = [] }) =>
@@ -168,13 +172,13 @@ test(
 );
 
 test(
-  'rollback returns prod to the recorded definition, whatever the file says',
+  'rollback returns live to the recorded definition, whatever the file says',
   async () => {
-    await team.moult('rollback prod');
-    await team.moult('sweep prod --dry-run');
-    expect(await images('prod')).toEqual(await images('staging'));
-    await team.moult('plan prod', 2);
-    expect(await team.moult('status prod')).not.toMatch(/ 3\.5\.30 /);
+    await team.moult('rollback live');
+    await team.moult('sweep live --dry-run');
+    expect(await images('live')).toEqual(await images('staging'));
+    await team.moult('plan live', 2);
+    expect(await team.moult('status live')).not.toMatch(/ 3\.5\.30 /);
     expect(await missingValues()).toEqual([]);
   },
   stepMs,
@@ -183,23 +187,23 @@ test(
 test(
   'repair replaces a lost node without the pending upgrade',
   async () => {
-    const [lost = ''] = await ids('prod');
+    const [lost = ''] = await ids('live');
     await lab.clients.ec2.send(new TerminateInstancesCommand({ InstanceIds: [lost] }));
     await waitUntilInstanceTerminated(
       { client: lab.clients.ec2Reads, maxWaitTime: 120, minDelay: 1, maxDelay: 2 },
       { InstanceIds: [lost] },
     );
-    await team.moult('repair prod');
-    expect(await ids('prod')).toHaveLength(3);
-    expect(await images('prod')).toEqual(await images('staging'));
-    const resources = () => listResources(lab.clients.ec2Reads, 'prod');
+    await team.moult('repair live');
+    expect(await ids('live')).toHaveLength(3);
+    expect(await images('live')).toEqual(await images('staging'));
+    const resources = () => listResources(lab.clients.ec2Reads, 'live');
     const snapshots = (await resources()).filter(({ kind }) => kind === 'snapshot');
-    const said = await team.moult('destroy prod --yes --delete-data');
+    const said = await team.moult('destroy live --yes --delete-data');
     expect(snapshots).not.toEqual([]);
     expect(snapshots.filter(({ id }) => !said.includes(`removing snapshot ${id}`))).toEqual([]);
     // Poll, because `destroy` deletes the snapshots last, and EC2's Describe calls are eventually consistent.
     await expect.poll(resources, { timeout: 3_000 }).toEqual([]);
-    expect((await lab.objectNames()).filter((name) => /prod\/orders\/(definition|files)/.test(name))).toEqual(
+    expect((await lab.objectNames()).filter((name) => /live\/orders\/(definition|files)/.test(name))).toEqual(
       [],
     );
   },

@@ -18,14 +18,14 @@ function definition(version: string, network: string): string {
     service: { name: 'etcd', version },
     volume: { sizeGiB: 1 },
     rollout: { bakeMs: 10_000, canaryBakeMs: 10_000, pollMs: 500 },
-    environments: { prod: { requireRehearsal: true, network: { cidr: `${network}/16` } } },
+    environments: { live: { requireRehearsal: true, network: { cidr: `${network}/16` } } },
   };
   return `import { defineCluster } from '@moult/moult';\nexport default defineCluster(${JSON.stringify(cluster)});\n`;
 }
 
 /** Points the cluster's SSH rule at an address that is not this host's, as a runner that has ended leaves it. */
 async function closeSsh(lab: Laboratory): Promise<void> {
-  const { securityGroupId: GroupId } = await lab.describe('prod', 'orders');
+  const { securityGroupId: GroupId } = await lab.describe('live', 'orders');
   const rules = new DescribeSecurityGroupRulesCommand({ Filters: [{ Name: 'group-id', Values: [GroupId] }] });
   const rule = (await lab.clients.ec2Reads.send(rules)).SecurityGroupRules?.find(
     ({ ToPort }) => ToPort === 22,
@@ -70,7 +70,7 @@ async function openGitHub(team: TeamFolder, lab: Laboratory, network: string): P
 async function attachPolicies(team: TeamFolder, lab: Laboratory): Promise<void> {
   const workflow = await readFile(resolve(team.path, '.github/workflows/moult.yml'), 'utf8');
   const lines = workflow.match(/policy ENV( --\w+)?/g) ?? [];
-  const printed = await Promise.all(lines.map((line) => team.moult(line.replace('ENV', 'prod'))));
+  const printed = await Promise.all(lines.map((line) => team.moult(line.replace('ENV', 'live'))));
   lab.audit.attachToRole(
     'ci',
     printed.map((text) => JSON.parse(text.slice(text.search(/^\{/m))) as PolicyDocument),
@@ -94,15 +94,17 @@ test('the generated workflow plans, rehearses, backs up and upgrades, each job f
   });
   const network = `10.${String(await takeBlock(64, 26))}.0.0`;
   const build = `build --subnet ${await bakerySubnet(lab.clients.ec2)}`;
-  const instances = () => clusterInstances(lab.clients.ec2Reads, { environment: 'prod', cluster: 'orders' });
+  const instances = () => clusterInstances(lab.clients.ec2Reads, { environment: 'live', cluster: 'orders' });
   const backups = async () => (await lab.objectNames()).filter((name) => /\/backups\/.*manifest/.test(name));
-  team.variables = { ...lab.env('prod'), ...terraformVariables(), MOULT_HOME: '' };
+  team.variables = { ...lab.env('live'), ...terraformVariables(), MOULT_HOME: '' };
   await team.write('moult.config.ts', definition('3.5.16', network));
   await team.moult('init --ci github');
   await team.moult(build);
-  await team.moult('apply prod --yes --backup');
+  // Production is not created on this version, so the environment becomes production once its cluster exists.
+  await team.edit('"requireRehearsal":true', '"requireRehearsal":false');
+  await team.moult('apply live --yes --backup');
   {
-    await using opened = await lab.openForObservation('prod', 'orders');
+    await using opened = await lab.openForObservation('live', 'orders');
     await etcdService.members(opened.reach).write(values);
   }
   await closeSsh(lab);
@@ -114,7 +116,7 @@ test('the generated workflow plans, rehearses, backs up and upgrades, each job f
   await team.edit('"volume"', `"tags":{"change":"${lab.cloud.cloudId}"},"volume"`);
 
   await using github = await openGitHub(team, lab, network);
-  expectPassed(await github.run('moult.yml', 'push'), ['list', 'plan prod']);
+  expectPassed(await github.run('moult.yml', 'push'), ['list', 'plan live']);
   const [retag] = lab.cloud.calls({ action: 'CreateTags', parameters: { 'Tag.1.Key': 'change' } });
   expect(retag?.caller.principal).toContain(':assumed-role/ci/');
   expect([await instances(), await backups()]).toEqual([before, []]);
@@ -122,17 +124,17 @@ test('the generated workflow plans, rehearses, backs up and upgrades, each job f
   expect(planned).toMatch(/reports\.plan.*\.moult\/reports\/.*\.html/);
   expect(planned).not.toContain('/work/');
 
-  const inputs = { cluster: 'orders', environment: 'prod', run: '1' };
-  expectPassed(await github.run('moult-apply.yml', 'workflow_dispatch', { inputs }), ['apply prod']);
+  const inputs = { cluster: 'orders', environment: 'live', run: '1' };
+  expectPassed(await github.run('moult-apply.yml', 'workflow_dispatch', { inputs }), ['apply live']);
   const after = await instances();
   expect(after.map(({ image }) => image === before[0]?.image)).toEqual([false, false, false]);
-  expect((await lab.describe('prod', 'orders')).choices?.operatorCidr).toBe(`${network}/28`);
+  expect((await lab.describe('live', 'orders')).choices?.operatorCidr).toBe(`${network}/28`);
   const [manifest = ''] = await backups();
   expect(JSON.parse(await lab.object(manifest))).toMatchObject({
     serviceVersion: '3.5.16',
     imageId: before[0]?.image,
   });
-  await using opened = await lab.openForObservation('prod', 'orders');
+  await using opened = await lab.openForObservation('live', 'orders');
   expect(await etcdService.members(opened.reach).missing(values)).toEqual([]);
   const applied = await github.artifacts(2);
   expect(applied.filter((path) => !/\.(html|json|log)$/.test(path))).toEqual([]);

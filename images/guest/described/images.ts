@@ -31,6 +31,8 @@ export function describedImages(service: DescribedService): ServiceImages {
   return {
     defaultVersion: service.create.defaultVersion,
     supports: ['debian', 'source'],
+    // A description has no sizes, so these are those of a general-purpose server.
+    production: { instanceType: 'm7i.large', volumeGiB: 100, minMemoryGiB: 4, minVolumeGiB: 20 },
     ...(service.isOwn && { recordRecipe: (version) => buildRecipe(service, version) }),
     problems: (request) => findProblems(service, request, findRecipe(request)),
     image: (request) => {

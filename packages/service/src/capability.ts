@@ -6,6 +6,7 @@ export type Capability = Exclude<
   keyof ServiceDefinition,
   | 'contractVersion'
   | 'driver'
+  | 'findDataDamage'
   | 'markerWrites'
   | 'name'
   | 'observer'

@@ -44,6 +44,11 @@ export interface ServiceDefinition {
   readonly roleNames?: { readonly leader: string; readonly follower: string };
   /** Why the service lacks a capability, by its name: a sentence without a full stop, for the refusal. */
   readonly whyMissing?: Readonly<Record<string, string>>;
+  /**
+   * If this version is known to damage data: how it does, without a full stop, and a version to use instead. Production is neither created
+   * on it nor upgraded to it.
+   */
+  findDataDamage?(version: string): { readonly because: string; readonly instead: string } | undefined;
   /** Observes members outside a run. Omit to use the driver's `look`. */
   observer?(connection: ClusterConnection): Pick<ServiceDriver, 'look'>;
   /** Lets Moult create clusters of the service. */

@@ -52,6 +52,8 @@ export interface Provisioning {
   readonly diagnostics?: readonly UnitDiagnostics[];
   /** Sentences for every plan, about protections that the service's clusters lack. */
   readonly warnings?: readonly string[];
+  /** Set if every node votes in a quorum although the service has no leader for its data. */
+  readonly allNodesVote?: boolean;
   /** The SSH user of the images. */
   readonly loginUser: string;
   /** Ports that members use among themselves. Moult itself connects through SSH. */

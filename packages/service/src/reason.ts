@@ -184,6 +184,8 @@ export const reasonCodes = [
   'resize-unfinished',
   'unexpected-error',
   'unknown-renewal',
+  'unsafe-size',
+  'unsafe-version',
   'value-not-readable',
   'values-lost',
   'version-mismatch',

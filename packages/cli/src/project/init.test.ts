@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import { definedCluster, loadClusters } from '@moult/operator';
 import { expect, onTestFinished, test } from 'vitest';
 import { builtInServices } from '../built-in.js';
+import { listServices } from '../command-line/services.js';
 import { init } from './init.js';
 
 const invocation = (folder: string, options = {}) => ({
@@ -45,6 +46,20 @@ test.each(names)('init %s sizes prod for the service', async (name) => {
   const { definition, images } = (await prodOf(folder)) ?? {};
   expect(definition?.instanceType).toMatch(/^[mr]\d/);
   expect(definition?.volume.sizeGiB).toBeGreaterThanOrEqual(images?.production?.minVolumeGiB ?? Infinity);
+});
+
+test.each(['kafka', 'zookeeper'])('init %s sizes prod for a described service', async (name) => {
+  const folder = await emptyFolder();
+  await init({ ...invocation(folder), services: listServices(folder) }, name);
+  const text = await readFile(join(folder, 'moult.config.ts'), 'utf8');
+  expect(text).toContain("prod: { instanceType: 'm7i.large', volume: { sizeGiB: 100 }");
+});
+
+test.each(names)('the default version of %s is not known to damage data', async (name) => {
+  const folder = await emptyFolder();
+  await init(invocation(folder), name);
+  const cluster = await prodOf(folder);
+  expect(cluster?.service.findDataDamage?.(cluster.definition.service.version)).toBeUndefined();
 });
 
 test.each(names)('the example of %s is valid', async (name) => {

@@ -50,6 +50,7 @@ export interface Creation {
   readonly https?: boolean;
   readonly login?: { readonly user?: string; readonly password: string };
   readonly reservedSettings?: readonly string[];
+  readonly allNodesVote?: boolean;
   readonly rejoin?: Rejoin;
   readonly backup?: { readonly method: 'volume'; readonly secrets?: readonly string[] };
 }
@@ -166,6 +167,10 @@ export const creationSchema: z.ZodType<Creation> = z.strictObject({
     .array(z.string().regex(/^[\w.*-]+$/, 'must be the name of a setting, in which * matches any text'))
     .exactOptional()
     .describe('Keys that `service.settings` must not have.'),
+  allNodesVote: z
+    .boolean()
+    .exactOptional()
+    .describe('Set if a service without `leader` has a quorum of all its nodes.'),
   rejoin: rejoin.exactOptional().describe('How an emptied member returns. Enables `replace --rebuild`.'),
   backup: z
     .strictObject({

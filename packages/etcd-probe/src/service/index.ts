@@ -1,6 +1,7 @@
 import type { ClientPort, ClientSupport, Provisioning, Rotation, ServiceDefinition } from '@moult/service';
 import { memberOf } from '../access/reach.js';
 import { etcdSecretNames } from '../secrets/new-etcd-secrets.js';
+import { findDataDamage } from '../version/version-path.js';
 import { etcdAdoption } from './adoption.js';
 import { accessToEtcd } from './application-access.js';
 import { etcdBackup } from './backup.js';
@@ -88,6 +89,7 @@ export const etcd: ServiceDefinition = {
   name: etcdService.name,
   rules: () => etcdService.rules(),
   driver: ({ connection, rules, snapshots }) => etcdService.driver(rules, connection, snapshots),
+  findDataDamage,
   provisioning,
   adoption: etcdAdoption,
   rotations: { default: rotation },

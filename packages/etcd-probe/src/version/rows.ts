@@ -11,8 +11,8 @@ const defragmenting = 'data may be damaged when a snapshot is applied while a me
 const emptyPasswords =
   '3.4 members treat a password set during the upgrade as empty; disable authentication for the upgrade';
 
-/** Restrictions in addition to the rule that an etcd upgrade spans one minor version. `docs/versions.md` is generated from this table. */
-export const versionRows: readonly VersionRow[] = [
+/** The versions that can damage data. Those that are only `warned` are refused in production. */
+export const damagingRows: readonly VersionRow[] = [
   {
     from: 'any',
     to: ['3.4.0', '3.4.7'],
@@ -76,6 +76,11 @@ export const versionRows: readonly VersionRow[] = [
     because: `${defragmenting}; fixed in 3.6.5`,
     source: changes('3.6'),
   },
+];
+
+/** Restrictions in addition to the rule that an etcd upgrade spans one minor version. `docs/versions.md` is generated from this table. */
+export const versionRows: readonly VersionRow[] = [
+  ...damagingRows,
   {
     from: ['3.4.0', '3.4.999'],
     to: ['3.5.0', '3.5.999'],

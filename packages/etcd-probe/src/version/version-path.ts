@@ -1,6 +1,6 @@
 import { compareVersions, readVersion, rowAbout, type Version, type VersionStep } from '@moult/member-probe';
 import type { Ruling, WayBack } from '@moult/rolling-upgrade';
-import { stops, versionRows } from './rows.js';
+import { damagingRows, stops, versionRows } from './rows.js';
 
 /** Whether a member may be upgraded from one version to the other in one step. A refusal may name the version to go to first. */
 export function versionPath(from: string, to: string, facts?: VersionStep['facts']): Ruling {
@@ -25,6 +25,15 @@ export function versionPath(from: string, to: string, facts?: VersionStep['facts
 }
 
 const stopAt = ({ major, minor }: Version): string | undefined => stops[`${String(major)}.${String(minor)}`];
+
+/** How this version can damage data, and the latest known patch version of its series. Undefined if no such bug is known. Pure. */
+export function findDataDamage(version: string): { because: string; instead: string } | undefined {
+  const step = { from: version, to: version };
+  const row = rowAbout(damagingRows, 'refused', step) ?? rowAbout(damagingRows, 'warned', step);
+  const parsed = readVersion(version);
+  const instead = parsed === null ? undefined : stopAt(parsed);
+  return row === undefined || instead === undefined ? undefined : { because: row.because, instead };
+}
 
 /** Whether the two versions differ by more than a patch level. */
 export function isMinorStep(from: string, to: string): boolean {

@@ -3,7 +3,9 @@ import { credentialsExpiry } from '@moult/aws';
 import { knownRoots, type NodeSpec, type Observation, releaseSchema } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import { requireEnoughConnections } from '../account/connection-limit.js';
+import { isProduction } from '../config/production.js';
 import { runEnvironment } from '../report/environment.js';
+import { refuseDamagingUpgrade } from '../rollout/damaging-version.js';
 import { rulesForRun } from '../rollout/execute-run.js';
 import { settleLocalSnapshots } from '../rollout/local-snapshots.js';
 import type { Deployment, Target } from '../rollout/managed-cluster.js';
@@ -71,6 +73,9 @@ export function adoptedTarget(
       if (planned.kind === 'planned' && planned.plan.intent === 'rollback')
         refuseWithoutOldRoot(planned.plan);
       if (planned.kind === 'planned') refuseUnsavedFiles(cluster, planned);
+      // A cluster without a definition has no environment, so only its name can show that it is production.
+      if (account.isProduction === true || isProduction({ environment: cluster.name }))
+        refuseDamagingUpgrade(opened.service, planned);
       return Promise.resolve();
     },
     advise: async ({ last }, refusals) =>

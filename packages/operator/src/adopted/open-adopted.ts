@@ -32,6 +32,7 @@ import { openLease } from '../operations/lease.js';
 import { memoize } from '../program/memoize.js';
 import { runnerClock } from '../program/runner-clock.js';
 import { stableDials } from '../program/stable-dials.js';
+import type { DamageTable } from '../rollout/damaging-version.js';
 import type { RoleNames } from '../render/role-names.js';
 import type { Account } from './cluster/account.js';
 import { expiryLines, readShownCertificates, type Shown } from './certificate-ends.js';
@@ -52,6 +53,7 @@ export interface SeenAdopted extends AsyncDisposable {
   readonly look: ExtensiblePorts;
   readonly connection: ClusterConnection;
   readonly roleNames?: RoleNames;
+  readonly service: DamageTable;
   /** The service's rules for the members that were observed. */
   rules(seen: ServiceSeen, version: string): ServiceRules;
   /** The engine's interfaces to EC2, SSH and the service for the named run. `rules` and `memberMs` are those of its plan. */
@@ -113,6 +115,7 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
     certificates,
     look: { clock, eyes: observer, roots, deadlines, driver: { look } },
     roleNames: service.roleNames,
+    service,
     rules: (seen, version) => service.rules(seen, version),
     ports: (run, rules, memberMs) => ({
       clock,

@@ -236,7 +236,11 @@ async function willRequireLogin(session: ClusterSession): Promise<boolean> {
  */
 function buildReleaseCreator(given: ClusterSession, { manifest }: Restorable): Creator {
   const { access: _, ...release } = given.release;
-  const session = manifest.requiresLogin ? given : { ...given, release };
+  const session: ClusterSession = {
+    ...given,
+    ...(!manifest.requiresLogin && { release }),
+    isRestoreTarget: true,
+  };
   return { session, create: () => create(session) };
 }
 

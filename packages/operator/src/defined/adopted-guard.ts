@@ -1,5 +1,6 @@
 import { CommandFailed } from '@moult/service';
 import type { Account } from '../adopted/cluster/account.js';
+import { isProduction } from '../config/production.js';
 import { loadClusters } from '../definition/load.js';
 import { type ClusterTarget, resolveAccess } from '../definition/resolve.js';
 import type { ManagedCluster } from '../rollout/managed-cluster.js';
@@ -36,18 +37,24 @@ export async function refuseUnrehearsedUpgrade(
 
 /** Returns the account with the hooks, alarms and other checks of a cluster definition added. Pure. */
 export function withChecksOf(account: Account, target: ClusterTarget): Account {
-  return { ...account, checks: target.access.checks, definedAs: definedAs(target) };
+  return {
+    ...account,
+    checks: target.access.checks,
+    definedAs: definedAs(target),
+    isProduction: isProduction(target),
+  };
 }
 
 /**
  * Safety rule: if the folder's `moult.config.ts` defines this adopted cluster, `moult cluster` also obeys its hooks, alarms and other
- * checks.
+ * checks, and knows whether it is production.
  * @throws {CommandFailed} (1) if the definition is invalid.
  */
 export async function withDefinedChecks(account: Account, name: string, folder: string): Promise<Account> {
   const definitions = await definitionsOf({ name, account: account.id, region: account.region }, folder);
   const target = definitions.find(({ access }) => access.checks !== undefined);
-  return target === undefined ? account : withChecksOf(account, target);
+  const checked = target === undefined ? account : withChecksOf(account, target);
+  return { ...checked, isProduction: definitions.some(isProduction) };
 }
 
 function definedAs({ definition, environment }: ClusterTarget): NonNullable<Account['definedAs']> {

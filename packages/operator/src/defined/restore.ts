@@ -18,11 +18,12 @@ export async function restoreDefined(
   const creator: RestoreRequest['creator'] = async () => {
     requireCopySupport(cluster, request);
     const to = await resolveWantedDeployment(cluster, opened);
+    const target: ClusterSession = { ...opened, isRestoreTarget: true };
     return {
-      session: deployedSession(cluster, opened, { to, from: null }),
+      session: deployedSession(cluster, target, { to, from: null }),
       // Skips the confirmation prompt of `apply`, because the user's confirmation of the restore covered creating the cluster.
       create: async () =>
-        applyChange(await provisionedChange(cluster, assignCommand(opened, 'restore')), {
+        applyChange(await provisionedChange(cluster, assignCommand(target, 'restore')), {
           confirm: () => Promise.resolve(true),
         }),
     };

@@ -69,7 +69,8 @@ export function deployedSession(
   const sizeGiB = Math.max(to.definition.volume.sizeGiB, from?.definition.volume.sizeGiB ?? 0);
   const previous =
     from === null ? {} : { previous: buildDeployment(cluster, from, { dataVolumeGiB: sizeGiB }) };
-  return { ...opened, release: { ...release, ...previous }, config: release.config };
+  const { requireRehearsal } = cluster;
+  return { ...opened, release: { ...release, ...previous }, config: release.config, requireRehearsal };
 }
 
 function buildDeployment(

@@ -19,6 +19,12 @@ function target(
 const limit = target('cluster/monitoring', 'cluster/monitoring');
 const archive = target('cluster/monitoring', 'cluster/archive-status');
 const status = target('cluster/read-commands', 'cluster/monitoring');
+const [creationFile, upgradeFile] = ['provisioned/stack/refuse-unsafe-creation', 'rollout/damaging-version'];
+const creation = target(creationFile, creationFile);
+const stack = target('provisioned/rollout/apply-stack', creationFile);
+const upgrade = target(upgradeFile, upgradeFile);
+const provisioned = target('provisioned/rollout/stack-target', upgradeFile);
+const adopted = target('adopted/adopted-target', upgradeFile);
 
 /** The invariants of production's defaults. */
 export const productionInvariants: readonly DataInvariant[] = [
@@ -31,5 +37,37 @@ export const productionInvariants: readonly DataInvariant[] = [
     callSites: [
       status('status applies the limit', 'chooseBackupLimit(command.cluster)', 'undefined', 'first backup'),
     ],
+  },
+  {
+    id: 'safe-version',
+    rules: [
+      upgrade('a damaging version is refused', 'damage === undefined', 'true', 'is not upgraded'),
+      upgrade('a rollback is exempt', "planned.plan.intent === 'rollback'", 'false', 'rolled back'),
+      upgrade('a running version is kept', '!running.includes(serviceVersion)', 'true', 'rolled back'),
+      creation('a restore is exempt', 'session.isRestoreTarget === true', 'false', 'a restore keeps'),
+      stack('kept data is exempt', 'existing === null && !holdsData', 'existing === null', 'was kept'),
+    ],
+    callSites: [
+      stack('a creation is checked', 'refuseUnsafeCreation(session, chosen);', ';', 'only production'),
+      provisioned(
+        'an upgrade is checked',
+        'refuseUnsafeChange(session, stack, planned);',
+        '',
+        'is not upgraded',
+      ),
+      adopted(
+        'an adopted upgrade is checked',
+        'refuseDamagingUpgrade(opened.service, planned);',
+        ';',
+        'adopted',
+      ),
+    ],
+  },
+  {
+    id: 'zone-minority',
+    rules: [
+      creation('half is too much', '2 * most < nodes.length', '2 * most <= nodes.length', 'four voters'),
+    ],
+    callSites: [creation('a creation is checked', 'refuseZoneMajority(session, spec);', ';', 'four voters')],
   },
 ];

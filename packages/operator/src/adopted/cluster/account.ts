@@ -43,6 +43,8 @@ export interface Account {
   readonly checks?: unknown;
   /** The cluster's name and environment in `moult.config.ts`, if it is defined there. */
   readonly definedAs?: { readonly cluster: string; readonly environment: string };
+  /** Whether `moult.config.ts` defines the cluster in a production environment. */
+  readonly isProduction?: boolean;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** The local folder for the reports and snapshots of adopted clusters. */
   readonly folder: string;

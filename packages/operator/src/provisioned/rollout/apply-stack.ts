@@ -26,6 +26,7 @@ import { omitNewNodes } from '../session/resize-state.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';
 import { refuseForbidden } from '../stack/refuse-forbidden.js';
 import { refuseRunningTerraform } from '../stack/refuse-running-terraform.js';
+import { refuseUnsafeCreation } from '../stack/refuse-unsafe-creation.js';
 import { findApplicablePlan, type LastPlan, planStackChanges } from '../stack/planned-changes.js';
 import { Stack, writeConfiguration } from '../stack/stack.js';
 import { strayLines } from '../stack/stray-states.js';
@@ -229,6 +230,7 @@ async function chooseWithKept(
   const volumes = kept?.volumes ?? {};
   refuseStrays(chosen.spec, volumes, session.typed);
   const holdsData = kept !== null && kept.block !== null;
+  if (existing === null && !holdsData) refuseUnsafeCreation(session, chosen);
   const spec = await withExisting(session, request, chosen.spec, { state, volumes });
   return { chosen: { ...chosen, spec, changes: [...chosen.changes, ...grownLines(spec)] }, holdsData };
 }

@@ -5,9 +5,10 @@ import { CommandFailed } from '@moult/service';
 import { requireConnectionsForPlan } from '../../account/connection-limit.js';
 import { withAppliedChanges } from '../../report/applied-changes.js';
 import { runEnvironment } from '../../report/environment.js';
+import { refuseDamagingUpgrade } from '../../rollout/damaging-version.js';
 import { rulesForRun } from '../../rollout/execute-run.js';
 import { settleLocalSnapshots } from '../../rollout/local-snapshots.js';
-import type { Deployment, RepairAdvice, Target } from '../../rollout/managed-cluster.js';
+import type { Deployment, PlannedRollout, RepairAdvice, Target } from '../../rollout/managed-cluster.js';
 import { planStack } from './apply-stack.js';
 import { finishCreation, finishPartialRepair, finishUpgrade } from './finish-creation.js';
 import { growFileSystems } from './grow-file-systems.js';
@@ -17,6 +18,7 @@ import type { ChosenImage } from '../session/choose-image.js';
 import {
   clusterId,
   type ClusterSession,
+  isProductionSession,
   readCurrentStackState,
   storesOf,
   runnerOf,
@@ -106,6 +108,7 @@ export function stackTarget(session: ClusterSession, stack: TargetStack): Target
       };
     },
     checkPlan: async (planned) => {
+      refuseUnsafeChange(session, stack, planned);
       if (planned.kind === 'planned') await requireRunnable(session, description, planned.plan);
       else if (stack.isUnapplied === true && planned.refusals.length > 0)
         refuseHiddenRoll(
@@ -132,6 +135,12 @@ export function stackTarget(session: ClusterSession, stack: TargetStack): Target
     },
     deployment: createStackDeployment(session, stack),
   };
+}
+
+/** A repair keeps the image that its nodes ran, even if no other member has reached that version. */
+function refuseUnsafeChange(session: ClusterSession, { origin }: TargetStack, planned: PlannedRollout): void {
+  if (isProductionSession(session) && origin?.keepsImage !== true)
+    refuseDamagingUpgrade(session.release.service, planned);
 }
 
 /** Refuses a plan whose run would lack connections, logins or a route to its new instances. */

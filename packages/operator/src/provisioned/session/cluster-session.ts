@@ -3,6 +3,7 @@ import type { Lifetime } from '@moult/cluster-stack';
 import type { Entry, Observation, RunEvent } from '@moult/rolling-upgrade';
 import type { ExitCode } from '@moult/service';
 import type { Config } from '../../config/config.js';
+import { isProduction } from '../../config/production.js';
 import type { Interrupts } from '../../program/interrupts.js';
 import type { RunRecords } from '../../operations/current-run.js';
 import type { CommandHints } from '../../render/command-hints.js';
@@ -34,6 +35,10 @@ export interface ClusterSession {
   readonly release: DesiredDeployment;
   /** Both recorded definitions. After an abort, Terraform has applied another one than `release`. */
   readonly recorded?: readonly DesiredDeployment[];
+  /** Whether the environment's definition requires a rehearsal, which makes it production. */
+  readonly requireRehearsal?: boolean;
+  /** Set if a restore creates the cluster, whose version and size must then fit the backup. */
+  readonly isRestoreTarget?: true;
   readonly cloud: CloudAccess;
   readonly clients: Clients;
   /** The twelve-digit id of the AWS account that the credentials belong to. */
@@ -96,6 +101,11 @@ export interface LeasedSession {
 /** The cluster that a command works on. */
 export function clusterId({ config, release }: Pick<ClusterSession, 'config' | 'release'>): ClusterId {
   return { environment: config.environment, cluster: config.cluster ?? release.service.name };
+}
+
+/** Whether the cluster is in production. */
+export function isProductionSession({ config, requireRehearsal }: ClusterSession): boolean {
+  return isProduction({ environment: config.environment, requireRehearsal });
 }
 
 /** How messages refer to a cluster: `prod/orders`, or `prod` if it was given no name. */

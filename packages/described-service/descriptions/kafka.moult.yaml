@@ -112,6 +112,7 @@ create:
   install: { file: kafka/install.sh }
   test: kafka-tool StorageTool random-uuid
   ports: { peers: [9093, 9094], clients: [9092] }
+  allNodesVote: true
   certificates: true
   secrets: [APP_PASSWORD, CLUSTER_SEED]
   login: { user: app, password: APP_PASSWORD }

@@ -46,6 +46,10 @@ const withPartition = (leader: string, replicas: string, inSync: string, minimum
 \tTopic: orders\tPartition: 0\tLeader: ${leader}\tReplicas: ${replicas}\tIsr: ${inSync}\tElr: \tLastKnownElr: \n`);
 const [free, needed] = [{ stopBlockers: [] }, blockedBy(/: orders-0$/)];
 
+test('every node of a created cluster votes', () => {
+  expect(describedService(loaded).provisioning?.allNodesVote).toBe(true);
+});
+
 test('a partition at min.insync.replicas blocks only the brokers that keep it there', async () => {
   const { answers } = await observe(['1', '2', '3', '4'], withPartition('2', '11,2,3', '2,3'));
   expect(answers).toMatchObject([free, needed, needed, free]);

@@ -29,6 +29,11 @@ const complete = {
 const serviceWith = (changes: object = {}) =>
   describedService(described({ create: { ...minimal, ...changes } }));
 
+test('a description says whether all its nodes vote', () => {
+  expect(serviceWith().provisioning?.allNodesVote).toBeUndefined();
+  expect(serviceWith({ allNodesVote: true }).provisioning?.allNodesVote).toBe(true);
+});
+
 function createStore(values = new Map<string, string>()) {
   return {
     values,

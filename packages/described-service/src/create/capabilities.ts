@@ -51,6 +51,7 @@ function buildProvisioning(name: string, create: Creation): Provisioning {
     diagnostics: [buildDiagnostics(name)],
     peerPorts: toPorts('peers', peers),
     ...(clients.length > 0 && { clientPorts: toPorts('client', clients) }),
+    ...(create.allNodesVote === true && { allNodesVote: true }),
     awsCalls: ['ssm'],
     instanceTags: ({ nodes }) => ({
       'moult:peers': nodes.map(({ serviceAddress }) => serviceAddress).join(','),

@@ -2,6 +2,7 @@ import { addressInvariants } from './data/addresses.js';
 import { adoptionInvariants } from './data/adoption.js';
 import { archiveInvariants } from './data/archive.js';
 import { backupInvariants } from './data/backups.js';
+import { indexOrderInvariants } from './data/index-order.js';
 import { initScriptInvariants } from './data/init-scripts.js';
 import { stagedCopyInvariants } from './data/staged-copies.js';
 import { survivorInvariants } from './data/survivors.js';
@@ -121,6 +122,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...newNodeInvariants,
   ...archiveInvariants,
   ...productionInvariants,
+  ...indexOrderInvariants,
   ...logicalSlotInvariants,
   ...imageInvariants,
   ...newerRecordInvariants,

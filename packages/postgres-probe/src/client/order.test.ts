@@ -7,7 +7,7 @@ function database(pages: readonly number[], check: (index: number) => void): Wit
   const query: Session['query'] = (text, [index] = []) =>
     Promise.resolve().then(() => {
       if (text.includes('as pages'))
-        return pages.map((one, id) => ({ id, name: `index ${String(id)}`, pages: one }));
+        return pages.map((one, id) => ({ id, name: `index ${String(id)}`, pages: one, isBtree: true }));
       if (text.includes('pg_extension')) return [{ check: 'public.bt_index_check' }];
       if (text.includes('public.bt_index_check')) check(Number(index));
       return [];
@@ -56,4 +56,27 @@ describe('the order of indexes', () => {
     expect(await readOrder(large, new Set())).toEqual({ kind: 'right' });
     expect(large.ms).toEqual([0, 200, 86_400_000]);
   });
+});
+
+/** A fake database without amcheck, whose one GIN index has a key with these properties. */
+function withGinIndex({ isCheckable = true, used = 'tags', wrong = false }): WithSession {
+  const key = { table: 't', condition: 'true', key: 'k', isArray: true, isCheckable, witnesses: ['tags'] };
+  const answers: readonly (readonly [string, readonly unknown[]])[] = [
+    ['as pages', [{ id: 1, name: 'tags', pages: 1, isBtree: false }]],
+    ['as witnesses', [key]],
+    ['explain', [{ 'Index Name': used, 'Index Cond': 'k @> ARRAY[moult_keys.moult_value]' }]],
+    ['as wrong', [{ wrong }]],
+  ];
+  const query: Session['query'] = (text) =>
+    Promise.resolve(answers.find(([part]) => text.includes(part))?.[1] ?? []);
+  return (_, work) => work({ query });
+}
+
+it.each([
+  ['finds every row', {}, 'right'],
+  ['misses a row', { wrong: true }, 'wrong'],
+  ['cannot be read safely', { isCheckable: false }, 'unread'],
+  ['is not used by the lookups', { used: 'hashed' }, 'unread'],
+])('a GIN index that %s is judged by its lookups', async (_, index, kind) => {
+  expect(await readOrder(withGinIndex(index), new Set())).toMatchObject({ kind });
 });

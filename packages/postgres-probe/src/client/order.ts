@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { localeKeys, lookUpKeys } from './key-lookups.js';
 import { compareNeighbours } from './neighbours.js';
 import { checkAndMark, isMarked, prepareMarkers } from './order-markers.js';
 import { PostgresRefused } from './refusal.js';
@@ -26,8 +27,8 @@ export interface OrderState {
 /** Runs work in a new session whose deadline is extended by `moreMs` milliseconds. */
 export type WithSession = <T>(moreMs: number, work: (session: Session) => Promise<T>) => Promise<T>;
 
-/** PostgreSQL's SQLSTATE for a corrupted index (ERRCODE_INDEX_CORRUPTED). */
-const corrupted = 'XX002';
+/** PostgreSQL's SQLSTATEs for a row that its index lacks, and for a corrupted index. */
+const corrupted = ['XX001', 'XX002'];
 
 /**
  * Matches an amcheck error that is raised before any keys are compared, so it says nothing about an index's sort order. Since PostgreSQL
@@ -38,24 +39,36 @@ const notCompared = /deduplication is safe/;
 
 const extension = z.array(z.object({ check: z.string() }));
 const indexes = z.array(
-  z.object({ id: z.number(), name: z.string(), pages: z.number(), marked: z.boolean().optional() }),
+  z.object({
+    id: z.number(),
+    name: z.string(),
+    pages: z.number(),
+    isBtree: z.boolean(),
+    marked: z.boolean().optional(),
+  }),
 );
 
 type Index = z.infer<typeof indexes>[number];
 
+/** How many times longer a page takes if each of its values is looked up. A page can have some hundred values. */
+const lookupFactor = 50;
+
 /**
- * Lists the B-tree indexes whose order depends on a locale, with the pages of index and table that the check reads. The C collation sorts
+ * Lists the indexes whose order, expressions or condition depend on a locale, with the pages of index and table that the check reads. The C collation sorts
  * by bytes and is excluded. Text inside jsonb, records, arrays and ranges uses the database's collation, which pg_index does not record:
  * https://www.postgresql.org/docs/current/catalog-pg-index.html
+ * An expression names the collation of each of its calls as `inputcollid`, in which 950 is C and 951 is POSIX.
  */
 const sortedByLocale = `select c.oid as id, regexp_replace(c.oid::regclass::text, '^public[.]', '') as name,
-    coalesce((pg_relation_size(c.oid) + pg_relation_size(i.indrelid)) / 8192, 0)::float8 as pages
+    coalesce((pg_relation_size(c.oid) + pg_relation_size(i.indrelid)) / 8192, 0)::float8 as pages, a.amname = 'btree' as "isBtree"
   from pg_index i join pg_class c on c.oid = i.indexrelid join pg_am a on a.oid = c.relam
-  where a.amname = 'btree' and c.relkind = 'i' and i.indisvalid and c.relpersistence = 'p' and (exists (
+  where c.relkind = 'i' and i.indisvalid and c.relpersistence = 'p' and (
+    a.amname in ('gin', 'gist', 'brin') and exists (select from ${localeKeys})
+  or a.amname = 'btree' and (concat(i.indexprs, i.indpred) ~ ':inputcollid (?!0 |950 |951 )' or exists (
     select from unnest(i.indcollation) one join pg_collation l on l.oid = one
     where l.collname not in ('C', 'POSIX', 'ucs_basic'))
   or exists (select from pg_opclass o where o.oid = any (i.indclass::oid[])
-    and o.opcintype = any ('{jsonb,record,anyarray,anyrange,anymultirange}'::regtype[]::oid[])))
+    and o.opcintype = any ('{jsonb,record,anyarray,anyrange,anymultirange}'::regtype[]::oid[]))))
   order by pages`;
 
 /** The number of indexes to check in one session. A separate login for each would take longer than checking a small index. */
@@ -69,7 +82,7 @@ const dayMs = 86_400_000;
 
 /**
  * Checks every index whose order depends on a locale, smallest first, and stops at the first wrong one. It works on a standby, so a member
- * is verified before it becomes primary. It needs the amcheck extension if such an index exists:
+ * is verified before it becomes primary. It needs the amcheck extension if such a B-tree exists:
  * https://www.postgresql.org/docs/current/amcheck.html
  *
  * Indexes in `passed` are skipped and correct ones are added, so an interrupted check can resume. With `onProgress`, they are also
@@ -101,17 +114,22 @@ export async function readOrder(
     });
   report(0);
   if (left.length === 0) return { kind: 'right' };
-  if (check === undefined)
+  if (check === undefined && left.some(({ isBtree }) => isBtree))
     return { kind: 'unread', because: 'the extension amcheck is missing: create extension amcheck' };
   for (let at = 0; at < left.length; at += together) {
     const some = left.slice(at, at + together);
-    const ms = some.reduce((sum, { pages }) => sum + pages * msPerPage, 0);
+    const ms = some.reduce(
+      (sum, { pages, isBtree }) => sum + pages * msPerPage * (isBtree ? 1 : lookupFactor),
+      0,
+    );
     const found = await withSession(Math.min(ms, dayMs), async (session) => {
       // Checking a large index may exceed the statement_timeout of the database or role.
       await session.query('set statement_timeout = 0');
       if (marks) await session.query(prepareMarkers);
       for (const [offset, index] of some.entries()) {
-        const order = await readIndex(session, check, index, marks);
+        const order = await (index.isBtree
+          ? readBtree(session, check ?? '', index, marks)
+          : readByLookups(session, index, marks));
         if (order.kind !== 'right') return order;
         passed.add(index.id);
         report(at + offset + 1);
@@ -139,7 +157,19 @@ function restrictSearchPath(withSession: WithSession): WithSession {
 const fromOwnSearchPath = `from (select set_config('search_path', reset_val, true)
   from pg_settings where name = 'search_path' offset 0) own_path`;
 
-async function readIndex(
+async function readByLookups(session: Session, { id, name }: Index, marks: boolean): Promise<IndexOrder> {
+  const order = await lookUpKeys(session, id);
+  if (order === 'wrong') return { kind: 'wrong', index: name, says: 'a lookup misses rows of the table' };
+  if (order === 'unread')
+    return {
+      kind: 'unread',
+      because: `the order of ${name} cannot be checked: drop it, and create it again once the collation versions are refreshed`,
+    };
+  if (marks) await checkAndMark(session, id, 'true');
+  return { kind: 'right' };
+}
+
+async function readBtree(
   session: Session,
   check: string,
   { id, name }: Index,
@@ -151,7 +181,7 @@ async function readIndex(
     else await session.query(`select ${check}($1::oid::regclass, true) ${fromOwnSearchPath}`, [id]);
     return { kind: 'right' };
   } catch (error) {
-    if (!(error instanceof PostgresRefused) || error.code !== corrupted) throw error;
+    if (!(error instanceof PostgresRefused) || !corrupted.includes(error.code)) throw error;
     if (!notCompared.test(error.says)) return { kind: 'wrong', index: name, says: error.says };
   }
   const order = await compareNeighbours(session, id);

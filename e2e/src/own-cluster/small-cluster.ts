@@ -34,10 +34,17 @@ export async function createSmallCluster(
 export async function defineSmallCluster(
   team: TeamFolder,
   lab: Laboratory,
-  service: string | { readonly name: string; readonly version?: string; readonly settings?: object },
+  service:
+    | string
+    | {
+        readonly name: string;
+        readonly version?: string;
+        readonly settings?: object;
+        readonly image?: object;
+      },
   others: readonly string[] = [],
 ): Promise<void> {
-  const { name, ...rest } = typeof service === 'string' ? { name: service } : service;
+  const { name, image, ...rest } = typeof service === 'string' ? { name: service } : service;
   team.variables = { ...lab.env('dev'), ...terraformVariables(), MOULT_HOME: '' };
   const environments: Record<string, object> = {};
   for (const environment of ['dev', ...others])
@@ -49,6 +56,7 @@ export async function defineSmallCluster(
   const definition = {
     name,
     service: { name, version: packagedVersions[name], ...rest },
+    image,
     ...(isCassandra && { image: { files: [{ from: 'jvm.options', to: '/etc/cassandra/jvm.options' }] } }),
     volume: { sizeGiB: name === 'postgres' ? 2 : 1 },
     rollout: { bakeMs, canaryBakeMs: bakeMs, pollMs: isCassandra ? 1_000 : 500 },

@@ -98,6 +98,7 @@ export const soakParts: Parts = {
   maintenance: [
     'e2e/src/own-cluster/closed-window.',
     'e2e/src/own-cluster/logical-slots.',
+    'e2e/src/own-cluster/output-plugins.',
     'e2e/src/own-cluster/resize.',
     'e2e/src/own-cluster/resize-faults.',
     'e2e/src/own-cluster/rotation.',

@@ -52,6 +52,8 @@ export interface DatabaseStatus {
    * collation version. Omitted if unknown.
    */
   readonly rebuildsIndexes?: boolean;
+  /** The value of `output_plugin_libraries`. Omitted on a release that lacks it. */
+  readonly outputPlugins?: string | undefined;
   readonly checksums: 'on' | 'off';
   readonly damagedPages: number;
   /** The WAL file whose archiving failed after the last success. Null if there is none or archiving is off. */
@@ -89,6 +91,10 @@ const status: z.ZodType<Omit<DatabaseStatus, 'history' | 'kept'>> = z.object({
   standbys: z.array(z.object({ name: z.string(), state: text, sync: text })),
   slots: z.array(z.object({ name: z.string(), wal: text })),
   logicalSlots: z.array(z.string()),
+  outputPlugins: z
+    .string()
+    .nullish()
+    .transform((value) => value ?? undefined),
   collations: z.array(z.object({ database: z.string(), written: text, here: text, ofDatabase: z.boolean() })),
   rebuildsIndexes: z.boolean(),
   checksums: z.enum(['on', 'off']),
@@ -131,6 +137,7 @@ select json_build_object(
     from pg_replication_slots where slot_type = 'physical'),
   'logicalSlots', (select coalesce(json_agg(slot_name), '[]')
     from pg_replication_slots where slot_type = 'logical' and not temporary),
+  'outputPlugins', (select setting from pg_settings where name = 'output_plugin_libraries'),
   'collations', (select coalesce(json_agg(json_build_object(
       'database', datname, 'written', case when is_old then datcollversion else named.written end,
       'here', case when is_old then one.here else named.here end, 'ofDatabase', is_old)), '[]')

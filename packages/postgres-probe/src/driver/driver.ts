@@ -9,6 +9,7 @@ import { done, type Outcome, type ServiceDriver } from '@moult/rolling-upgrade';
 import type { PostgresClient } from '../client/client.js';
 import { PatroniRefused, PostgresRefused } from '../client/refusal.js';
 import { type GuardOutcome, restoreGuard, setGuard } from '../guard/guard.js';
+import { allowDeclaredPlugins, findPluginObstacle } from '../slots/output-plugins.js';
 import { postgresObserver, withVotes } from './look.js';
 import type { PostgresDriverOptions } from './options.js';
 
@@ -25,6 +26,8 @@ export function postgresDriver(options: PostgresDriverOptions): ServiceDriver {
     observer: postgresObserver(context),
     leadership: createLeadership(options),
     writeSentinel: async (client, { key, value }, limits) => {
+      // Every run gets here before it stops a member, so even an unplanned failover finds the plugins allowed.
+      await allowDeclaredPlugins(client, limits);
       const row = await client.writeKeyOnce({ key, value }, limits);
       if (row === null) return { kind: 'again', because: `another client keeps deleting ${key}` };
       return row.value === value ? row.position : { kind: 'refused', because: `${key} holds another value` };
@@ -50,7 +53,10 @@ export function postgresDriver(options: PostgresDriverOptions): ServiceDriver {
   };
 }
 
-function createLeadership({ slotKeeper }: PostgresDriverOptions): Leadership<PostgresClient, LeaderClaim> {
+function createLeadership({
+  slotKeeper,
+  connect,
+}: PostgresDriverOptions): Leadership<PostgresClient, LeaderClaim> {
   return {
     claim: async (client, limits) => {
       const [database, patroni] = await Promise.all([client.status(limits), client.patroni(limits)]);
@@ -64,7 +70,11 @@ function createLeadership({ slotKeeper }: PostgresDriverOptions): Leadership<Pos
         const because = `${to} cannot lead: it has the tag nofailover, or a failover_priority of 0 or less`;
         return { kind: 'refused', because };
       }
-      const delay = await slotKeeper?.prepare({ from, to }, await client.settings(limits), limits);
+      const settings = await client.settings(limits);
+      const successor = (): Promise<PostgresClient> => connect(to, limits.signal);
+      const obstacle = await findPluginObstacle({ primary: client, successor }, settings, limits);
+      if (obstacle !== null) return { kind: 'again', because: obstacle };
+      const delay = await slotKeeper?.prepare({ from, to }, settings, limits);
       if (delay != null) return delay;
       await client.switchOver({ from, to }, limits);
       return 'requested';

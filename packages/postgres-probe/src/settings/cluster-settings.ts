@@ -4,9 +4,11 @@ import {
   CommandFailed,
   type ConfiguredSettings,
 } from '@moult/service';
+import { pluginsParameter } from '../slots/output-plugins.js';
 import { listUnloaded, restartWithSettings, storeSettings } from './change-parameters.js';
 import { declareSlots, dropSlots } from './change-slots.js';
 import { describeSettings, listChangedValues } from './describe-settings.js';
+import { implyPlugins } from './implied-plugins.js';
 import { type ClusterValues, type ParameterState, readSettings } from './read-settings.js';
 import { chooseRestart } from './restart-order.js';
 import { compareSlots, findDroppedSlots, findUnnamedSlots, type NamedSlot } from './slot-changes.js';
@@ -22,12 +24,8 @@ export const clusterSettings: ClusterSettingsSupport = {
   plan,
   listChanges: async (connection, settings) => (await plan(connection, settings)).changes,
   findStep: async (connection, settings) => {
-    const wanted = parseSettings(settings);
-    return chooseStep(
-      connection,
-      await readChecked(connection, wanted, ['ALTER SYSTEM', 'the image']),
-      wanted,
-    );
+    const { cluster, wanted } = await readChecked(connection, settings, ['ALTER SYSTEM', 'the image']);
+    return chooseStep(connection, cluster, wanted);
   },
 };
 
@@ -35,21 +33,23 @@ async function plan(
   connection: ClusterConnection,
   settings: ConfiguredSettings,
 ): Promise<ReturnType<typeof describeSettings>> {
-  const wanted = parseSettings(settings);
-  return describeSettings(await readChecked(connection, wanted, ['ALTER SYSTEM']), wanted);
+  const { cluster, wanted } = await readChecked(connection, settings, ['ALTER SYSTEM']);
+  return describeSettings(cluster, wanted);
 }
 
 /** @throws {CommandFailed} (4) if the members cannot take the settings. */
 async function readChecked(
   connection: ClusterConnection,
-  wanted: WantedSettings,
+  settings: ConfiguredSettings,
   overrides: readonly ParameterState['overriddenBy'][],
-): Promise<ClusterValues> {
-  const cluster = await readSettings(connection, wanted.parameters);
+): Promise<{ readonly cluster: ClusterValues; readonly wanted: WantedSettings }> {
+  const given = parseSettings(settings);
+  const cluster = await readSettings(connection, { [pluginsParameter]: '', ...given.parameters });
+  const wanted = implyPlugins(cluster, given);
   const unfit = findUnfitSettings(cluster, wanted, overrides);
   const refusals = unfit.length > 0 ? unfit : await tryOnPrimary(connection, cluster, wanted);
   if (refusals.length > 0) throw CommandFailed.of('setting-refused', 4, refusals);
-  return cluster;
+  return { cluster, wanted };
 }
 
 /** Tries the values and the plugins that Patroni has not stored yet. Returns a sentence for each that fails. */

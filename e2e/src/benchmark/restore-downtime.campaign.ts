@@ -1,5 +1,4 @@
 import { resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { dataPath } from '@moult/aws';
 import { asService, builtInServices } from '@moult/cli';
 import { imageStore, Laboratory, phrases } from '@moult/laboratory';
@@ -7,6 +6,7 @@ import { secondsText } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
 import { defineSmallCluster } from '../own-cluster/small-cluster.js';
 import { TeamFolder } from '../own-cluster/team-folder.js';
+import { measureDowntime } from './write-downtime.js';
 
 /** Another built checkout, whose `restore` is measured too. */
 const against = process.env['MOULT_AGAINST'];
@@ -30,25 +30,6 @@ const query = (lab: Laboratory, node: string, text: string): Promise<string> =>
 async function findPrimary(lab: Laboratory): Promise<string> {
   for (const node of nodes) if ((await query(lab, node, 'select pg_is_in_recovery()')) === 'f') return node;
   throw new Error('no member is the primary');
-}
-
-/** Writes twice a second during `work`, and returns the longest time without an acknowledged write (ms). */
-async function measureDowntime(lab: Laboratory, work: () => Promise<unknown>): Promise<number> {
-  await using opened = await lab.openForObservation();
-  const members = lab.service.members(opened.reach);
-  const times: number[] = [];
-  const write = async (): Promise<void> => {
-    await members.write(new Map([['moult/probe', String(times.length)]]));
-    times.push(performance.now());
-  };
-  await write();
-  const ended = new AbortController();
-  const keepWriting = async (): Promise<void> => {
-    while (!ended.signal.aborted) await Promise.allSettled([write(), sleep(500)]);
-  };
-  await Promise.all([work().finally(() => ended.abort()), keepWriting()]);
-  await write();
-  return Math.max(...times.map((at, index) => at - (times[index - 1] ?? at)));
 }
 
 /** Changes the data, restores the backup, and verifies every member. Returns the command's output. */

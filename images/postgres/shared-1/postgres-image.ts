@@ -21,6 +21,9 @@ export interface PostgresImageOptions {
 /** Debian's AWS account (https://wiki.debian.org/Cloud/AmazonEC2Image), and the local cloud's. */
 const debianOwners = ['136693071363', 'amazon'];
 
+/** The units with which a standby follows a conversion. Only an image with two major versions enables them. */
+const linkUnits = ['postgres-link.path', 'postgres-link.service'];
+
 const from = (path: string): string => `../shared-1/${path}`;
 const fromEtcd = (path: string): string => `../../etcd/shared-1/${path}`;
 
@@ -37,7 +40,7 @@ export function postgresImage({ version, base, sources }: PostgresImageOptions):
     parameters: {
       PACKAGES: [...guestPackages, ...sources.packages].join(' '),
       OLDER_PACKAGES: sources.olderPackages.join(' '),
-      UNITS: [...guestUnits, 'postgres-indexes.service'].join(' '),
+      UNITS: [...guestUnits, 'postgres-indexes.service', ...(hasTwo ? linkUnits : [])].join(' '),
       MASKED: guestMasked.join(' '),
     },
     sources: sources.sources,
@@ -51,7 +54,7 @@ export function postgresImage({ version, base, sources }: PostgresImageOptions):
       runAsProgram,
       { from: from('files/lib/service.sh'), to: '/usr/lib/moult/service.sh' },
       { from: from('files/lib/postgres-data.sh'), to: '/usr/lib/moult/postgres-data.sh' },
-      ...['check-data.sh', 'sort-order.sh', 'go-back.sh'].map((name) => ({
+      ...['patroni-state.sh', 'check-data.sh', 'sort-order.sh', 'go-back.sh', 'successor.sh'].map((name) => ({
         from: from(`files/lib/${name}`),
         to: `/usr/lib/moult/${name}`,
       })),
@@ -63,6 +66,7 @@ export function postgresImage({ version, base, sources }: PostgresImageOptions):
         from('files/lib/etcd-of-postgres'),
         from('files/lib/postgres-configure'),
         from('files/lib/convert-data'),
+        from('files/lib/link-data'),
         from('files/lib/postgres-extensions'),
         from('files/programs/rebuild-indexes'),
         from('files/programs/unpack-conda'),
@@ -76,7 +80,7 @@ export function postgresImage({ version, base, sources }: PostgresImageOptions):
         from: from('files/units/etcd-of-postgres.conf'),
         to: '/etc/systemd/system/etcd.service.d/postgres.conf',
       },
-      ...['postgres.service', 'postgres-indexes.service'].map((unit) => ({
+      ...['postgres.service', 'postgres-indexes.service', ...linkUnits].map((unit) => ({
         from: from(`files/units/${unit}`),
         to: `/etc/systemd/system/${unit}`,
       })),

@@ -18,14 +18,12 @@ test('a conversion carries the dynamic configuration over', () => {
     ttl: 90,
     retry_timeout: 20,
     loop_wait: 7,
+    synchronous_mode_strict: true,
     postgresql: { parameters: { work_mem: '8MB' } },
   };
   using member = createConvertingPrimary({ ...config, pause: true });
   expect(member.run('convert-data', 'convert', '17').status).toBe(0);
-  expect(JSON.parse(member.etcd['/service/orders-17/config'] ?? '')).toEqual({
-    ...config,
-    synchronous_mode_strict: false,
-  });
+  expect(JSON.parse(member.etcd['/service/orders-17/config'] ?? '')).toEqual(config);
 });
 
 test('a conversion keeps the old version if the dynamic configuration cannot be read', () => {

@@ -8,9 +8,9 @@ import { expect, test } from 'vitest';
  * shared files.
  */
 const released: Readonly<Record<string, string>> = {
-  v1: '9052be8d78449779b38cb7c56c4e457f63696d7817b91e62625d5cb8618d1259',
-  v2: 'd755b1a7f94be00e5c87d94f59a9e62addbe0d2f9bb9d3676b8fcc79a4c8c078',
-  v3: '82d4c26807a744aaaac6768e58f8303b66231714aad4a29839e0f5df76071ec6',
+  v1: '9b69c5f4f049cee9be084f77dde5d8b3f63b8eb524bb27f49aed1b8baac7f763',
+  v2: 'd0cf20cca02132ed4f0c492d0625ebe78251429ba7e02a8e78d3d3880ec48665',
+  v3: '793d6c5364fae57867e70c409996ff40e729b73b79f729cfd19f8deda7a8d1fd',
 };
 
 test.each(Object.entries(released))('postgres %s has its pinned digest', async (version, digest) => {

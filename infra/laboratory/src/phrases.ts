@@ -110,10 +110,6 @@ export const phraseSources = {
     'packages/postgres-probe/src/driver/rules.ts',
   ],
   rollbackLosesWrites: ['is lost to the cluster', 'packages/postgres-probe/src/driver/rules.ts'],
-  undoMayLoseWrites: [
-    'only the volume of a node that is away may have them',
-    'images/postgres/shared-1/files/lib/go-back.sh',
-  ],
 
   rehearsalEndsCloud: ['stop the cloud', 'packages/rehearsal/src/rehearse/rehearse.ts'],
   rehearsalSearches: ['search for leftover resources', 'packages/rehearsal/src/rehearse/rehearse.ts'],

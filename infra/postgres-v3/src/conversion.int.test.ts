@@ -73,8 +73,16 @@ const edit = (...settings: readonly string[]): Promise<string> =>
 const answers = (statement: string, expected: string): Promise<unknown> =>
   expect.poll(() => askPostgres(lab, leader, statement).catch(String), { timeout: 60_000 }).toBe(expected);
 
+const listStandbys = async (): Promise<readonly string[]> =>
+  (await lab.describe()).nodes.flatMap(({ name }) => (name === leader ? [] : [name]));
+/** Waits until a member answers queries with this version. */
+const expectVersion = (node: string, version: string): Promise<unknown> =>
+  expect
+    .poll(() => askPostgres(lab, node, 'show server_version').catch(String), { timeout: 60_000 })
+    .toContain(version);
+
 test('links that postgres plants lead no start and no rotation to a file of root', async () => {
-  const [standby = ''] = (await lab.describe()).nodes.flatMap(({ name }) => (name === leader ? [] : [name]));
+  const [standby = ''] = await listStandbys();
   const victim = 'stat -c %U:%G:%a /root/victim; cat /root/victim';
   await lab.root(
     standby,
@@ -146,7 +154,7 @@ test('settings that PostgreSQL 17 does not start with are refused', async () => 
 });
 
 test('a standby whose volume has no room for a second copy is refused', async () => {
-  const [standby = ''] = (await lab.describe()).nodes.flatMap(({ name }) => (name === leader ? [] : [name]));
+  const [standby = ''] = await listStandbys();
   const filler = '/var/lib/moult/data/filler';
   await lab.root(
     standby,
@@ -197,20 +205,17 @@ exec "$real" "$@"`;
 test('possible writes of PostgreSQL 17 are discarded only on request, and it never leads again', async () => {
   const before = leader;
   expect(await convertData(lab, before, ['convert', to])).toBe('done');
-  await lab.root(before, 'systemctl stop postgres.service');
-  const standbys = (await lab.describe()).nodes.flatMap(({ name }) => (name === before ? [] : [name]));
-  const undo = (node: string): Promise<string> =>
-    lab.root(node, '/usr/lib/moult/convert-data undo 2>&1 || :');
-  // Poll, because one standby copied its data from the leader again in the previous test.
-  for (const standby of standbys)
-    await expect
-      .poll(() => undo(standby), { timeout: 60_000 })
-      .toContain('sudo /usr/lib/moult/convert-data undo 17');
-  // It runs as a unit, because it waits a whole ttl for the stopped member's key to expire.
-  expect(await convertData(lab, standbys[0] ?? '', ['undo', '17'])).toBe('done');
-  await lab.root(before, 'systemctl start postgres.service');
+  const [successor = '', other = ''] = await listStandbys();
+  await expectVersion(successor, to);
+  for (const node of [successor, before]) await lab.root(node, 'systemctl stop postgres.service');
+  await expect
+    .poll(() => lab.root(other, '/usr/lib/moult/convert-data undo 2>&1 || :'), { timeout: 60_000 })
+    .toContain('sudo /usr/lib/moult/convert-data undo 17');
+  // It runs as a unit, because it waits a whole ttl for the stopped members' keys to expire.
+  expect(await convertData(lab, other, ['undo', '17'])).toBe('done');
+  for (const node of [successor, before]) await lab.root(node, 'systemctl start postgres.service');
   await expectUnharmed();
-  expect(leader).not.toBe(before);
+  expect(leader).toBe(other);
 });
 
 // Safety rule: an index in an older ICU's sort order misses rows, and a unique one accepts duplicates.
@@ -226,8 +231,13 @@ test('afterwards the same data is converted, with indexes in the order of the ne
   expect(await lab.root(leader, journal)).toContain('public.word_pkey');
   const byIndex = `set enable_seqscan = off; select word from word where word = '₨'`;
   expect(await askPostgres(lab, leader, byIndex)).toBe('₨');
-  for (const { name } of (await lab.describe()).nodes)
-    if (name !== leader) expect(await convertData(lab, name, ['copy', to])).toBe('done');
+  // No command has gone to a standby yet: the first one has followed by itself, and confirms this commit.
+  const [successor = '', other = ''] = await listStandbys();
+  await write();
+  await expectVersion(successor, to);
+  await expectVersion(other, '15.20');
+  await expect.poll(() => askPostgres(lab, successor, byIndex).catch(String)).toBe('₨');
+  for (const name of [other, successor]) expect(await convertData(lab, name, ['copy', to])).toBe('done');
   expect(await seenOfPostgres(lab, written)).toEqual(Array.from({ length: 3 }, () => [to, []]));
 });
 

@@ -1,13 +1,18 @@
-import { StartInstancesCommand, StopInstancesCommand, TerminateInstancesCommand } from '@aws-sdk/client-ec2';
+import {
+  DeleteVolumeCommand,
+  StartInstancesCommand,
+  StopInstancesCommand,
+  TerminateInstancesCommand,
+} from '@aws-sdk/client-ec2';
 import { postgresService } from '@moult/cli';
 import {
   Application,
+  askPostgres,
   expectHalt,
   foundAnew,
   imageStore,
   Laboratory,
   leaderOfPostgres,
-  phrases,
   postgresSettings,
   scripts,
   seenOfPostgres,
@@ -160,32 +165,53 @@ case "$*" in *--link*) touch /run/postgres/at-work; sleep 600 ;; esac`,
   await expectAll('17.12', application);
 }, 1_800_000);
 
-// Safety rule: until a standby has copied the converted data, the writes that PostgreSQL 17 acknowledged exist only on the leader's volume.
-test('if it is terminated before the others have a copy, no member continues without its writes, and none is lost', async () => {
+/** Cuts the power of a node's instance, terminates it, and deletes its data volume. */
+async function destroyWithVolume(node: string, instance: string): Promise<void> {
+  const { ec2 } = lab.clients;
+  await ec2.send(new StopInstancesCommand({ InstanceIds: [instance], Force: true }));
+  await ec2.send(new TerminateInstancesCommand({ InstanceIds: [instance] }));
+  const deletion = new DeleteVolumeCommand({ VolumeId: (await lab.volumes())[node] });
+  await expect
+    .poll(() => ec2.send(deletion).then(() => 'deleted', String), { timeout: 60_000 })
+    .toBe('deleted');
+}
+
+// Safety rule: PostgreSQL 17 acknowledges no commit that only the converted volume holds.
+test('if the primary and its volume are lost right after the first new commit, no commit is lost', async () => {
   await foundAnew(lab, 15);
   const application = new Application(lab, writeToPostgres);
-  application.begin('window/');
+  application.begin('deleted/');
   const leader = await leaderOfPostgres(lab);
-  const [first = '', last = ''] = (await nodes()).filter((node) => node !== leader);
-  const mend = await plant(lab, {
-    node: first,
-    program: 'pg_basebackup',
-    script: `touch /run/postgres/at-work; exec "$real" "$@" --max-rate=500k`,
-  });
+  const instance = await lab.instanceOf(leader);
+  const standbys = (await nodes()).filter((node) => node !== leader);
+  const signal = `case "$*" in *--link*) touch /run/postgres/at-work ;; esac; exec "$real" "$@"`;
+  await plant(lab, { node: leader, program: 'pg_upgrade', script: signal });
+  // A large database takes hours to copy.
+  const slow = 'while [ ! -e /run/postgres/copy-now ]; do sleep 1; done; exec "$real" "$@"';
+  for (const node of standbys) await plant(lab, { node, program: 'pg_basebackup', script: slow });
   const upgrade = lab.type([v3, 'upgrade'], { env });
-  await waitForWrapper([first], upgrade);
+  await waitForWrapper([leader], upgrade);
   const { length } = application.acknowledged;
-  await expect.poll(() => application.acknowledged.length, { timeout: 60_000 }).toBeGreaterThan(length + 5);
-  await terminate(leader);
-  await mend();
   await expect
-    .poll(() => lab.root(last, '/usr/lib/moult/convert-data undo 2>&1 || :'), {
-      timeout: 60_000,
-      interval: 500,
-    })
-    .toContain(phrases.undoMayLoseWrites);
-  const end = await upgrade;
-  expect(end.code, end.said).toBe(0);
+    .poll(() => application.acknowledged.length, { timeout: 120_000, interval: 10 })
+    .toBeGreaterThan(length);
+  await destroyWithVolume(leader, instance);
+  const firstCommit = `select count(*) from moult.keys where key = '${application.acknowledged[length] ?? ''}'`;
+  const counts = () => Promise.all(standbys.map((node) => askPostgres(lab, node, firstCommit).catch(String)));
+  await expect.poll(counts, { timeout: 30_000 }).toContain('1');
+
+  for (const node of standbys) await lab.root(node, 'touch /run/postgres/copy-now');
+  const halted = await upgrade;
+  expect(halted.code, halted.said).toBe(3);
+  expectHalt(halted, { subject: /^cluster/, step: 'copy-data' });
+  const beforeRebuild = application.acknowledged.length;
+  await expect
+    .poll(() => application.acknowledged.length, { timeout: 60_000 })
+    .toBeGreaterThan(beforeRebuild);
+  const aborted = await lab.type([v3, 'abort', '--because', 'the volume is deleted'], { env });
+  expect(aborted.code, aborted.said).toBe(3);
+  const rebuilt = await lab.type([v3, 'replace', leader, '--rebuild', '--yes'], { env });
+  expect(rebuilt.code, rebuilt.said).toBe(0);
   await application.stop();
   await expectAll('17.12', application);
 }, 1_800_000);

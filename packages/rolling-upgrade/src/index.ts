@@ -31,10 +31,10 @@ export type {
   ReplicaGroup,
   ServiceCrash,
   ServiceSeen,
-  UnsafeSetting,
   VolumeSeen,
   VolumeSnapshotSeen,
 } from './model/observation.js';
+export type { UnsafeSetting } from './model/unsafe-setting.js';
 export { describeDowntime, type Downtime } from './model/downtime.js';
 export { listDowntime } from './plan/downtime.js';
 export type { StateAtRisk } from './model/state-at-risk.js';

@@ -99,6 +99,8 @@ export interface Provisioning {
   readonly limits?: DataLimits;
   /** Omit if a definition cannot have `clusterSettings`. */
   readonly clusterSettings?: ClusterSettingsSupport;
+  /** Set if only an image with the tag `moult:conversion=with-standby` may begin a data conversion. */
+  readonly convertsWithStandby?: true;
   /** Lets `renew-certificates` replace expired certificates. */
   readonly certificates?: CertificateSupport;
   /** For `renew-certificates --passwords`. Omit if `access.renewPasswords` rotates them. */

@@ -33,6 +33,7 @@ import { newerRecordInvariants } from './data/newer-records.js';
 import { operationInvariants } from './data/operations.js';
 import { postgresInvariants } from './data/postgres.js';
 import { productionInvariants } from './data/production.js';
+import { postgresUpgradeInvariants } from './data/postgres-upgrades.js';
 import { remedyInvariants } from './data/remedies.js';
 import { removalInvariants } from './data/removal.js';
 import { restoreCheckInvariants } from './data/restore-checks.js';
@@ -99,6 +100,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...rollbackInvariants,
   ...adoptionInvariants,
   ...postgresInvariants,
+  ...postgresUpgradeInvariants,
   ...describedCreationInvariants,
   ...emptyStartInvariants,
   ...initScriptInvariants,

@@ -56,7 +56,8 @@ txn)
     esac || answer=FAILURE
   done
   while read -r act key value && [ -n "$act" ]; do
-    [ $answer = FAILURE ] || printf %s "$value" | put "$key"
+    [ $answer = SUCCESS ] || continue
+    if [ "$act" = del ]; then rm -f "$store$key"; else printf %s "$value" | put "$key"; fi
   done
   echo $answer
   ;;
@@ -91,7 +92,9 @@ export class Member {
       ),
     };
     for (const [name, text] of Object.entries(programs)) this.#write(`bin/${name}`, text, 0o755);
-    const controldata = `${recordUser}sed "s/^/Database cluster state: /" "$1/global/pg_control"\n`;
+    // A fake control file has the cluster's state, and optionally the location of its checkpoint on a second line.
+    const labels = '1s/^/Database cluster state: /; 2s/^/Latest checkpoint location: /';
+    const controldata = `${recordUser}sed "${labels}" "$1/global/pg_control"\n`;
     for (const major of ['15', '17']) {
       this.#write(`postgresql/${major}/bin/pg_controldata`, controldata, 0o755);
       this.#write(`postgresql/${major}/bin/postgres`, this.#program, 0o755);

@@ -26,6 +26,8 @@ export type ImageFound =
       readonly rootDevice?: string;
       /** Set if the image routes its service address to every CIDR block of the VPC. */
       readonly routesAllBlocks?: true;
+      /** Set if the image converts a standby's data together with the primary's. */
+      readonly convertsStandby?: true;
     }
   | { readonly kind: 'none'; readonly because: string };
 
@@ -75,6 +77,7 @@ function listed(raw: unknown, { name, version }: Pick<Image, 'name' | 'version'>
     ...(Architecture === undefined ? {} : { architecture: Architecture }),
     ...(RootDeviceName === undefined ? {} : { rootDevice: RootDeviceName }),
     ...(tagOf(Tags, tagKeys.vpcBlocks) === 'all' ? { routesAllBlocks: true } : {}),
+    ...(tagOf(Tags, tagKeys.conversion) === 'with-standby' ? { convertsStandby: true } : {}),
   };
   return [{ found, since: tagOf(Tags, tagKeys.found) ?? created }];
 }

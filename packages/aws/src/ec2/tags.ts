@@ -28,6 +28,7 @@ export const tagKeys = {
   /** On an image: its comma-separated sources, such as `consul=debian:1.8.7:SHA256`. */
   sources: 'moult:sources',
   vpcBlocks: 'moult:vpc-blocks',
+  conversion: 'moult:conversion',
   /** On an image: when a build last reused it (ISO 8601), which ranks it as new. */
   found: 'moult:found',
   /** On an instance: the id of the volume that its image must mount. */

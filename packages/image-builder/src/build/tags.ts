@@ -14,6 +14,8 @@ export const tagKeys = {
    * primary block.
    */
   vpcBlocks: 'moult:vpc-blocks',
+  /** Has the value `with-standby` if the image's scripts convert a standby's data together with the primary's. */
+  conversion: 'moult:conversion',
   /**
    * The time (ISO 8601) at which a build reused this image although newer ones had the same name and version. Upgrades use it instead of
    * the creation date to find the newest image.
@@ -49,6 +51,11 @@ export function markTags(mark: BuildMark): Tag[] {
     [tagKeys.buildOwner]: ownerText(mark.owner),
     [tagKeys.buildExpires]: mark.expires.toISOString(),
   });
+}
+
+/** The tag that says how an image with these files converts data; empty if it lacks the program for a standby. */
+export function conversionTag(paths: readonly string[]): Readonly<Record<string, string>> {
+  return paths.includes('/usr/lib/moult/link-data') ? { [tagKeys.conversion]: 'with-standby' } : {};
 }
 
 /** Converts a record to an EC2 tag list. */

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { CopyImageCommand, type EC2Client, type Image } from '@aws-sdk/client-ec2';
 import { isFatalAwsError, poll } from '@moult/aws';
-import { describeImage, tagKeys, tagList } from '@moult/image-builder';
+import { conversionTag, describeImage, tagKeys, tagList } from '@moult/image-builder';
 import { CommandFailed } from '@moult/service';
 import type { DefinedCluster } from '../defined/context.js';
 import { copiesOf, copyOfTag } from '../defined/pinned-image.js';
@@ -55,7 +55,7 @@ export async function ensureCopy(
 }
 
 function copyCommand({ cluster, pinned, tags }: CopyRequest, now: Date): CopyImageCommand {
-  const { imageId, region, sources, vpcBlocks, refreshed } = pinned;
+  const { imageId, region, sources, vpcBlocks, refreshed, guestScripts = {} } = pinned;
   const { definition, access } = cluster;
   // Takes the time of the last `--refresh` from the lock file, because it is part of the image's version but not of the definition.
   const image = { ...definition.image, ...(refreshed === undefined ? {} : { refreshed }) };
@@ -70,6 +70,7 @@ function copyCommand({ cluster, pinned, tags }: CopyRequest, now: Date): CopyIma
     [copyOfTag]: imageId,
     ...(sources === undefined ? {} : { [tagKeys.sources]: sources }),
     ...(vpcBlocks === undefined ? {} : { [tagKeys.vpcBlocks]: vpcBlocks }),
+    ...conversionTag(Object.keys(guestScripts)),
   });
   return new CopyImageCommand({
     SourceImageId: imageId,

@@ -17,6 +17,7 @@ import { consensusOf } from '../health/consensus.js';
 import { judge, mayLead } from '../health/judge.js';
 import { classifyReasons } from '../health/reason.js';
 import { judgeSlots } from '../slots/observe-slots.js';
+import { warnOfRejectedPlugins } from '../slots/output-plugins.js';
 import { adoptedAnswer, layoutCautions, unsafeLayout } from './adopted-layout.js';
 import { warnOfEtcdVersion } from './etcd-version.js';
 import type { DriverContext } from './options.js';
@@ -67,6 +68,7 @@ export function postgresObserver(
               appliedIndex: Math.floor(answer.database.position / pageBytes),
               sentinel: sentinelsOn(written, sentinels),
               digest: digestOf(answer, label),
+              ...(answer.database.kept === undefined ? {} : { keepsOtherData: true }),
               ...(leader === null ? {} : { mayLead: mayLead(leader, label) }),
             },
             classifyReasons(judged.members[index]?.reasons),
@@ -76,7 +78,7 @@ export function postgresObserver(
         guard: guardIn(leader?.settings),
         unsafe: [...unsafeSettings(seen, consensus), ...(adopted ? unsafeLayout(leader, nodes) : [])],
         ...slots,
-        cautions: [...cautionsOf(seen, consensus), ...slots.cautions],
+        cautions: [...cautionsOf(seen, consensus), ...slots.cautions, ...warnOfRejectedPlugins(leader)],
         ...keptBy(seen),
         ...retentionOf(leader ?? answersOf(seen)[0]),
         ...(await measureChecks(members, seen, orders)),
@@ -85,10 +87,9 @@ export function postgresObserver(
   };
 }
 
-/** The previous major version, if a majority of the members still has its data files. */
+/** The previous major version, if a member still has its data files. After a rollback, the others copy them. */
 function keptBy(seen: ClusterSeen): Pick<ServiceSeen, 'facts'> {
-  const all = answersOf(seen).flatMap(({ database }) => database.kept ?? []);
-  const kept = all.find((one) => 2 * all.filter((other) => other === one).length > seen.members.length);
+  const [kept] = answersOf(seen).flatMap(({ database }) => database.kept ?? []);
   return kept === undefined ? {} : { facts: { kept: String(kept) } };
 }
 

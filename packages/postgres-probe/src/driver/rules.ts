@@ -59,12 +59,12 @@ function step(from: string, to: string): Ruling {
   return {
     kind: 'refused',
     because,
-    converts: `The data is converted for PostgreSQL ${String(next)} after the last node: writes are refused while pg_upgrade runs, which takes ten seconds to a minute for a small database. Until the first standby has its copy, new commits are on one volume.`,
+    converts: `The data is converted for PostgreSQL ${String(next)} after the last node: writes are refused while pg_upgrade runs, which takes ten seconds to a minute for a small database. One standby is converted with the primary, and confirms every new commit. Another keeps the old data for a rollback.`,
   };
 }
 
 /**
- * Whether a rollback is allowed. A rollback of a major upgrade needs the old version's data files, which standbys keep, and loses every
+ * Whether a rollback is allowed. A rollback of a major upgrade needs the old version's data files, which a standby keeps, and loses every
  * later write.
  */
 function back({ from, to, facts }: WayBack): Ruling {
@@ -72,10 +72,13 @@ function back({ from, to, facts }: WayBack): Ruling {
   const major = majorOf(to);
   if (ruling.kind === 'allowed' || major === null) return ruling;
   if (facts?.['kept'] !== String(major))
-    return { ...ruling, because: `${ruling.because}, and the data of ${String(major)} is not kept any more` };
+    return {
+      ...ruling,
+      because: `${ruling.because}, and the data of ${String(major)} is not kept any more by a member that answers`,
+    };
   return {
     ...ruling,
-    converts: `Everything that was written since the data was converted from PostgreSQL ${String(major)} is lost to the cluster. It stays on the volumes until the data is converted again, and in a snapshot.`,
+    converts: `Everything that was written since the data was converted from PostgreSQL ${String(major)} is lost to the cluster. It stays on the volumes until the data is converted again, and in a snapshot. Commits wait until a second member has copied the old data.`,
   };
 }
 

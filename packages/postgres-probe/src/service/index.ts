@@ -61,6 +61,7 @@ const client: ClientSupport = {
 };
 
 const provisioning: Provisioning = {
+  convertsWithStandby: true,
   loginUser: 'admin',
   diagnostics: [diagnostics, lockServerDiagnostics],
   peerPorts: [

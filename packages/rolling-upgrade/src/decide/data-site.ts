@@ -23,7 +23,27 @@ export function versionNow({ plan, progress }: Pick<Situation, 'plan' | 'progres
 export function halfConverted(situation: Situation): Subject | null {
   const phase = findOpenConversion(situation);
   const { conversion } = situation.plan;
-  return conversion?.way === 'forth' && phase !== null && isUndone(situation, conversion.from) ? null : phase;
+  if (conversion?.way !== 'forth' || phase === null) return phase;
+  const isAborting = situation.progress.phase.kind === 'aborting';
+  return isUndone(situation, conversion.from) || (isAborting && needsOnlyRebuild(situation)) ? null : phase;
+}
+
+/** The nodes whose volume is deleted. An observation that did not query a node's volume says nothing about it. */
+export function listNodesWithoutVolume({ plan, observation }: Situation): readonly string[] {
+  const { cloud, shown } = observation;
+  return plan.nodes
+    .filter(({ name, volume }) => shown?.includes(name) !== false && !byId(cloud.volumes).has(volume))
+    .map(({ name }) => name)
+    .filter((name) => answerOf(observation, name, plan.settings.freshMs) === null);
+}
+
+/** Whether a volume was deleted during a conversion, and every other member runs the new version. Only a rebuild completes that cluster. */
+export function needsOnlyRebuild(situation: Situation): boolean {
+  const { plan, observation } = situation;
+  const lost = listNodesWithoutVolume(situation);
+  const isConverted = (name: string): boolean =>
+    answerOf(observation, name, plan.settings.freshMs)?.version === plan.serviceVersion;
+  return lost.length > 0 && plan.nodes.every(({ name }) => lost.includes(name) || isConverted(name));
 }
 
 /** The phase in which the journal shows a data conversion or its rollback as begun but not complete; otherwise null. */
@@ -40,12 +60,16 @@ export function findOpenConversion({ plan, progress }: Pick<Situation, 'plan' | 
 }
 
 /**
- * The node that lost its instance during a data conversion, or whose replacement is not up yet. Its volume may hold the only copy of the
- * newest writes, and no other plan could recover it. Undefined if there is none, or if the plan's image may not read its data.
+ * The node that lost its instance during a data conversion, or whose replacement is not up yet. Writes may wait for its converted data, and
+ * no other plan could recover it. Undefined if there is none, or if the plan's image may not read its data.
  */
-export function nodeWithoutMachine({ plan, progress, observation }: Situation): NodeSpec | undefined {
+export function nodeWithoutMachine(situation: Situation): NodeSpec | undefined {
+  const { plan, progress, observation } = situation;
   if (plan.conversion?.way !== 'forth') return undefined;
+  const lost = listNodesWithoutVolume(situation);
   return plan.nodes.find(({ name, volume }) => {
+    // Its recovery would fail, and meanwhile keep the other members from getting the converted data.
+    if (lost.includes(name)) return false;
     const { steps, stage } = subjectOf(progress, name);
     const isBegun = stage === 'out' || Object.keys(steps).length > 0;
     if (isBegun && steps['start-service']?.kind !== 'passed') return true;

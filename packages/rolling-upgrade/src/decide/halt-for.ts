@@ -2,8 +2,8 @@ import type { Halt, NextCommand } from '../journal/halt.js';
 import { guardFound } from '../journal/guard-left.js';
 import { subjectOf } from '../journal/progress.js';
 import type { Verdict } from '../journal/verdict.js';
-import type { StepName, Subject } from '../model/step-name.js';
-import { halfConverted } from './data-site.js';
+import { closing, type StepName, type Subject } from '../model/step-name.js';
+import { halfConverted, listNodesWithoutVolume, needsOnlyRebuild } from './data-site.js';
 import { downgradeRefusal } from './downgrade.js';
 import { listMemberCauses } from './member-causes.js';
 import { moveOf, nodeSite, nodesOut, type Situation } from './site.js';
@@ -54,11 +54,8 @@ function nextCommands(situation: Situation, { subject, step }: Stuck): readonly 
     command: 'resume',
     when: 'once the cause is fixed: the run resumes where it stopped',
   };
-  // Do not suggest an abort while the data is half converted, except in `convert-data`: a member whose conversion fails reverts its data by
-  // itself.
-  const half = halfConverted(situation);
-  if (step !== 'convert-data' && half !== null)
-    return subject === half ? [resume] : [resume, abortWithout(subject)];
+  const converting = adviseOnConversion(situation, { subject, step }, resume);
+  if (converting !== null) return converting;
   const { stage, root } = subjectOf(progress, subject);
   const abort: NextCommand = {
     command: 'abort',
@@ -78,6 +75,24 @@ function nextCommands(situation: Situation, { subject, step }: Stuck): readonly 
   // If an upgrade halts while its first node tests the image, suggest a rollback first: resuming with a bad image would halt again.
   const isOnTrial = isSuspect && trialSteps.has(step) && plan.forms === 'no' && plan.intent === 'upgrade';
   return isOnTrial ? [rollback, resume, abort] : [resume, abort, rollback];
+}
+
+/** The commands to suggest while the data is half converted. Null if the usual ones apply. */
+function adviseOnConversion(
+  situation: Situation,
+  { subject, step }: Pick<Stuck, 'step' | 'subject'>,
+  resume: NextCommand,
+): readonly NextCommand[] | null {
+  const half = halfConverted(situation);
+  if (half === null) return null;
+  const lost = half === closing ? listNodesWithoutVolume(situation).join(', ') : '';
+  if (lost !== '')
+    return needsOnlyRebuild(situation)
+      ? [{ command: 'abort', when: `to end the run here, and then replace ${lost} with --rebuild` }]
+      : [resume, abortWithout(lost)];
+  // A member whose conversion fails reverts its data by itself. Afterwards, an abort would leave members that cannot form a cluster.
+  if (step === 'convert-data') return null;
+  return subject === half ? [resume] : [resume, abortWithout(subject)];
 }
 
 /** If an image lacks something and the service forbids the downgrade, the remedy is a corrected image instead of a rollback. */

@@ -41,7 +41,7 @@ function ofData(situation: Situation): readonly string[] {
     half === opening
       ? 'The members return to the unconverted data one at a time; later writes stay on their volumes.'
       : hasPassed(situation.progress, half, 'convert-data')
-        ? 'One member has the converted data; the others keep the old data until they have a copy.'
+        ? 'The data is converted. Members that still run the old version keep their data, and get a copy.'
         : 'If the conversion fails, the member reverts its data automatically; writes are unavailable until it is done.',
   ];
 }

@@ -2,6 +2,7 @@ import type { MemberProblem } from './problem.js';
 import type { RootsSeen } from './roots.js';
 import type { Downtime } from './downtime.js';
 import type { StateAtRisk } from './state-at-risk.js';
+import type { UnsafeSetting } from './unsafe-setting.js';
 
 /** Milliseconds since the epoch by the runner's clock. */
 export type Instant = number;
@@ -271,6 +272,8 @@ export interface MemberAnswer {
   readonly sentinelOf?: string;
   /** A digest of the replicated data at a revision that all members have. Equal digests mean equal data. */
   readonly digest?: string;
+  /** Set if the member's volume also has usable data of another version, which a conversion or its rollback has left. */
+  readonly keepsOtherData?: true;
   /** Whether the member is eligible to become leader. Default: true for a healthy voter. */
   readonly mayLead?: boolean;
   /**
@@ -285,15 +288,3 @@ export type GuardSeen =
   | { readonly kind: 'not-needed' }
   | { readonly kind: 'unread' }
   | { readonly kind: 'on' | 'off'; readonly settings: Readonly<Record<string, string>> };
-
-/** A setting of the service that makes a rolling upgrade unsafe. */
-export interface UnsafeSetting {
-  readonly node: string;
-  readonly setting: string;
-  readonly value: string;
-  readonly because: string;
-  /** Present if the setting comes from the node's image. It then does not block a rollback, which removes it. */
-  readonly by?: 'image';
-  /** If present, the setting blocks a repair (intent `heal`) only if that replaces one of these nodes. An empty list blocks no repair. */
-  readonly blocksRepairOf?: readonly string[];
-}

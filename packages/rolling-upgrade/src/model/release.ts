@@ -43,6 +43,8 @@ export interface Release {
    * one version.
    */
   readonly convertsFrom?: string;
+  /** Why this image must not begin a conversion, without a full stop. An upgrade that needs one is refused, and a repair omits it. */
+  readonly conversionBlocker?: string;
   readonly strategy: StrategyName;
   /** An explicitly requested instance type. It overrides a type that an instance was manually resized to. */
   readonly instanceType?: string;
@@ -85,6 +87,7 @@ export const releaseSchema: z.ZodType<Release> = z.strictObject({
   template: templateSchema,
   serviceVersion: z.string().min(1),
   convertsFrom: z.string().min(1).exactOptional(),
+  conversionBlocker: z.string().min(1).exactOptional(),
   strategy: z.enum(strategyNames),
   instanceType: z.string().min(1).exactOptional(),
   nodes: z

@@ -175,7 +175,7 @@ function versionPath(request: Request): readonly Refusal[] {
   const unhealthy = states.filter(({ health }) => health === 'unhealthy').map(({ spec }) => spec.name);
   return states.flatMap((state): readonly Refusal[] => {
     if (state.version === null || !isSelected(request, state)) return [];
-    const ruling = pathFrom(state.version, { release, rules, observation, unhealthy });
+    const ruling = pathFrom(state.version, { intent, release, rules, observation, unhealthy });
     if (ruling.kind === 'allowed') return [];
     const { because, next } = ruling;
     return [

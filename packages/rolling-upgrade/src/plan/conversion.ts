@@ -6,6 +6,7 @@ import type { NodeState } from './situation.js';
 
 /** The input for deciding whether a member can be upgraded to the planned version. */
 interface Asked {
+  readonly intent: Intent;
   readonly release: Release;
   readonly rules: ServiceRules;
   readonly observation: Observation;
@@ -16,27 +17,22 @@ interface Asked {
  * Whether a member may be upgraded to the planned version, either directly or through the version that the image runs on unconverted data.
  * Pure.
  */
-export function pathFrom(version: string, { release, rules, observation, unhealthy }: Asked): Ruling {
+export function pathFrom(version: string, { intent, release, rules, observation, unhealthy }: Asked): Ruling {
   const { facts } = observation.service;
   const direct = rules.versionPath(version, release.serviceVersion, unhealthy, facts);
   if (direct.kind === 'allowed' || direct.converts === undefined || release.convertsFrom === undefined)
     return direct;
+  if (intent === 'upgrade' && release.conversionBlocker !== undefined)
+    return { kind: 'refused', because: release.conversionBlocker };
   return rules.versionPath(version, release.convertsFrom, unhealthy, facts);
 }
 
 /** The data conversion that the planned version requires, with a warning for the operator; null if none is needed. Pure. */
 export function conversionOf(
-  {
-    intent,
-    release,
-    rules,
-    observation,
-  }: Omit<Asked, 'unhealthy'> & {
-    readonly intent: Intent;
-  },
+  { intent, release, rules, observation }: Omit<Asked, 'unhealthy'>,
   states: readonly NodeState[],
 ): (Conversion & { readonly says: string }) | null {
-  const { serviceVersion: to, convertsFrom } = release;
+  const { serviceVersion: to, convertsFrom, conversionBlocker } = release;
   const { facts } = observation.service;
   const running = [...new Set(states.flatMap(({ version }) => version ?? []))].filter((one) => one !== to);
   for (const from of running) {
@@ -46,7 +42,8 @@ export function conversionOf(
         : rules.versionPath(from, to, [], facts);
     if (ruling.kind === 'allowed' || ruling.converts === undefined) continue;
     if (intent === 'rollback') return { way: 'back', from, says: ruling.converts };
-    if (convertsFrom !== undefined) return { way: 'forth', from: convertsFrom, says: ruling.converts };
+    if (convertsFrom !== undefined && conversionBlocker === undefined)
+      return { way: 'forth', from: convertsFrom, says: ruling.converts };
   }
   return null;
 }

@@ -1,5 +1,5 @@
 import { describeTally, type GroupTally } from '../model/groups.js';
-import type { UnsafeSetting } from '../model/observation.js';
+import type { UnsafeSetting } from '../model/unsafe-setting.js';
 import { type DataLoss, describeDataLoss } from './data-loss.js';
 import { describeDisk } from './warnings.js';
 

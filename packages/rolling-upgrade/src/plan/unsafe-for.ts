@@ -1,4 +1,5 @@
-import type { Observation, UnsafeSetting } from '../model/observation.js';
+import type { Observation } from '../model/observation.js';
+import type { UnsafeSetting } from '../model/unsafe-setting.js';
 import type { Intent } from './plan.js';
 
 /** The part of a plan that decides which unsafe settings block it. */

@@ -17,7 +17,7 @@ const steps = async (scenario: Scenario): Promise<readonly string[]> =>
     fact.kind === 'step-passed' && fact.subject.startsWith('cluster.') ? [fact.step] : [],
   );
 
-/** Classifies the last cluster-level volume snapshot: `at rest` if it was taken of a follower right after its `convert-data` call. */
+/** Classifies the last cluster-level volume snapshot: `at rest` if it was taken of a follower, after every member has switched. */
 async function snapshotOfLeftData(scenario: Scenario): Promise<'at rest' | 'none' | 'too early'> {
   const effects = (await scenario.world.journal.read(0)).flatMap(({ fact }) =>
     fact.kind === 'effect-intended' && fact.subject.startsWith('cluster.') ? [fact.effect] : [],
@@ -25,13 +25,13 @@ async function snapshotOfLeftData(scenario: Scenario): Promise<'at rest' | 'none
   const at = effects.findLastIndex(({ kind }) => kind === 'snapshot-volume');
   const [snapshot, order] = [effects[at], effects[at - 1]];
   if (snapshot?.kind !== 'snapshot-volume') return 'none';
-  const volume = scenario.world.nodes.find(
-    ({ name }) => order?.kind === 'convert-data' && name === order.node,
-  )?.volume;
-  const isFollower = order?.kind === 'convert-data' && order.then.length === 0 && order.act !== 'convert';
+  if (order?.kind !== 'convert-data' || order.then.length > 0 || order.act === 'convert') return 'too early';
+  const node = scenario.world.nodes.find(({ volume }) => volume === snapshot.volume)?.name;
+  const isFollower =
+    order.act === 'restore' ? node === order.node : !scenario.world.service.convertedInPlace.has(node ?? '');
   // Without `per: 'attempt'`, the cloud would return the older snapshot that was taken when the node was replaced.
   const isNew = snapshot.per === 'attempt';
-  return isFollower && isNew && snapshot.volume === volume ? 'at rest' : 'too early';
+  return isFollower && isNew ? 'at rest' : 'too early';
 }
 
 test('every node gets the image first; then one member converts, and the others copy it', async () => {
@@ -63,6 +63,25 @@ test('an image without the old version is refused', async () => {
     kind: 'refused',
     refusals: [refusal, refusal, refusal],
   });
+});
+
+const blocked = { convertsFrom: '2', conversionBlocker: 'it is unsafe' };
+
+test('an image that must not convert is refused before a node is replaced', async () => {
+  const scenario = scenarioHere();
+  const refusal = { kind: 'version-path', because: 'it is unsafe' };
+  expect(await scenario.plan('upgrade', scenario.release('3', blocked))).toMatchObject({
+    kind: 'refused',
+    refusals: [refusal, refusal, refusal],
+  });
+});
+
+test('a repair with an image that must not convert keeps the old data', async () => {
+  const scenario = scenarioHere();
+  const repair = await scenario.plan('heal', scenario.release('3', blocked));
+  if (repair.kind !== 'planned') throw new Error(JSON.stringify(repair));
+  expect(await scenario.runOnce(repair.plan)).toMatchObject({ kind: 'finished', outcome: 'done' });
+  expect(await versions(scenario)).toEqual(['2', '2', '2']);
 });
 
 test('nodes that have the image already are not replaced: their data is converted', async () => {

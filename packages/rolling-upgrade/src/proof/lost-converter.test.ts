@@ -24,7 +24,7 @@ function endConverting(scenario: Scenario, when: 'at work' | 'converted'): Liste
   };
 }
 
-// Safety rule: until another member has a copy, only the converted volume has the newest writes.
+// Safety rule: writes wait until two members have the converted data, so the run cannot do without a converted volume.
 describe.each(['swap', 'replace', 'replace-root-volume'] as const)('%s', (strategy) => {
   test.each([
     ['while it converts', 'at work', 'upgrade'],

@@ -1,4 +1,5 @@
-import type { GuardSeen, MemberSeen, ServiceSeen, UnsafeSetting } from '../model/observation.js';
+import type { GuardSeen, MemberSeen, ServiceSeen } from '../model/observation.js';
+import type { UnsafeSetting } from '../model/unsafe-setting.js';
 import { quorumOf } from '../model/quorum.js';
 import type { NodeSpec } from '../model/release.js';
 import { done, type Outcome } from '../perform/outcome.js';
@@ -40,11 +41,12 @@ export class SimService {
   readonly versionsBefore: Map<string, string> = new Map<string, string>();
   /** Nodes whose data was converted. */
   readonly converted: Set<string> = new Set<string>();
-  /**
-   * The node that was told to convert its data. It is the only possible leader until another member has a copy or the conversion is undone
-   * (null).
-   */
+  /** Nodes whose data was converted in place, which leaves none to go back to. */
+  readonly convertedInPlace: Set<string> = new Set<string>();
+  /** The node that was told to convert its data. It is the only possible leader until the conversion ends or is undone (null). */
   converts: string | null = null;
+  /** Which of the other members is converted together with the leader, counted from zero. Null for an image that converts none. */
+  successor: number | null = 0;
   /** Why the data cannot be converted, or null if it can. */
   inconvertible: string | null = null;
   /** Images with which a member never becomes healthy. */
@@ -119,12 +121,22 @@ export class SimService {
   #endWork(act: 'convert' | 'copy' | 'restore', member: Member): Outcome {
     const { name } = member.node;
     const isRefused = act === 'convert' && this.inconvertible !== null;
-    if (act !== 'convert' || isRefused) this.converts = null;
+    this.converts = null;
     if (isRefused) return { kind: 'refused', because: this.inconvertible ?? '' };
+    if (act === 'convert' && !this.converted.has(name)) this.#convertInPlace(name);
     if (act === 'restore') this.converted.delete(name);
     else this.converted.add(name);
     member.since = this.#parts.time.now;
     return done();
+  }
+
+  #convertInPlace(leader: string): void {
+    const others = [...this.#members.keys()].filter((name) => name !== leader);
+    this.convertedInPlace.clear();
+    for (const name of [leader, ...others.filter((_, index) => index === this.successor)]) {
+      this.converted.add(name);
+      this.convertedInPlace.add(name);
+    }
   }
 
   setGuard(settings: Readonly<Record<string, string>>): Outcome {
@@ -169,6 +181,7 @@ export class SimService {
         appliedIndex: disk.applied,
         digest: 'same',
         member: `member-of-${disk.id}`,
+        ...(this.converted.has(node) && !this.convertedInPlace.has(node) && { keepsOtherData: true }),
         sentinel: this.sentinelAt === null || disk.applied < this.sentinelAt ? 'missing' : 'readable',
       },
     };
@@ -228,9 +241,15 @@ export class SimService {
       this.#leaderlessSince = now;
     }
     if (!quorum || now - this.#leaderlessSince < this.#parts.profile.electionMs) return;
-    const able = up.filter((node) => this.converts === null || this.converts === node);
+    const able = up.filter((node) => this.#mayLead(node));
     const furthest = able.sort((a, b) => this.#applied(b) - this.#applied(a))[0];
     if (furthest !== undefined) this.#lead(furthest);
+  }
+
+  #mayLead(node: string): boolean {
+    if (this.converts !== null) return this.converts === node;
+    const isConversionKept = [...this.convertedInPlace].every((one) => this.converted.has(one));
+    return this.convertedInPlace.size === 0 || this.converted.has(node) === isConversionKept;
   }
 
   #lead(node: string): void {

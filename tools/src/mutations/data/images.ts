@@ -69,7 +69,7 @@ export const imageInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'patronictl runs as postgres',
-        file: `${postgresScripts}/convert-data`,
+        file: `${postgresScripts}/patroni-state.sh`,
         find: 'as_postgres patronictl',
         put: 'patronictl',
         test: [plantedTests, 'a conversion runs every program'],

@@ -4,6 +4,7 @@ import { operator } from './files.js';
 const scripts = 'images/postgres/shared-1/files/lib';
 const script = `${scripts}/go-back.sh`;
 const convert = `${scripts}/convert-data`;
+const patroniState = `${scripts}/patroni-state.sh`;
 const configure = `${scripts}/postgres-configure`;
 const tests = 'images/postgres/src/go-back.test.ts';
 const callTests = 'images/postgres/src/go-back-calls.test.ts';
@@ -49,8 +50,8 @@ export const postgresInvariants: readonly DataInvariant[] = [
       {
         rule: 'failsafe mode blocks a conversion',
         file: `${scripts}/check-data.sh`,
-        find: 'true | on | yes | 1)',
-        put: 'never)',
+        find: '! is_enabled failsafe_mode "$settings"',
+        put: 'true',
         test: ['images/postgres/src/check-data.test.ts', 'a conversion is refused in failsafe mode'],
       },
       {
@@ -195,14 +196,14 @@ export const postgresInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'an unreadable configuration is not copied',
-        file: convert,
+        file: patroniState,
         find: '[ -n "$copied" ] ||',
         put: 'true ||',
         test: ['images/postgres/src/dynamic-configuration.test.ts', 'keeps the old version if'],
       },
       {
         rule: 'the waits follow the live ttl',
-        file: convert,
+        file: patroniState,
         find: '.ttl // 30',
         put: '0',
         test: ['images/postgres/src/dynamic-configuration.test.ts', 'an undo outwaits'],
@@ -212,8 +213,8 @@ export const postgresInvariants: readonly DataInvariant[] = [
       {
         rule: 'a conversion copies the configuration',
         file: convert,
-        find: 'copy_settings "$old" "$new" \'',
-        put: ": '",
+        find: 'fi copy_settings "$old" "$new"',
+        put: 'fi',
         test: ['images/postgres/src/dynamic-configuration.test.ts', 'carries the dynamic configuration'],
       },
       {

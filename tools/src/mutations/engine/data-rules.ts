@@ -1,6 +1,7 @@
 import type { Mutation } from '../mutation.js';
 
 const tests = 'proof/conversion.test.ts';
+const successorTests = 'proof/successor.test.ts';
 
 /** The safety rules of a data conversion. */
 export const dataRules: readonly Mutation[] = [
@@ -27,10 +28,31 @@ export const dataRules: readonly Mutation[] = [
   },
   {
     rule: 'in a rollback, a lost standby delays no other',
-    file: 'decide/steps/data.ts',
-    find: 'act: orderToRestore,',
-    put: "act: (here) => nextOrder(here, { step: 'restore-data', act: 'restore', first: leaderFirst }),",
+    file: 'decide/steps/data-orders.ts',
+    find: "orderFor(here, 'restore', node, left) ?? ",
+    put: '',
     test: ['proof/lost-converter.test.ts', 'in a rollback, a standby whose instance is lost'],
+  },
+  {
+    rule: 'a lost successor does not delay the copy to another member',
+    file: 'decide/steps/data-orders.ts',
+    find: '[...left.filter(isOld), ...left]',
+    put: 'left',
+    test: [successorTests, 'does not delay the copy to another member'],
+  },
+  {
+    rule: 'a conversion does not wait for a node whose volume is deleted',
+    file: 'decide/steps/data.ts',
+    find: 'after: [noRebuildNeeded, ',
+    put: 'after: [',
+    test: [successorTests, 'if the converted leader loses its volume'],
+  },
+  {
+    rule: 'the snapshot of the old data is of a member that still has it',
+    file: 'decide/steps/data.ts',
+    find: '?.keepsOtherData',
+    put: '',
+    test: [successorTests, 'the last snapshot is of a volume with the old data'],
   },
   {
     rule: 'the snapshot of the old data contains every write',

@@ -49,9 +49,8 @@ prepare() {
 refuse_obstacles() {
   # Safety rule: go-back.sh relies on a primary stopping when its leader lock expires. In failsafe mode it would go on.
   settings=$(settings_of "$(scope_of "$old")")
-  case $(printf '%s' "$settings" | jq -r '.failsafe_mode | tostring | ascii_downcase') in
-  true | on | yes | 1) die "failsafe_mode could let two versions accept writes: turn it off with patronictl edit-config until the upgrade is complete" ;;
-  esac
+  ! is_enabled failsafe_mode "$settings" ||
+    die "failsafe_mode could let two versions accept writes: turn it off with patronictl edit-config until the upgrade is complete"
   found=$(query "select string_agg(spcname, ', ') from pg_tablespace where spcname not in ('pg_default', 'pg_global')")
   [ -z "$found" ] || die "the tablespaces $found cannot be converted: move what is in them to pg_default, and drop them"
   # Safety rule: Patroni would create a declared slot again at the current position, and its consumer would silently miss changes.

@@ -11,11 +11,13 @@ converted=$data/converted
 
 never_started() { as_postgres cmp -s "$converted" "$data/$1/global/pg_control"; } # major
 
+has_timeline_history() { [ -n "$(as_postgres find "$data/$1/pg_wal" -name '*.history' 2>/dev/null)" ]; } # major
+
 may_have_written() { # major
   ! never_started "$1" || return 1
   # Patroni starts a member that has led as a standby first. Before it led, PostgreSQL wrote the history of its timelines.
   case $(control_of "$1" 'Database cluster state') in
-  'in archive recovery' | 'shut down in recovery') [ -n "$(as_postgres find "$data/$1/pg_wal" -name '*.history' 2>/dev/null)" ] ;;
+  'in archive recovery' | 'shut down in recovery') has_timeline_history "$1" ;;
   esac
 }
 
@@ -110,7 +112,7 @@ refuse_while_led() { # major
   [ -z "$leader" ] || die "$leader takes writes with PostgreSQL $1: a rollback goes back from it"
 }
 
-# What a version has written may be on one volume alone, whose machine is away.
+# The writes of a version without a leader are on the volumes of the members that ran it, whose machines may be away.
 refuse_loss() { # major, the version whose writes are given up, or nothing
   refuse_while_led "$1"
   settings=$(settings_of "$(scope_of "$1")")
@@ -182,6 +184,7 @@ undo_by_hand() { # the version whose writes are given up, or nothing
     set_patroni "$(scope_of "$new")" pause=null
     return
   fi
+  ! is_successor || die "this member has no data of the previous version any more: type the same on a standby that still runs it"
   all_paused "$(scope_of "$old")" || die "PostgreSQL $old waits for no other version: there is nothing to undo"
   for programs in /usr/lib/postgresql/*/bin; do
     major=${programs%/bin}

@@ -2,8 +2,17 @@
 #
 # Safety rule: postgres owns this folder and /run/postgres. Root only tests whether their files exist, and uses as_postgres for all else.
 data=/var/lib/moult/data/postgres
+# A standby's data of the next major version, which shares files with the data in use, and the file that postgres-link.path waits for.
+linked=$data/linked
+link_signal=/run/postgres/data-linked
 
 as_postgres() { /usr/lib/moult/run-as postgres "$@"; }
+
+programs_of() { printf '/usr/lib/postgresql/%s/bin' "$1"; } # major
+
+control_of() { # major, what
+  as_postgres "$(programs_of "$1")/pg_controldata" "$data/$1" | sed -n "s/^$2: *//p"
+}
 
 # Replaces a file atomically by standard input.
 write_file() { # path

@@ -60,8 +60,9 @@ end \$\$"
 mend_order_of() { # major, the one before
   as_postgres rm -f "$data/$2/global/pg_control.old"
   sync -f "$data"
+  # All WAL is kept, because the successor repeats these changes from it.
   as_postgres "$(programs_of "$1")/pg_ctl" -D "$data/$1" -w -t 300 -l "$run/order.log" \
-    -o "-c listen_addresses= -c unix_socket_directories=$run -c maintenance_work_mem=256MB" start >/dev/null ||
+    -o "-c listen_addresses= -c unix_socket_directories=$run -c maintenance_work_mem=256MB -c wal_keep_size=1000TB" start >/dev/null ||
     die "PostgreSQL $1 does not start: $(as_postgres cat "$run/order.log" | failure_in)"
   mended=no
   if output=$(in_each_database "$mend_order" 2>&1); then mended=yes; fi

@@ -14,6 +14,8 @@ export interface ReleaseParts {
   readonly serviceVersion: string;
   /** For an image that converts data: the service version that it runs on the old data until the conversion. */
   readonly convertsFrom?: string | undefined;
+  /** Why the image must not begin a conversion, if there is a reason. */
+  readonly conversionBlocker?: string | undefined;
   readonly strategy: StrategyName;
   /** The EC2 instance type, set only if the operator gave one explicitly. */
   readonly instanceType?: string | undefined;
@@ -35,6 +37,7 @@ export function releaseOf(description: ClusterDescription, parts: ReleaseParts):
     image: parts.image,
     serviceVersion: parts.serviceVersion,
     ...(parts.convertsFrom === undefined ? {} : { convertsFrom: parts.convertsFrom }),
+    ...(parts.conversionBlocker === undefined ? {} : { conversionBlocker: parts.conversionBlocker }),
     strategy: parts.strategy,
     ...(parts.instanceType === undefined ? {} : { instanceType: parts.instanceType }),
     settings: parts.settings ?? {},

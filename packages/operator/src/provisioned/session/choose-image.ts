@@ -13,6 +13,8 @@ export interface ChosenImage {
   readonly serviceVersion: string;
   /** For an image that converts data: the service version that it runs on the old data until the conversion. Absent for other images. */
   readonly convertsFrom?: string;
+  /** Why the image must not begin a conversion, if there is a reason. */
+  readonly conversionBlocker?: string;
   /** `x86_64` or `arm64`. Absent if EC2 does not report it. */
   readonly architecture?: string;
   /** The name of the image's root device, if EC2 reports it. */
@@ -38,11 +40,15 @@ export async function chooseImage(
   const serviceVersion = found.versions[release.service.name];
   const convertsFrom = found.versions[`${release.service.name}-before`];
   if (serviceVersion !== undefined) {
-    const { image, architecture, rootDevice, routesAllBlocks } = found;
+    const { image, architecture, rootDevice, routesAllBlocks, convertsStandby } = found;
+    // Safety rule: such an image accepts commits while only the primary has the converted data.
+    const isUnsafe = release.service.provisioning?.convertsWithStandby === true && convertsStandby !== true;
+    const conversionBlocker = `image ${image.id} was built by an older Moult, and would keep new commits on one volume. Build it again (a definition's with --refresh)`;
     return {
       image,
       serviceVersion,
       ...(convertsFrom === undefined ? {} : { convertsFrom }),
+      ...(convertsFrom !== undefined && isUnsafe && { conversionBlocker }),
       ...(architecture === undefined ? {} : { architecture }),
       ...(rootDevice === undefined ? {} : { rootDevice }),
       ...(routesAllBlocks === undefined ? {} : { routesAllBlocks }),

@@ -70,8 +70,8 @@ function isBack({ observation, plan }: NodeSite, node: string): boolean {
 export function versionRight(here: NodeSite): Verdict {
   const version = own(here)?.version ?? 'unknown';
   const wanted = isRollingBack(here) ? (here.move.was?.version ?? version) : versionNow(here);
-  // A cluster that is re-created from unconverted data runs the old version.
-  if (here.plan.forms === 'yes' && version === here.plan.convertsFrom)
+  // A cluster that is re-created or repaired with unconverted data runs the old version.
+  if (here.plan.conversion === undefined && version === here.plan.convertsFrom)
     return holds('version-right', `it runs ${version}, on data that was not converted`);
   if (version === wanted) return holds('version-right', `it runs ${version}`);
   return notYet('version-right', `it reports ${version}, but the plan has ${wanted}`, { version, wanted });

@@ -1,22 +1,26 @@
-import type { Effect } from '../../journal/effect.js';
 import { subjectOf } from '../../journal/progress.js';
-import { holds, no, notYet, type Verdict } from '../../journal/verdict.js';
-import { answerOf, isHealthyVoter, leaderOf } from '../../model/health.js';
-import { byId } from '../../model/index-of.js';
+import { holds, no, notApplicable, notYet, type Verdict } from '../../journal/verdict.js';
+import { answerOf, isHealthyVoter } from '../../model/health.js';
 import type { DataStep } from '../../model/step-name.js';
+import { listNodesWithoutVolume, needsOnlyRebuild } from '../data-site.js';
 import { settingsSafe } from '../gates/safety.js';
 import { sameAnswer } from '../gates/whole-again.js';
 import { type Gate, moveOf, type NodeSite, nodeSite, type Site, type Step } from '../site.js';
 import { healthGates } from './after.js';
-
-/** A data conversion command for one member, with the list of members to process after it. */
-type Order = Extract<Effect, { readonly kind: 'convert-data' }>;
+import {
+  instanceOf,
+  lastOrder,
+  orderToCheck,
+  orderToConvert,
+  orderToCopy,
+  orderToRestore,
+} from './data-orders.js';
 
 /** Checks that every member's data can be converted, without stopping the service. */
 export const checkData: Step<Site> = {
   name: 'check-data',
   before: [settingsSafe, ...everyNode(healthGates)],
-  act: (here) => nextOrder(here, { step: 'check-data', act: 'check', first: leaderFirst }),
+  act: orderToCheck,
   after: [(here) => (isConverted(here) ? converted : answeredByAll(here, 'check-data'))],
   acts: 'on-this-look',
   shownBy: 'its-answer',
@@ -37,12 +41,15 @@ export const convertData: Step<Site> = {
   seen: 'once',
 };
 
-/** Copies the converted data to the other members, one at a time. Each keeps its old data until its own copy starts. */
+/**
+ * Gives the other members the converted data, one at a time. A member whose data was converted together with the leader's switches to it by
+ * itself, and its command only waits for that.
+ */
 export const copyData: Step<Site> = {
   name: 'copy-data',
   before: [],
-  act: (here) => nextOrder(here, { step: 'copy-data', act: 'copy', first: withoutCopy }),
-  after: everyNode(healthGates),
+  act: orderToCopy,
+  after: [noRebuildNeeded, ...everyNode(healthGates)],
   acts: 'on-this-look',
   shownBy: 'a-later-look',
   seen: 'once',
@@ -60,14 +67,13 @@ export const restoreData: Step<Site> = {
 };
 
 /**
- * Snapshots the data that a conversion or its rollback leaves unused. It takes the volume of the last member to switch data, because only
- * members that switched after the leader stopped have every commit. This step comes last so that it cannot delay the copies.
+ * Snapshots the data that a conversion or its rollback leaves unused. This step comes last so that it cannot delay the copies.
  */
 export const snapshotLeft: Step<Site> = {
   name: 'snapshot-volume',
   before: [],
   act: (here) => {
-    const node = here.plan.nodes.find(({ name }) => name === lastSwitchedMember(here));
+    const node = here.plan.nodes.find(({ name }) => name === memberWithUnusedData(here));
     // `per: 'attempt'` forces a new snapshot, because the one taken when the node was replaced lacks later writes.
     return node === undefined
       ? null
@@ -75,7 +81,7 @@ export const snapshotLeft: Step<Site> = {
   },
   after: [
     (here) =>
-      lastSwitchedMember(here) === undefined
+      memberWithUnusedData(here) === undefined
         ? holds('snapshot-taken', 'no member has switched to other data in this run')
         : snapshotBegun(here),
   ],
@@ -86,110 +92,18 @@ export const snapshotLeft: Step<Site> = {
 
 const converted: Verdict = holds('data-converted', 'the data is converted already');
 
-/** The step's most recent conversion command; null before the first one. */
-function lastOrder({ progress, subject }: Pick<Site, 'progress' | 'subject'>, step: DataStep): Order | null {
-  const state = subjectOf(progress, subject).steps[step];
-  const effect = state === undefined || state.kind === 'started' ? null : state.effect;
-  return effect?.kind === 'convert-data' ? effect : null;
-}
-
-/** The last member that switched to a converted copy, or back to the unconverted data. */
-function lastSwitchedMember(here: Site): string | undefined {
-  return (lastOrder(here, 'copy-data') ?? lastOrder(here, 'restore-data'))?.node;
-}
-
-/** The conversion command to send: the last one again if it has not succeeded, or else the next member's. Null once all members are done. */
-function nextOrder(
-  here: Site,
-  {
-    step,
-    act,
-    first,
-  }: {
-    readonly step: DataStep;
-    readonly act: Order['act'];
-    readonly first: (here: Site) => readonly string[];
-  },
-): Order | null {
-  const last = lastOrder(here, step);
-  if (last !== null && subjectOf(here.progress, here.subject).steps[step]?.kind !== 'acted')
-    return { ...last, instance: instanceOf(here, last.node) ?? last.instance };
-  const [node, ...then] = last?.then ?? first(here);
-  const instance = node === undefined ? null : instanceOf(here, node);
-  if (node === undefined || instance === null) return null;
-  return { kind: 'convert-data', act, instance, node, version: here.plan.serviceVersion, then };
-}
-
 /**
- * The command that makes the leader convert its data. If the member that last received it is no longer the leader and all members are
- * healthy, that member has refused it, so it is sent to the new leader.
+ * The member whose volume has all of the unused data. After a rollback that is the last one to switch, because it did so after the leader
+ * stopped. A member that was converted in place has no old data.
  */
-function orderToConvert(here: Site): Order | null {
-  const [leader] = leaderFirst(here);
-  const last = lastOrder(here, 'convert-data');
-  const isWell = here.plan.nodes.every(({ name }) =>
-    isHealthyVoter(here.observation, name, here.plan.settings.freshMs),
-  );
-  const hasRefused = last !== null && leader !== undefined && leader !== last.node && isWell;
-  const instance = hasRefused ? instanceOf(here, leader) : null;
-  if (hasRefused && instance !== null) return { ...last, node: leader, instance };
-  return nextOrder(here, {
-    step: 'convert-data',
-    act: 'convert',
-    first: (one) => leaderFirst(one).slice(0, 1),
-  });
-}
-
-/**
- * The next command to restore the old data, starting with the leader. Writes are then unavailable until a standby follows it, so a standby
- * whose instance is lost or stopped goes last.
- */
-function orderToRestore(here: Site): Order | null {
-  const step = 'restore-data';
-  const inTurn = nextOrder(here, { step, act: 'restore', first: leaderFirst });
-  const last = lastOrder(here, step);
-  if (last === null) return inTurn;
-  const isAnswered = subjectOf(here.progress, here.subject).steps[step]?.kind === 'acted';
-  const left = isAnswered ? last.then : [last.node, ...last.then];
-  const node = left.find((name) => mayRun(here, name));
-  const instance = instanceOf(here, node ?? '');
-  if (left.length === here.plan.nodes.length || node === undefined || instance === null) return inTurn;
-  return { ...last, node, instance, then: left.filter((name) => name !== node) };
-}
-
-function mayRun(here: Site, name: string): boolean {
-  const id = instanceOf(here, name);
-  return (
-    id !== null && here.observation.cloud.instances.every((one) => one.id !== id || one.state === 'running')
-  );
-}
-
-function instanceOf({ plan, observation }: Site, name: string): string | null {
-  const volume = plan.nodes.find((node) => node.name === name)?.volume ?? '';
-  const attachment = byId(observation.cloud.volumes).get(volume)?.attachment;
-  return attachment?.kind === 'attached' ? attachment.instance : null;
-}
-
-/** All nodes, leader first. Empty while there is no leader. */
-function leaderFirst({ plan, observation }: Site): readonly string[] {
-  const leader = leaderOf(observation, plan.settings.freshMs);
-  if (leader === null) return [];
-  return [leader, ...plan.nodes.map(({ name }) => name).filter((name) => name !== leader)];
-}
-
-/**
- * The members that still need the converted data: all but the one that converted it or, if an earlier run did that, those on the old
- * version.
- */
-function withoutCopy(here: Site): readonly string[] {
+function memberWithUnusedData(here: Site): string | undefined {
   const { plan, observation } = here;
-  const done = lastOrder(here, 'convert-data')?.node;
-  const names = plan.nodes.map(({ name }) => name);
-  return done === undefined
-    ? names.filter(
-        (name) => answerOf(observation, name, plan.settings.freshMs)?.version !== plan.serviceVersion,
-      )
-    : names.filter((name) => name !== done);
+  const copied = lastOrder(here, 'copy-data')?.node;
+  if (copied === undefined) return lastOrder(here, 'restore-data')?.node;
+  const candidates = [copied, ...plan.nodes.map(({ name }) => name)];
+  return (
+    candidates.find((name) => answerOf(observation, name, plan.settings.freshMs)?.keepsOtherData) ?? copied
+  );
 }
 
 /** Whether every member responds and none reports the old version. */
@@ -226,11 +140,26 @@ function convertedByOne(here: Site): Verdict {
   const { plan, observation } = here;
   const order = lastOrder(here, 'convert-data');
   if (order === null) return notYet(on, 'no member has been told to convert its data yet');
-  const { node } = order;
-  const version = answerOf(observation, node, plan.settings.freshMs)?.version;
-  return version === plan.serviceVersion
-    ? holds(on, `${node} runs ${version}`)
-    : notYet(on, `${node} converts its data`);
+  const versionOf = (name: string): string | undefined =>
+    answerOf(observation, name, plan.settings.freshMs)?.version;
+  const others = plan.nodes.map(({ name }) => name).filter((name) => name !== order.node);
+  // Another member runs the new version only after the converting one has led with it, and may have taken over since.
+  const running = [order.node, ...others].find((name) => versionOf(name) === plan.serviceVersion);
+  if (running !== undefined) return holds(on, `${running} runs ${plan.serviceVersion}`);
+  const isInVain =
+    listNodesWithoutVolume(here).includes(order.node) &&
+    others.every((name) => versionOf(name) !== undefined);
+  return isInVain
+    ? no(on, `the volume of ${order.node} was deleted during the conversion`)
+    : notYet(on, `${order.node} converts its data`);
+}
+
+/** Halts once the run can do nothing more for a cluster that has lost a volume. */
+function noRebuildNeeded(here: Site): Verdict {
+  const on = 'data-converted';
+  return needsOnlyRebuild(here)
+    ? no(on, `the volume of ${listNodesWithoutVolume(here).join(', ')} was deleted`)
+    : notApplicable(on);
 }
 
 function allBackOnOldData({ plan, observation }: Site): Verdict {

@@ -1,0 +1,11 @@
+/** A setting of the service that makes a rolling upgrade unsafe. */
+export interface UnsafeSetting {
+  readonly node: string;
+  readonly setting: string;
+  readonly value: string;
+  readonly because: string;
+  /** Present if the setting comes from the node's image. It then does not block a rollback, which removes it. */
+  readonly by?: 'image';
+  /** If present, the setting blocks a repair (intent `heal`) only if that replaces one of these nodes. An empty list blocks no repair. */
+  readonly blocksRepairOf?: readonly string[];
+}

@@ -18,8 +18,8 @@ export interface SiteOptions {
   readonly packages: readonly PublicPackage[];
 }
 
-/** Markdown files that get no entry in the manual's menu: the root README, which is the start page, test data and changelogs. */
-const excluded = /^README\.md$|(^|\/)(testdata\/|CHANGELOG\.md$)/;
+/** Markdown files that get no entry in the manual's menu: the root README, which is the start page, test data and the packages' changelogs. */
+const excluded = /^README\.md$|(^|\/)testdata\/|\/CHANGELOG\.md$/;
 
 /** Builds the manual and the API reference with TypeDoc. Throws if a link is broken or a public name is not exported. */
 export async function buildSite({ root, site, files, packages }: SiteOptions): Promise<ProjectReflection> {

@@ -4,7 +4,7 @@ export const sections: readonly (readonly [title: string, paths: RegExp])[] = [
   ['Evaluation', /^docs\/[^/]+$/],
   ['Guides', /^docs\/guides\//],
   ['Services', /^docs\/services\//],
-  ['Reference', /^docs\/reference\//],
+  ['Reference', /^(docs\/reference\/|CHANGELOG\.md$)/],
   ['Design', /^(docs\/design\/|[^/]+$)/],
   ['Packages', /./],
 ];

@@ -10,6 +10,7 @@ import { listUsedSecrets } from './format/placeholders.js';
 import { NodeFinder, nodeName } from './members/addresses.js';
 import { CallRefused } from './members/answer.js';
 import { DescribedMember } from './members/member.js';
+import { listOnlyCopies } from './members/only-copies.js';
 import { listNeeds } from './members/needs.js';
 import { type MemberTrace, type QueryContext, queryMembers, statusOnly } from './members/query.js';
 import { probeOf } from './probe.js';
@@ -46,7 +47,7 @@ export function describedService(
       finalization: buildFinalization(description.finalize, contextFor),
     }),
     ...probeOf(description, queryMsOf(description)),
-    ...buildCreationCapabilities(loaded),
+    ...buildCreationCapabilities(loaded, (context, layout) => listOnlyCopies(description, context, layout)),
     ...buildScriptedWorkload(description),
     adoption: {
       ...discoveryOf(description),

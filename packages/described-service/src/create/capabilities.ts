@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { createExpirySupport, createServerRotation } from '@moult/member-probe/certificates';
-import type { Port, Provisioning, ServiceDefinition } from '@moult/service';
+import type { Port, Provisioning, Rebuild, ServiceDefinition } from '@moult/service';
 import type { Creation } from '../format/creation.js';
 import type { LoadedDescription } from '../format/load.js';
 import { listUsedSecrets } from '../format/placeholders.js';
@@ -16,7 +16,10 @@ type Capabilities = Pick<
 >;
 
 /** Builds the capabilities that a description's key `create` gives to its service. */
-export function buildCreationCapabilities({ name, path, description }: LoadedDescription): Capabilities {
+export function buildCreationCapabilities(
+  { name, path, description }: LoadedDescription,
+  listOnlyCopies: NonNullable<Rebuild['listOnlyCopies']>,
+): Capabilities {
   const { create, server } = description;
   const file = basename(path);
   if (create === undefined) return { whyMissing: { provisioning: `${file} has no key "create"` } };
@@ -32,7 +35,7 @@ export function buildCreationCapabilities({ name, path, description }: LoadedDes
     access: buildAccess(create),
     ...(clientPort !== undefined && { client: buildClient(create, clientPort) }),
     ...(rotation !== undefined && { rotations: { default: rotation } }),
-    ...(rejoin !== undefined && { rebuild: buildRebuild(name, description, rejoin) }),
+    ...(rejoin !== undefined && { rebuild: buildRebuild(name, rejoin, listOnlyCopies) }),
     ...(backup !== undefined && { backup: buildBackup(name, create, server.openFile) }),
     whyMissing: {
       backup: `${file} does not say that one volume holds all data (create.backup)`,

@@ -1,8 +1,6 @@
 import { quoteForShell } from '@moult/member-probe';
 import { type Rebuild, type RebuildContext, redactLog } from '@moult/service';
 import type { Creation } from '../format/creation.js';
-import type { Description } from '../format/description.js';
-import { listOnlyCopies } from '../members/only-copies.js';
 import { markers, runScriptProgram } from './node-files.js';
 
 /** The limit of the script `rejoin.remove` (ms), which may start several JVMs. */
@@ -11,12 +9,12 @@ const removeMs = 120_000;
 /** Builds the capability `rebuild` from a description's `rejoin`. The emptied node runs `prepare` and `finish` itself. */
 export function buildRebuild(
   service: string,
-  description: Description,
   { needs }: NonNullable<Creation['rejoin']>,
+  listOnlyCopies: NonNullable<Rebuild['listOnlyCopies']>,
 ): Rebuild {
   return {
     needs,
-    listOnlyCopies: (context, layout) => listOnlyCopies(description, context, layout),
+    listOnlyCopies,
     remove: (context) => removeMember(service, context),
     clear: [service],
     create: [markers.founded, markers.rejoin],

@@ -79,12 +79,12 @@ class Cluster {
     expect(await asService(this.service).members(opened.reach).missing(this.#values)).toEqual([]);
   }
 
-  /** Takes a backup, and returns a function that restores it while it is the newest. */
+  /** Takes a backup, and returns a function that restores it. */
   async backUp(): Promise<() => Promise<void>> {
     const values = new Map(this.#values);
-    await this.moult('backup dev');
+    const [, id = ''] = /backup (\S+) is stored/.exec(await this.moult('backup dev')) ?? [];
     return async () => {
-      await this.moult('restore dev --yes');
+      await this.moult(`restore dev ${id} --yes`);
       this.#values = values;
       await this.expectWhole();
     };

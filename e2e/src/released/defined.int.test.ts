@@ -140,7 +140,8 @@ describe.each(definingCommits)('a cluster that was defined with %s', (commit) =>
         expect(lab.changes()).toEqual(changes);
         await team.moult('renew-certificates dev');
       }
-      await team.moult('apply dev --yes');
+      // The next test restores the newest backup, which must be that of the released commit.
+      await team.moult('apply dev --yes --no-backup');
       expect(await lab.instances()).toHaveLength(5);
       expect(await missing(later)).toEqual([]);
       await team.edit('"nodes":5,', '');

@@ -12,7 +12,7 @@ export const phraseSources = {
   memberStopped: ['is stopped; its previous data', 'packages/operator/src/backup/restore-stages.ts'],
   roundTrips: ['round trips of', 'packages/operator/src/rollout/writes-line.ts'],
   halted: ['halted at', 'packages/operator/src/render/describe-run-end.ts'],
-  irreversible: ['cannot be rolled back', 'packages/operator/src/defined/change-notes.ts'],
+  irreversible: ['cannot be rolled back', 'packages/operator/src/rollout/version-step.ts'],
   haltEvidence: ['seen:', 'packages/operator/src/render/describe-run-end.ts'],
   planReused: ['using the plan that was shown', 'packages/operator/src/provisioned/stack/stack.ts'],
   nothingToDo: ['nothing to do:', 'packages/operator/src/rollout/upgrade.ts'],

@@ -28,6 +28,7 @@ export {
   type ClusterStatus,
   type CommandOptions,
   type ExpiredEnvironment,
+  type FinalizeOptions,
   type IssuedAccess,
   type JournalEntry,
   type LogListener,

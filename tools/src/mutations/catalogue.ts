@@ -30,6 +30,7 @@ import { kafkaInvariants } from './data/kafka.js';
 import { roleInvariants } from './data/roles.js';
 import { newNodeInvariants } from './data/new-nodes.js';
 import { newerRecordInvariants } from './data/newer-records.js';
+import { onlyCopyInvariants } from './data/only-copies.js';
 import { operationInvariants } from './data/operations.js';
 import { postgresInvariants } from './data/postgres.js';
 import { productionInvariants } from './data/production.js';
@@ -126,6 +127,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...productionInvariants,
   ...indexOrderInvariants,
   ...logicalSlotInvariants,
+  ...onlyCopyInvariants,
   ...imageInvariants,
   ...newerRecordInvariants,
   ...workloadInvariants,

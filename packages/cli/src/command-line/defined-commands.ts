@@ -11,6 +11,7 @@ import {
   acceptDowntimeOption,
   acceptLossOption,
   type NamedCommand,
+  noBackupOption,
   noWrites,
   pickCommands,
 } from './release-commands.js';
@@ -74,7 +75,8 @@ const commands: readonly NamedCommand<DefinedCommandName>[] = [
         '--skip-rehearsal <reason>',
         'upgrade without a rehearsal; the reason is recorded in the journal',
       ),
-      new Option('--backup', 'store a backup before any node is replaced; not when creating or resuming'),
+      new Option('--backup', 'store a backup first even if rollback can undo the change'),
+      noBackupOption,
       acceptLossOption,
       acceptDowntimeOption,
       noWrites,
@@ -91,7 +93,7 @@ const commands: readonly NamedCommand<DefinedCommandName>[] = [
       ...resultAndEvents,
     ],
   },
-  finalizeCommand,
+  { ...finalizeCommand, options: [noBackupOption, ...finalizeCommand.options] },
   {
     name: 'repair',
     says: 'replace failed nodes, using the last applied definition',

@@ -20,23 +20,23 @@ const jsonOption = (what: string): Option => new Option('--json', what);
 /** Disables the write probe, which writes one small key to measure availability while nodes are replaced. */
 export const noWrites: Option = new Option('--no-writes', 'do not write a test key while nodes are replaced');
 
+const addNames = (text: string, earlier: readonly string[] = []): readonly string[] =>
+  earlier.concat(text.split(',').map((name) => name.trim()));
+
+/** Declines the backup that precedes a change by default. */
+export const noBackupOption: Option = new Option('--no-backup', 'skip the backup of an irreversible change');
+
 /** Lets a planned change lose the named state. */
 export const acceptLossOption: Option = new Option(
   '--accept-loss <names>',
   'replication slots, or data without another copy, that may be lost, separated by commas; recorded in the journal',
-).argParser((text, earlier: readonly string[] | undefined) => [
-  ...(earlier ?? []),
-  ...text.split(',').map((name) => name.trim()),
-]);
+).argParser(addNames);
 
 /** Lets a run stop a node although the named data is unavailable meanwhile. */
 export const acceptDowntimeOption: Option = new Option(
   '--accept-downtime <names>',
   'data without a spare copy that may be unavailable while a node is stopped, separated by commas',
-).argParser((text, earlier: readonly string[] | undefined) => [
-  ...(earlier ?? []),
-  ...text.split(',').map((name) => name.trim()),
-]);
+).argParser(addNames);
 
 /** The reason of `pause`, `resume` and `abort`. */
 export const reason: Option = new Option(
@@ -65,7 +65,14 @@ const rolls: readonly ReleaseCommand[] = [
   {
     name: 'upgrade',
     says: 'upgrade the cluster to this release, or resume an upgrade',
-    options: [acceptLossOption, acceptDowntimeOption, unusedYesOption, noWrites, ...resultAndEvents],
+    options: [
+      noBackupOption,
+      acceptLossOption,
+      acceptDowntimeOption,
+      unusedYesOption,
+      noWrites,
+      ...resultAndEvents,
+    ],
   },
   {
     name: 'rollback',

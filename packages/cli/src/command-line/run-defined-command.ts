@@ -35,7 +35,6 @@ interface Options
       Record<
         | 'abandon'
         | 'fromSurvivor'
-        | 'backup'
         | 'deleteData'
         | 'dryRun'
         | 'follow'
@@ -71,6 +70,7 @@ interface Options
     > {
   readonly deadline?: Readonly<Record<string, number>>;
   readonly writes?: boolean;
+  readonly backup?: boolean;
   readonly acceptDowntime?: readonly string[];
   readonly acceptLoss?: readonly string[];
   readonly format?: readonly string[];
@@ -121,7 +121,7 @@ const commands: Readonly<Record<DefinedCommandName, Run>> = {
   },
   apply: (cluster, options, [saved]) => cluster.apply(saved, options),
   rollback: (cluster, options) => cluster.rollback(options),
-  finalize: (cluster) => cluster.finalize(),
+  finalize: (cluster, { backup }) => cluster.finalize({ backup }),
   repair: (cluster, options) => cluster.repair(options),
   replace: (cluster, options, nodes) => cluster.replace(nodes, options),
   switchover: async (cluster, options, [node]) => recordResult(await cluster.switchover(node, options)),

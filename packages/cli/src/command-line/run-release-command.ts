@@ -173,7 +173,9 @@ const works: Readonly<Record<ReleaseCommandName, Work>> = {
       createResultPrinter(typed),
     ),
   ),
-  upgrade: onSession((session, typed: Rolling) => upgrade(rolling(session, typed))),
+  upgrade: onSession((session, typed: Rolling & { backup: boolean }) =>
+    upgrade({ ...rolling(session, typed), backup: typed.backup ? undefined : false }),
+  ),
   rollback: onSession((session, typed: Rolling & { yes: Flag; previousRelease: Flag }) => {
     const to = typed.previousRelease === true ? 'previous-release' : 'previous-image';
     const next = session.typed.other(

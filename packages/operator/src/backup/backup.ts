@@ -69,7 +69,7 @@ export async function manageBackups(
 }
 
 /**
- * Takes the backup of `apply --backup`, and resolves once it is stored. The caller has opened SSH.
+ * Takes the backup that precedes a change, and resolves once it is stored. The caller has opened SSH.
  * @throws {CommandFailed} (4) if another command has changed the Terraform stack meanwhile, which the caller's rollout relies on.
  */
 export async function backUpBeforeChange(session: ClusterSession, stack: ClusterDescription): Promise<void> {
@@ -78,12 +78,23 @@ export async function backUpBeforeChange(session: ClusterSession, stack: Cluster
   const manifest = await takeBackup(assignCommand(session, 'backup'), {
     keepDays: defaultKeepDays,
     readStack: () => Promise.resolve(stack),
+  }).catch((error: unknown) => {
+    throw addDecliningOption(session, error);
   });
   session.say(storedLine(manifest));
   if (isDeepStrictEqual(await readApplied(), applied)) return;
-  const because =
-    'Another command has changed the cluster during the backup, so this one has replaced no node.';
+  const because = 'Another command has changed the cluster during the backup, so this one has not continued.';
   throw CommandFailed.of('stale-plan', 4, because, session.typed.other('plan'));
+}
+
+/** Any error but a refusal keeps its type, from which the command line derives its explanation. */
+function addDecliningOption({ say, interrupts }: ClusterSession, error: unknown): unknown {
+  if (interrupts.first.aborted) return error;
+  const advice = 'The backup has failed. To continue without one, repeat the command with --no-backup.';
+  if (error instanceof CommandFailed)
+    return CommandFailed.of(error.reasons, error.exitCode, [...error.sentences, advice], error.next);
+  say(advice);
+  return error;
 }
 
 function storedLine({ id, expires }: BackupManifest): string {

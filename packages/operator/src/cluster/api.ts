@@ -91,7 +91,13 @@ export interface PlanOptions extends LossOptions, Pick<RolloutOptions, 'acceptDo
 export interface ApplyOptions extends RolloutOptions, Pick<PlanOptions, 'acceptLoss' | 'rehearsal'> {
   /** The reason for upgrading without a rehearsal, which the journal records. */
   readonly skipRehearsal?: string | undefined;
-  /** Whether to store a backup before any node is replaced. */
+  /** Whether to store a backup before any node is replaced. Default: only if `rollback` cannot undo the change. */
+  readonly backup?: boolean | undefined;
+}
+
+/** The options of `finalize`. */
+export interface FinalizeOptions extends CommandOptions {
+  /** Whether to store a backup first. Default: true. */
   readonly backup?: boolean | undefined;
 }
 
@@ -179,7 +185,7 @@ export interface Cluster extends AsyncDisposable {
   /** Creates or upgrades the cluster, or resumes. A plan, or the path of a saved one, counts as confirmation. */
   apply(plan?: ClusterPlan | string, options?: ApplyOptions): Promise<ChangeResult>;
   rollback(options?: RolloutOptions): Promise<ChangeResult>;
-  finalize(options?: CommandOptions): Promise<void>;
+  finalize(options?: FinalizeOptions): Promise<void>;
   repair(options?: RolloutOptions): Promise<ChangeResult>;
   replace(
     nodes: readonly string[],

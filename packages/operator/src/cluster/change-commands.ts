@@ -13,7 +13,7 @@ import { finalizeCluster } from '../rollout/finalize.js';
 import type { ManagedCluster } from '../rollout/managed-cluster.js';
 import { rollBackCluster } from '../rollout/rollback.js';
 import { switchOverAdopted, switchOverProvisioned } from '../switchover/switchover-commands.js';
-import type { ApplyOptions, ClusterPlan, PlanOptions, SwitchoverResult } from './api.js';
+import type { ApplyOptions, ClusterPlan, FinalizeOptions, PlanOptions, SwitchoverResult } from './api.js';
 import type { Command } from './command.js';
 import { createPrompt, withAdopted, withManagedAdopted, withProvisioned } from './open-command.js';
 
@@ -77,7 +77,7 @@ export function rollBack(command: Command): Promise<number> {
 }
 
 /** Finalizes the last upgrade. */
-export function finalize(command: Command): Promise<number> {
+export function finalize(command: Command, { backup }: FinalizeOptions): Promise<number> {
   const { cluster } = command;
   if (cluster.adopted !== null)
     return withManaged(command, (managed) => finalizeCluster(managed, createPrompt(command, managed.runner)));
@@ -86,6 +86,7 @@ export function finalize(command: Command): Promise<number> {
       cluster,
       session,
       createPrompt(command, session, cluster.hints.other('finalize', '--yes')),
+      backup,
     ),
   );
 }

@@ -88,13 +88,16 @@ function createRolloutCommands(
         [
           'apply',
           typeof approved === 'string' ? approved : undefined,
-          { backup: options.backup, rehearsal: options.rehearsal },
+          { backup: options.backup, 'no-backup': options.backup === false, rehearsal: options.rehearsal },
         ],
         options,
         (command) => apply(command, approved, options),
       ),
     rollback: (options) => runner.run('rollback', options, rollBack),
-    finalize: (options) => runner.ask('finalize', options, finalize),
+    finalize: (options = {}) =>
+      runner.ask(['finalize', { 'no-backup': options.backup === false }], options, (command) =>
+        finalize(command, options),
+      ),
     repair: (options) =>
       runner.run('repair', options, (command) =>
         withProvisioned(command, 'own', (session) => repairDefined(command.cluster, session)),

@@ -2,6 +2,7 @@
 import type { ExitCode } from '@moult/service';
 import { type BackupDialog, manageBackups } from '../backup/backup.js';
 import { parseBackupCommand } from '../backup/backup-request.js';
+import { upgradeWithBackup } from '../backup/release-backup.js';
 import * as creation from '../provisioned/commands/create.js';
 import * as operate from '../provisioned/commands/operate.js';
 import * as provisioned from '../provisioned/rollout/provisioned-cluster.js';
@@ -54,7 +55,7 @@ export function plan(session: ClusterSession, answer: (plan: unknown) => void): 
 
 /** Upgrades the cluster to the session's release, or resumes an upgrade. */
 export function upgrade(session: ClusterSession): Promise<ExitCode> {
-  return operate.upgrade(session, toStackRequest(session));
+  return upgradeWithBackup(session, toStackRequest(session));
 }
 
 /** Rolls the cluster back to the image that its last run started from, or to the previous release. */

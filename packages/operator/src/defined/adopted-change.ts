@@ -9,13 +9,14 @@ import { digestOf } from '../definition/resolved.js';
 import { moultBuild } from '../program/moult-build.js';
 import { cautionLine } from '../render/plan-lines.js';
 import { currentRun } from '../operations/current-run.js';
+import { adoptedBackups } from '../rollout/backup-choice.js';
 import type { ManagedCluster } from '../rollout/managed-cluster.js';
 import { planCluster } from '../rollout/plan.js';
 import { isOngoing } from '../rollout/situation.js';
 import { upgradeCluster } from '../rollout/upgrade.js';
 import type { Plan } from '@moult/rolling-upgrade';
 import { decideAction } from '../rollout/admit-action.js';
-import { versionStep } from './change-notes.js';
+import { versionStep } from '../rollout/version-step.js';
 import { type DefinedCluster, requireAccount } from './context.js';
 import { type Change, overrideCaution } from './plan-and-apply.js';
 import { findDescriptionDigest } from './rehearsal-gate.js';
@@ -60,6 +61,8 @@ export function adoptedChange(cluster: DefinedCluster, adopted: Adopted, managed
     instances: record.nodes.map(({ instance }) => instance).sort(),
   });
   const isResume = isOngoing(managed.situation) && managed.last.progress.plan?.image.id === image;
+  // Only the plan shows which versions the nodes run.
+  let irreversible: readonly string[] = [];
   return {
     cluster,
     say: account.say,
@@ -68,14 +71,18 @@ export function adoptedChange(cluster: DefinedCluster, adopted: Adopted, managed
     basis: basisOf(managed.last),
     isResume,
     upgrade: isResume ? null : { from: null, to: definition, adopted: identityOf(adopted) },
-    whyNoBackup: 'backups of an adopted cluster are left to its owner',
+    get isIrreversible() {
+      return irreversible.length > 0;
+    },
+    whyNoBackup: adoptedBackups,
     plan: (answer) =>
       planCluster(managed, (result) => {
         const { roll } = result as { readonly roll: Plan | null };
         const versions = new Set(roll?.moves.flatMap(({ was }) => was?.version ?? []));
-        for (const from of versions)
-          for (const step of versionStep(from, definition.service.version, service))
-            account.say(cautionLine(step));
+        irreversible = [...versions].flatMap((from) =>
+          versionStep(from, definition.service.version, service),
+        );
+        for (const step of irreversible) account.say(cautionLine(step));
         answer(result);
       }),
     apply: async ({ verify, override }) => {

@@ -288,8 +288,8 @@ describe('apply --backup', () => {
     expect(fakes.backUp).not.toHaveBeenCalled();
   });
 
-  test('takes none without the option, for an unchanged definition, or for a service without backups', async () => {
-    await (await scene(of('1.8.7'))).apply();
+  test('takes none if it is declined, for an unchanged definition, or for a service without backups', async () => {
+    await (await scene(of('1.8.7'))).apply({ backup: false });
     await (await scene(running)).apply({ backup });
     const { apply, cluster } = await scene(of('1.8.7'));
     const { backup: _, ...service } = consul;

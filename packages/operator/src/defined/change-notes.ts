@@ -2,7 +2,7 @@ import type { ServiceImages } from '@moult/image-builder';
 import type { ServiceDefinition } from '@moult/service';
 import { differences } from '../definition/differences.js';
 import type { ResolvedCluster } from '../definition/resolved.js';
-import { noMembersSeen } from '../rollout/members.js';
+import { versionStep } from '../rollout/version-step.js';
 import { findRefusedRecipeEdits } from './recipe-rules.js';
 
 /** The steps of a change that `rollback` cannot undo, a sentence each. Pure. */
@@ -18,26 +18,6 @@ export function irreversibleSteps(
       ? [`The data volumes grow to ${String(to.volume.sizeGiB)} GiB, which cannot be rolled back.`]
       : []),
   ];
-}
-
-/** A warning if the upgrade between these versions cannot be rolled back; otherwise empty. Pure. */
-export function versionStep(
-  from: string,
-  to: string,
-  service: Pick<ServiceDefinition, 'name' | 'rules'>,
-): readonly string[] {
-  if (from === to) return [];
-  const rules = service.rules(noMembersSeen, to);
-  const step = `${service.name} ${from} → ${to}`;
-  const forth = rules.versionPath(from, to, []);
-  if (forth.kind === 'refused' && forth.converts !== undefined)
-    return [`${step} cannot be rolled back without losing the writes made after the conversion.`];
-  const back = (spread: 'mixed' | 'upgraded'): ReturnType<typeof rules.wayBack> =>
-    rules.wayBack({ from: to, to: from, spread });
-  const complete = back('upgraded');
-  if (complete.kind === 'allowed') return [];
-  const when = back('mixed').kind === 'allowed' ? ' once the last node is upgraded' : '';
-  return [`${step} cannot be rolled back${when}: ${complete.because}.`];
 }
 
 /**

@@ -36,6 +36,7 @@ export function createGrowthChange({
     basis,
     isResume: false,
     upgrade: null,
+    isIrreversible: false,
     whyNoBackup: 'only the volumes grow',
     admit: () => admitSession(given, 'grow-volumes').then(() => undefined),
     plan: (answer) => {

@@ -3,13 +3,20 @@ import type { RehearsedChange } from '../definition/rehearsal-record.js';
 import { digestOf } from '../definition/resolved.js';
 import type { Frontend } from '../program/frontend.js';
 import { reportDeclined } from '../program/outcome.js';
+import {
+  announceBackup,
+  type BackupChoice,
+  type BackupNeed,
+  chooseBackup,
+  warnInPrompt,
+} from '../rollout/backup-choice.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
 import type { DefinedCluster } from './context.js';
 import { type RehearsalStatus, rehearsalStatus, type unknownStart } from './rehearsal-gate.js';
 import { ignoreMovedSsh, type PlanBasis, readSavedPlan, refuseStalePlan, savePlan } from './saved-plan.js';
 
 /** The change from the definition that an environment runs to that of the working tree. Provisioned and adopted clusters implement it. */
-export interface Change {
+export interface Change extends BackupNeed {
   readonly cluster: Pick<DefinedCluster, 'environment' | 'hints' | 'home' | 'requireRehearsal'> &
     Partial<Pick<DefinedCluster, 'service'>>;
   readonly say: (line: string) => void;
@@ -23,8 +30,6 @@ export interface Change {
   readonly unfinishedPlan?: string | undefined;
   /** The upgrade that needs a rehearsal. Null for a creation, a repair, a resume, or a change that keeps the instances. */
   readonly upgrade: RehearsedChange | typeof unknownStart | null;
-  /** The reason why `apply --backup` takes no backup before this change. Omit if it takes one. */
-  readonly whyNoBackup?: string | undefined;
   /** Rejects if an unfinished operation refuses the change. Omit if `plan` does that. */
   admit?(): Promise<void>;
   /** Prints the plan, and changes nothing. Returns 2 if there are changes. */
@@ -60,7 +65,7 @@ export interface ApplyOptions {
   readonly rehearsal?: string | undefined;
   /** The reason for applying an upgrade without a rehearsal. */
   readonly skipRehearsal?: string | undefined;
-  /** Whether to store a backup before any node is replaced. */
+  /** Whether to store a backup before any node is replaced. Default: only if `rollback` cannot undo the change. */
   readonly backup?: boolean | undefined;
   readonly confirm: Confirm;
 }
@@ -70,7 +75,10 @@ export async function planChange(change: Change, { out, rehearsal, answer }: Pla
   const status = await readRehearsalStatus(change, rehearsal);
   let plan: unknown;
   const code = await change.plan((result) => (plan = result));
-  if (code === 2) sayStatus(change, status);
+  if (code === 2) {
+    sayStatus(change, status);
+    announceBackup(change.say, chooseBackup(change, undefined));
+  }
   answer(plan);
   if (out === undefined) return code;
   await savePlan(out, change.basis, plan);
@@ -101,9 +109,11 @@ export async function applyChange(change: Change, options: ApplyOptions): Promis
   if (isResume) say('an unfinished run is applying this definition, and will be resumed');
   else if ((await change.plan(() => undefined)) === 0) return change.finish();
   const override = admit(change, status, options.skipRehearsal);
-  const backup = options.backup === true && announceBackup(change);
-  if (options.saved === undefined && !(await options.confirm(`Apply this to ${cluster.environment ?? ''}?`)))
+  const choice = chooseBackup(change, options.backup);
+  announceBackup(say, choice);
+  if (options.saved === undefined && !(await options.confirm(buildPrompt(change, choice))))
     return reportDeclined(change);
+  const backup = choice.kind === 'taken';
   return change.apply({ verify: (now) => refuseStalePlan(basis, now, next), approved, override, backup });
 }
 
@@ -111,14 +121,9 @@ async function readApprovedBasis(saved: ApplyOptions['saved'], current: PlanBasi
   return typeof saved === 'string' ? readSavedPlan(saved) : (saved ?? current);
 }
 
-/** Says whether a requested backup will be taken, and returns that. */
-function announceBackup({ say, whyNoBackup }: Change): boolean {
-  say(
-    whyNoBackup === undefined
-      ? 'a backup is stored before any node is replaced'
-      : `no backup is taken: ${whyNoBackup}`,
-  );
-  return whyNoBackup === undefined;
+function buildPrompt({ cluster, isIrreversible }: Change, choice: BackupChoice): string {
+  const question = `Apply this to ${cluster.environment ?? ''}?`;
+  return isIrreversible ? warnInPrompt(question, choice) : question;
 }
 
 /** Returns the warning that records `--skip-rehearsal` and its reason in the journal. Pure. */

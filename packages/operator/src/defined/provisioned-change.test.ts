@@ -4,7 +4,8 @@ import { postgres } from '@moult/postgres-probe/service';
 import { describe, expect, test } from 'vitest';
 import { resolved } from '../testing/definitions.js';
 import { MemoryObjects } from '../testing/memory-objects.js';
-import { irreversibleSteps, refusedEdits, versionStep } from './change-notes.js';
+import { versionStep } from '../rollout/version-step.js';
+import { irreversibleSteps, refusedEdits } from './change-notes.js';
 import { definedConfig, requireAccount } from './context.js';
 import {
   type Deployed,

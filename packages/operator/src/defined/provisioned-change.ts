@@ -16,10 +16,12 @@ import {
 } from '../provisioned/session/cluster-session.js';
 import type { StackState } from '../provisioned/session/stack-state.js';
 import { cautionLine } from '../render/plan-lines.js';
+import { explainNoBackup, keepsData } from '../rollout/backup-choice.js';
 import { planCluster } from '../rollout/plan.js';
 import { isOngoing } from '../rollout/situation.js';
 import { upgradeCluster } from '../rollout/upgrade.js';
 import { applyHooks } from './apply-hooks.js';
+import { versionStep } from '../rollout/version-step.js';
 import { irreversibleSteps, refusedEdits } from './change-notes.js';
 import { planClusterSettings } from './cluster-settings.js';
 import type { DefinedCluster } from './context.js';
@@ -129,6 +131,7 @@ function createUpgradeChange(given: Upgrading): Change {
     isResume,
     unfinishedPlan: isResume || !isRolledOut ? record.approved : undefined,
     upgrade,
+    isIrreversible: needsBackup(given),
     whyNoBackup: whyNoBackup(cluster, managed, isRecorded && isRolledOut && upgrade === null),
     admit: () => admitSession(session, isCreation ? 'create' : 'upgrade', facts).then(() => undefined),
     plan: async (answer) => {
@@ -223,6 +226,16 @@ async function basisOf(
   };
 }
 
+/** Whether a new run changes the data so that `rollback` cannot undo it. Larger volumes leave the data as it is, and may repair a full one. */
+function needsBackup({ cluster, session, managed, decision: { from, upgrade }, wanted }: Upgrading): boolean {
+  if (!keepsData(session) || isBare(managed) || isOngoing(managed.situation)) return false;
+  if (from === null) return upgrade === unknownStart;
+  return (
+    versionStep(from.definition.service.version, wanted.definition.service.version, cluster.service).length >
+    0
+  );
+}
+
 /** The reason why no backup precedes a change, if there is one. `isDeployed`: every instance already runs the definition. */
 function whyNoBackup(
   { service }: DefinedCluster,
@@ -232,9 +245,8 @@ function whyNoBackup(
   if (isBare(managed)) return 'the cluster is being created';
   // A resumed run may have to bring a node back, which must not depend on a backup.
   if (isOngoing(managed.situation)) return 'an unfinished run is resumed';
-  if (service.backup === undefined) return `Moult cannot back up ${service.name}`;
   // Such an apply only opens SSH to another address or repairs the cluster, and a repair must not depend on a backup.
-  return isDeployed ? 'the cluster already runs this definition' : undefined;
+  return isDeployed ? 'the cluster already runs this definition' : explainNoBackup(service);
 }
 
 /** Whether every instance has the launch template that Terraform last applied. A new key pair changes it, but not the release name. */

@@ -1,5 +1,7 @@
 import type { Selection } from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode } from '@moult/service';
+import { backUpBeforeChange } from '../backup/backup.js';
+import { readRunningStack } from '../backup/cluster-state.js';
 import { warnOfUnrestorableBackup } from '../backup/restorable-backups.js';
 import { create } from '../provisioned/commands/create.js';
 import { rollback } from '../provisioned/commands/operate.js';
@@ -11,6 +13,7 @@ import { type ClusterSession, clusterLabel, recordsOf } from '../provisioned/ses
 import { isLockedOut } from '../provisioned/stack/choose-spec.js';
 import { hasBusyVolume } from '../provisioned/stack/volume-changes.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
+import { explainNoBackup } from '../rollout/backup-choice.js';
 import { finalizeCluster } from '../rollout/finalize.js';
 import { isOngoing } from '../rollout/situation.js';
 import type { DefinedCluster } from './context.js';
@@ -118,12 +121,16 @@ export async function finalizeDefined(
   cluster: DefinedCluster,
   opened: ClusterSession,
   confirm: Confirm,
+  requested?: boolean,
 ): Promise<ExitCode> {
   if (cluster.service.finalization !== undefined)
     await openSsh(cluster, await admitSession(opened, 'finalize'));
   const session = await loadRecordedSession(cluster, opened);
   await warnOfUnrestorableBackup(session);
-  return finalizeCluster(await readProvisioned(session), confirm);
+  const whyNone = explainNoBackup(cluster.service);
+  const take = async (): Promise<void> => backUpBeforeChange(session, await readRunningStack(session));
+  const backup = whyNone === undefined ? { take, requested } : { whyNone };
+  return finalizeCluster(await readProvisioned(session), confirm, backup);
 }
 
 /** Allows SSH from this machine without changing the definition, so that the members can be checked before anything else is changed. */

@@ -18,6 +18,7 @@ import { reportOutcome } from '../program/outcome.js';
 import { admitSession, assignCommand } from '../provisioned/session/admit-session.js';
 import type { StackRequest } from '../provisioned/stack/stack-request.js';
 import { cautionLine } from '../render/plan-lines.js';
+import { explainNoBackup, keepsData } from '../rollout/backup-choice.js';
 import { planCluster } from '../rollout/plan.js';
 import { describeLastRun } from '../rollout/status.js';
 import { upgradeCluster } from '../rollout/upgrade.js';
@@ -68,7 +69,8 @@ export async function readResizeChange(given: Resizing): Promise<Change> {
     basis,
     isResume,
     upgrade: isResume || isPartial ? null : { from: from.definition, to: wanted.definition },
-    whyNoBackup: hasRun ? 'an unfinished run is resumed' : undefined,
+    isIrreversible: !hasRun && keepsData(session),
+    whyNoBackup: hasRun ? 'an unfinished run is resumed' : explainNoBackup(cluster.service),
     plan: async (answer) => {
       session.say(`definition: nodes: ${String(resize.from)} → ${String(resize.to)}`);
       session.say(cautionLine(requireCapability(cluster.service, 'resize').clients));

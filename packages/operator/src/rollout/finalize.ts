@@ -14,6 +14,7 @@ import {
   type Reason,
 } from '@moult/service';
 import { cautionLine } from '../render/plan-lines.js';
+import { adoptedBackups, chooseBackup, warnInPrompt } from './backup-choice.js';
 import type { Confirm } from './confirm-write-loss.js';
 import { currentRun, type RunSeen } from '../operations/current-run.js';
 import {
@@ -57,6 +58,12 @@ interface Assessment {
   readonly obsolete: FinalizationEntry | null;
 }
 
+/** How to take the backup that precedes a finalization, or why Moult takes none. `requested` is false if the operator has declined it. */
+export type FinalizationBackup = { readonly requested?: boolean | undefined } & (
+  | { readonly take: () => Promise<void>; readonly whyNone?: undefined }
+  | { readonly take?: undefined; readonly whyNone: string }
+);
+
 /** Why the members are not ready. */
 interface Blocker {
   readonly reason: Reason;
@@ -64,10 +71,14 @@ interface Blocker {
 }
 
 /**
- * Finalizes the last upgrade, which rules out a rollback, or resumes an unfinished finalization.
+ * Finalizes the last upgrade, which rules out a rollback, or resumes an unfinished finalization. Omit `backup` for an adopted cluster.
  * @throws {CommandFailed} (4) if the cluster is not ready; (3) if the finalization has begun and is unfinished.
  */
-export async function finalizeCluster(cluster: ManagedCluster, confirm: Confirm): Promise<ExitCode> {
+export async function finalizeCluster(
+  cluster: ManagedCluster,
+  confirm: Confirm,
+  backup: FinalizationBackup = { whyNone: adoptedBackups },
+): Promise<ExitCode> {
   const { runner, records, context, last, scope } = assignCluster(cluster, 'finalize');
   await admitCommand(scope, { last });
   if (['nothing-yet', 'stack-unfinished', 'stack-lost', 'no-machines'].includes(cluster.situation.kind)) {
@@ -85,8 +96,11 @@ export async function finalizeCluster(cluster: ManagedCluster, confirm: Confirm)
     const target = targetOf(shown);
     if (target !== undefined) {
       for (const line of changeLines(shown)) runner.say(line);
-      if (!(await confirm(`Finalize ${context.environment} to ${target}? This cannot be undone.`)))
+      const whyNoBackup = shown.resumed === null ? backup.whyNone : 'an unfinished finalization is resumed';
+      const choice = chooseBackup({ isIrreversible: true, whyNoBackup }, backup.requested);
+      if (!(await confirm(warnInPrompt(`Finalize ${context.environment} to ${target}?`, choice))))
         return reportDeclined(runner);
+      if (choice.kind === 'taken') await backup.take?.();
     }
     if (target !== undefined || shown.obsolete !== null)
       await withOperation(scope, runner, ({ still }) => carryOut(finalizing, shown, still));

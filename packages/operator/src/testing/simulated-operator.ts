@@ -5,6 +5,7 @@ import { vi } from 'vitest';
 import {
   ClusterError,
   type ClusterStatus,
+  type FinalizeOptions,
   type LossOptions,
   type RolloutOptions,
   type NextStep,
@@ -51,11 +52,19 @@ function parseLosses(args: readonly string[]): LossOptions & Pick<RolloutOptions
   return { acceptLoss: parse('--accept-loss'), acceptDowntime: parse('--accept-downtime') };
 }
 
+function parseDecline(args: readonly string[]): FinalizeOptions {
+  return args.includes('--no-backup') ? { backup: false } : {};
+}
+
 const methods: Readonly<Record<string, (cluster: ClusterCommands, args: string[]) => Promise<unknown>>> = {
   plan: (cluster, args) => cluster.plan(parseLosses(args)),
   apply: (cluster, args) =>
     // oxlint-disable-next-line prefer-spread -- This is the command, not Function.prototype.apply.
-    cluster.apply(undefined, { ...quiet, ...parseLosses(args), backup: args.includes('--backup') }),
+    cluster.apply(undefined, {
+      ...quiet,
+      ...parseLosses(args),
+      backup: args.includes('--backup') || parseDecline(args).backup,
+    }),
   rollback: (cluster, args) => cluster.rollback({ ...quiet, ...parseLosses(args) }),
   repair: (cluster) => cluster.repair(quiet),
   replace: (cluster, args) =>
@@ -68,7 +77,7 @@ const methods: Readonly<Record<string, (cluster: ClusterCommands, args: string[]
       args.find((one) => !one.startsWith('--')),
       parseLosses(args),
     ),
-  finalize: (cluster) => cluster.finalize(),
+  finalize: (cluster, args) => cluster.finalize(parseDecline(args)),
   'renew-certificates': (cluster, [flag = '--renew', ...args]) =>
     cluster.renewCertificates(flag.slice(2) as RenewalMode, { ...quiet, ...parseLosses(args) }),
   pause: (cluster) => cluster.pause('advice'),
@@ -97,6 +106,8 @@ export class SimulatedOperator {
   onStep: (step: string) => void = () => undefined;
   /** Called once, while the next confirmation prompt is open. */
   onPrompt: (() => Promise<unknown>) | undefined;
+  /** The confirmation prompts so far. */
+  readonly prompts: string[] = [];
   #interrupt = new AbortController();
   #holders = 0;
 
@@ -178,12 +189,13 @@ export class SimulatedOperator {
       environment: 'prod',
       load: (_, words) => Promise.resolve(this.#load(words)),
       openFrontend: () => this.#openFrontend(lines),
-      confirm: () => this.#confirm(),
+      confirm: (question) => this.#confirm(question),
       throwaway: { cloud, lifetime, auth: { kind: 'agent', socket: '/nowhere' } },
     });
   }
 
-  async #confirm(): Promise<boolean> {
+  async #confirm(question: string): Promise<boolean> {
+    this.prompts.push(question);
     const [meanwhile, interrupt, { hands }] = [this.onPrompt, this.#interrupt, this.account];
     this.onPrompt = undefined;
     await meanwhile?.();

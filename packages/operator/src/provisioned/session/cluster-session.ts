@@ -79,6 +79,8 @@ export interface ClusterSession {
   readonly acceptedLosses?: readonly string[] | undefined;
   /** The names of the data that may be unavailable while a node is stopped. */
   readonly acceptedDowntime?: readonly string[] | undefined;
+  /** False declines the backup before a ready-made release's upgrade that cannot be rolled back. */
+  readonly backup?: false | undefined;
   /** Whether each run ends with a report in `folder`. Default: `off`. */
   readonly report?: 'on' | 'off';
   readonly interrupts: Interrupts;

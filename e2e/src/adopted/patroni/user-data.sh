@@ -27,7 +27,7 @@ bootstrap:
   dcs:
     postgresql:
       use_pg_rewind: true
-      parameters: { shared_buffers: 32MB, max_wal_size: 128MB }
+      parameters: { shared_buffers: 32MB, max_wal_size: 128MB, wal_level: logical }
   initdb: [{ encoding: UTF8 }, { locale: C.UTF-8 }, data-checksums]
 postgresql:
   listen: 0.0.0.0:5432

@@ -4,7 +4,7 @@ import { exampleText } from './examples.js';
 import type { ExitCode } from '@moult/service';
 import { withConfigFlags } from '@moult/operator/flags';
 import { eventsOption } from './output-options.js';
-import { acceptDowntimeOption } from './release-commands.js';
+import { acceptDowntimeOption, acceptLossOption } from './release-commands.js';
 
 /** The options of `moult adopt`, as Commander parses them. */
 export interface AdoptOptions {
@@ -21,6 +21,7 @@ export interface AdoptOptions {
   readonly carry?: readonly string[];
   readonly moveData?: true;
   readonly acceptDowntime?: readonly string[];
+  readonly acceptLoss?: readonly string[];
   readonly yes?: true;
   readonly json?: true;
 }
@@ -57,6 +58,7 @@ const options: readonly Option[] = [
     'confirm that the new image has all files that members need; carry only those of --carry',
   ),
   new Option('--move-data', 'first move data from root volumes to new data volumes, one node at a time'),
+  acceptLossOption,
   acceptDowntimeOption,
   new Option('--yes', 'accept the listed files and write the record without confirmation'),
   new Option('--json', 'print the findings as JSON'),

@@ -6,6 +6,7 @@ import { withConfigFlags } from '@moult/operator/flags';
 import { exampleText } from './examples.js';
 import {
   acceptDowntimeOption,
+  acceptLossOption,
   type NamedCommand,
   noWrites,
   pickCommands,
@@ -68,7 +69,7 @@ export const switchoverCommand: NamedCommand<'switchover'> = {
   name: 'switchover',
   says: 'move the leader to another node; writes pause meanwhile',
   operands: { are: '[node]', says: 'default: the most advanced member that can lead' },
-  options: [new Option('--yes', 'do not ask for confirmation'), ...resultAndEvents],
+  options: [acceptLossOption, new Option('--yes', 'do not ask for confirmation'), ...resultAndEvents],
 };
 
 /** The commands that log in to machines, shared by adopted and defined clusters. */
@@ -105,12 +106,20 @@ const commands: readonly NamedCommand<ClusterCommandName>[] = [
   {
     name: 'plan',
     says: 'show the planned changes, their order and the reasons; exit code 2 if there are any',
-    options: [image, version, acceptDowntimeOption, json],
+    options: [image, version, acceptLossOption, acceptDowntimeOption, json],
   },
   {
     name: 'upgrade',
     says: "replace each node's root volume with a new image, or resume an upgrade",
-    options: [image, version, acceptDowntimeOption, unusedYesOption, noWrites, ...resultAndEvents],
+    options: [
+      image,
+      version,
+      acceptLossOption,
+      acceptDowntimeOption,
+      unusedYesOption,
+      noWrites,
+      ...resultAndEvents,
+    ],
   },
   {
     name: 'rollback',
@@ -125,7 +134,7 @@ const commands: readonly NamedCommand<ClusterCommandName>[] = [
   {
     name: 'resume',
     says: 'resume a paused or halted run',
-    options: [reason, deadlineOption, unusedYesOption, noWrites, ...resultAndEvents],
+    options: [reason, deadlineOption, acceptLossOption, unusedYesOption, noWrites, ...resultAndEvents],
   },
   ...pickCommands(['abort', 'journal']),
   {

@@ -99,7 +99,7 @@ const commands: readonly NamedCommand<DefinedCommandName>[] = [
     says: 'replace failed nodes, using the last applied definition',
     options: [acceptDowntimeOption, unusedYesOption, noWrites, ...resultAndEvents],
   },
-  { ...switchoverCommand, options: [acceptLossOption, ...switchoverCommand.options] },
+  switchoverCommand,
   ...nodeCommands,
   ...pickCommands(shared),
   ...pickCommands(['policy']).map((command) => ({

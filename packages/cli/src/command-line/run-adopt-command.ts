@@ -67,6 +67,7 @@ export async function runAdoptCommand(
         survey: checked.survey,
         confirm,
         acceptedDowntime: options.acceptDowntime,
+        acceptedLosses: options.acceptLoss,
       });
       if (moved !== 0) return moved;
       // Reuses the user's answer to whether Terraform manages the instances, so that the adoption does not prompt again. The given

@@ -56,6 +56,7 @@ interface Options {
   readonly serviceVersion?: string;
   readonly writes?: boolean;
   readonly acceptDowntime?: readonly string[];
+  readonly acceptLoss?: readonly string[];
   readonly because?: string;
   readonly deadline?: Readonly<Record<string, number>>;
   readonly run?: string;
@@ -119,7 +120,7 @@ const adoptedWorks: Readonly<Record<ClusterCommandName, Does>> = {
   switchover: (account, cluster, options, [node]) =>
     switchOverAdopted(
       { account, cluster },
-      { node, confirm: createPrompt(account, options), answer: recordResult },
+      { node, acceptLoss: options.acceptLoss, confirm: createPrompt(account, options), answer: recordResult },
     ),
   connect: (account, cluster, { ui }, command) =>
     connectAdopted(account, cluster, {

@@ -14,6 +14,7 @@ import { adviseIfBlocked } from '../rollout/recovery-command.js';
 import { refuseWithoutOldRoot, type RolloutTarget } from './choose-image.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
+import { mayLose } from '../rollout/state-at-risk.js';
 import { findObstacles, findRevokedImage, refusingChangedUserData } from './find-obstacles.js';
 import { findGroupBlockers } from './group-blockers.js';
 import { pruneAdopted } from './old-snapshots.js';
@@ -29,6 +30,8 @@ export interface AdoptedSession {
   readonly account: Account;
   readonly cluster: AdoptedCluster;
   readonly opened: SeenAdopted;
+  /** The names of the state that the operator has accepted to lose, with `--accept-loss`. */
+  readonly acceptedLosses?: readonly string[] | undefined;
 }
 
 const strategy = 'replace-root-volume';
@@ -99,7 +102,8 @@ export function adoptedDeployment(session: AdoptedSession): Deployment {
   return {
     roleNames: opened.roleNames,
     execute: async (run, plan, work) => {
-      const ports = opened.ports(run, rulesForRun(opened, plan), plan.settings.memberMs);
+      const acceptsLoss = (name: string): boolean => mayLose(name, plan, session.acceptedLosses);
+      const ports = opened.ports(run, rulesForRun(opened, plan), plan.settings.memberMs, acceptsLoss);
       const obstacles = async (of: Pick<AdoptedCluster, 'name' | 'nodes'>) => [
         ...(await findObstacles(account, of)),
         ...(await findRevokedImage(account, plan.image.id, ports.journal, of)),

@@ -35,6 +35,8 @@ export interface AdoptedOptions {
   readonly writes?: boolean;
   /** The names of the data that may be unavailable while a node is stopped. */
   readonly acceptDowntime?: readonly string[] | undefined;
+  /** The names of the state that may be lost. */
+  readonly acceptLoss?: readonly string[] | undefined;
 }
 
 /** The location of an adopted cluster's runs. */
@@ -51,7 +53,8 @@ export async function readManagedAdopted(
   open: () => Promise<SeenAdopted>,
   options: AdoptedOptions = {},
 ): Promise<ManagedCluster> {
-  const connect = memoize(async () => ({ account, cluster, opened: await open() }));
+  const acceptedLosses = options.acceptLoss;
+  const connect = memoize(async () => ({ account, cluster, acceptedLosses, opened: await open() }));
   const { holder, say, typed, interrupts, now } = account;
   const frontend = frontendOf(account);
   // Only the wording depends on the service here, and `pause` must work even if it cannot be loaded.
@@ -65,6 +68,7 @@ export async function readManagedAdopted(
     now,
     writeProbe: options.writes === false ? 'off' : 'on',
     acceptedDowntime: options.acceptDowntime,
+    acceptedLosses,
     report: 'on',
     settings: account.settings,
     onEvent: frontend.onEvent,

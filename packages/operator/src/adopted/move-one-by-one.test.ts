@@ -103,6 +103,17 @@ test('downtime of the last member is refused before the first one is stopped, un
   expect(moved).toEqual(all);
 });
 
+test('state at risk is refused before the first member is stopped, unless its loss is accepted', async () => {
+  const { turns, moved } = cluster(own);
+  const atRisk = [{ name: 'feed', says: 'The slot feed is lost.' }];
+  const look = async (nodes: readonly string[]) => ({ ...(await turns.look.driver.look(nodes)), atRisk });
+  const risky = { ...turns, look: { ...turns.look, driver: { look } } };
+  await expect(moveOneByOne(all, risky)).rejects.toMatchObject({ reasons: ['state-at-risk'] });
+  expect(moved).toEqual([]);
+  await moveOneByOne(all, { ...risky, acceptedLosses: ['feed'] });
+  expect(moved).toEqual(all);
+});
+
 // Safety rule: only the process that holds the lease may stop members.
 test('a runner that has lost the lease stops no member', async () => {
   const { turns, moved } = cluster(own);

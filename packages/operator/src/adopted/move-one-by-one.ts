@@ -2,6 +2,7 @@ import { listDowntime, type LookPorts, type MemberSeen, type ServiceSeen } from 
 import { CommandFailed } from '@moult/service';
 import { lastAnswer } from '../program/last-answer.js';
 import { refuseDowntime } from '../rollout/accepted-downtime.js';
+import { refuseLoss, selectLost } from '../rollout/state-at-risk.js';
 
 /** Deadline for a member to become healthy after its move (ms). After that the operator must investigate. */
 const provedMs = 300_000;
@@ -23,25 +24,28 @@ export interface MoveSteps {
   readonly lacksMemberId?: boolean;
   /** The names of the data that may be unavailable while a member is stopped. */
   readonly acceptedDowntime?: readonly string[] | undefined;
+  /** The names of the state that may be lost. */
+  readonly acceptedLosses?: readonly string[] | undefined;
   /** Rejects if the lease was lost. */
   readonly still: () => Promise<void>;
   /** Aborts the wait for healthy members. A stopped member stays stopped until the command is run again. */
   readonly stop: AbortSignal;
-  /** Stops a member, moves its data, and starts it again. */
-  readonly move: (node: string) => Promise<void>;
+  /** Stops a member, moves its data, and starts it again. `seen` is the observation that allowed the stop. */
+  readonly move: (node: string, seen: ServiceSeen) => Promise<void>;
 }
 
 /**
  * Moves the nodes' data in the given order. A member is stopped only while all members are healthy, and must return with the same identity.
- * @throws {CommandFailed} (3) that names the unhealthy members, or the member whose identity changed; (4) if downtime is not accepted.
+ * @throws {CommandFailed} (3) that names the unhealthy members, or the member whose identity changed; (4) if downtime or a loss is not accepted.
  */
 export async function moveOneByOne(order: readonly string[], turns: MoveSteps): Promise<void> {
   for (const [at, node] of order.entries()) {
-    const members = await allHealthy(turns, node);
-    refuseDowntime(listDowntime({ members }, order.slice(at)), turns.acceptedDowntime ?? []);
-    const previous = memberOf(members, node);
+    const seen = await allHealthy(turns, node);
+    refuseLoss(selectLost(seen.atRisk ?? [], null), turns.acceptedLosses);
+    refuseDowntime(listDowntime(seen, order.slice(at)), turns.acceptedDowntime ?? []);
+    const previous = memberOf(seen, node);
     await turns.still();
-    await turns.move(node);
+    await turns.move(node, seen);
     const is = memberOf(await allHealthy(turns), node);
     if ((is === undefined && turns.lacksMemberId !== true) || previous !== is)
       throw CommandFailed.of(
@@ -53,14 +57,11 @@ export async function moveOneByOne(order: readonly string[], turns: MoveSteps): 
 }
 
 /** Waits until every member is a healthy voter, several times in a row, and the service allows `next` to stop. */
-async function allHealthy(
-  { look, all, stop, settleMs = 0 }: MoveSteps,
-  next?: string,
-): Promise<readonly MemberSeen[]> {
+async function allHealthy({ look, all, stop, settleMs = 0 }: MoveSteps, next?: string): Promise<ServiceSeen> {
   const { clock, driver } = look;
   let [row, since] = [0, 0];
   const isSettled = (): boolean => row >= passes && clock.now() - since >= settleMs;
-  const { members, unhealthy, blockers } = await lastAnswer(
+  const { last, unhealthy, blockers } = await lastAnswer(
     async () => {
       const seen = await driver.look(all);
       const notWell = seen.members.filter((member) => !isReady(member, seen));
@@ -69,7 +70,7 @@ async function allHealthy(
       );
       row = notWell.length + reasons.length === 0 ? row + 1 : 0;
       if (row === 1) since = clock.now();
-      return { members: seen.members, unhealthy: notWell.map(({ node }) => node), blockers: reasons };
+      return { last: seen, unhealthy: notWell.map(({ node }) => node), blockers: reasons };
     },
     isSettled,
     {
@@ -81,7 +82,7 @@ async function allHealthy(
       sleep: (ms) => clock.sleep(ms),
     },
   );
-  if (isSettled()) return members;
+  if (isSettled()) return last;
   if (blockers.length > 0)
     throw CommandFailed.of(
       'member-unhealthy',
@@ -105,7 +106,7 @@ function isReady({ node, answer }: MemberSeen, { members, waitsFor = [] }: Servi
   );
 }
 
-function memberOf(members: readonly MemberSeen[], name: string): string | undefined {
+function memberOf({ members }: ServiceSeen, name: string): string | undefined {
   const answer = members.find(({ node }) => node === name)?.answer;
   return answer?.kind === 'answered' ? answer.member : undefined;
 }

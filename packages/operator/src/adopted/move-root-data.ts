@@ -2,9 +2,11 @@ import { pinHostKeys } from './adopt.js';
 import type { ExitCode } from '@moult/service';
 import { reportDeclined, reportOutcome } from '../program/outcome.js';
 import { noMembersSeen } from '../rollout/members.js';
+import { recordAcceptedLoss } from '../rollout/record-loss.js';
 import type { Account } from './cluster/account.js';
 import { findGroupBlockers } from './group-blockers.js';
 import { resumeGroups, suspendGroups, withGroupsSuspended } from './suspended-groups.js';
+import { runRecordsOf } from './managed-adopted.js';
 import { moveOneByOne } from './move-one-by-one.js';
 import { moveNode } from './move-node.js';
 import { openAdopted } from './open-adopted.js';
@@ -21,6 +23,8 @@ export interface MoveAsked {
   readonly confirm: (question: string) => Promise<boolean>;
   /** The names of the data that may be unavailable while a member is stopped. */
   readonly acceptedDowntime?: readonly string[] | undefined;
+  /** The names of the state that may be lost. */
+  readonly acceptedLosses?: readonly string[] | undefined;
 }
 
 /**
@@ -29,7 +33,7 @@ export interface MoveAsked {
  */
 export async function moveRootData(
   account: Account,
-  { name, survey, confirm, acceptedDowntime }: MoveAsked,
+  { name, survey, confirm, ...accepted }: MoveAsked,
 ): Promise<ExitCode> {
   const { found, instances, members } = survey;
   const findings = [...survey.findings, ...(found === null ? [] : await findGroupBlockers(account, found))];
@@ -68,10 +72,12 @@ export async function moveRootData(
           all: cluster.nodes.map((node) => node.name),
           settleMs: minBakeMs,
           lacksMemberId,
-          acceptedDowntime,
+          ...accepted,
           still,
           stop: account.interrupts.first,
-          move: async (moving) => {
+          move: async (moving, seen) => {
+            const runner = { ...account, ...accepted };
+            await recordAcceptedLoss(runRecordsOf(leased, cluster), runner, `move of ${moving}`, seen);
             const node = order.find((one) => one.name === moving);
             // Terraform or a person may have resumed a group since the previous node.
             await suspendGroups(leased, cluster);

@@ -16,7 +16,9 @@ test("a raised memberMs reaches the connection of a run's driver", async () => {
     nodes: [],
   } as unknown as AdoptedCluster;
   await using opened = await openAdopted(adoptedAccount(), cluster);
-  const ports = opened.ports('run-a', etcd.rules(noMembersSeen, '3.5.30'), 3_000);
+  const acceptsLoss = (): boolean => true;
+  const ports = opened.ports('run-a', etcd.rules(noMembersSeen, '3.5.30'), 3_000, acceptsLoss);
+  expect(driver.mock.lastCall?.[0].acceptsLoss).toBe(acceptsLoss);
   const connection = driver.mock.lastCall?.[0].connection;
   expect(connection?.memberMs).toBe(3_000);
   ports.setMemberMs?.(8_000);

@@ -57,7 +57,7 @@ export interface SeenAdopted extends AsyncDisposable {
   /** The service's rules for the members that were observed. */
   rules(seen: ServiceSeen, version: string): ServiceRules;
   /** The engine's interfaces to EC2, SSH and the service for the named run. `rules` and `memberMs` are those of its plan. */
-  ports(run: string, rules: ServiceRules, memberMs?: number): Ports;
+  ports(run: string, rules: ServiceRules, memberMs?: number, acceptsLoss?: DriverInput['acceptsLoss']): Ports;
   /** Opens a client for test writes on a node. Absent if the service lacks the capability `keyValue`. */
   readonly writer?: (node: string) => Promise<Pick<KeyValueClient, 'delete' | 'write'>>;
   /** The test writes for the plan with this hash, if the service has the capability `markerWrites`. */
@@ -117,14 +117,19 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
     roleNames: service.roleNames,
     service,
     rules: (seen, version) => service.rules(seen, version),
-    ports: (run, rules, memberMs) => ({
+    ports: (run, rules, memberMs, acceptsLoss) => ({
       clock,
       eyes: observer,
       roots,
       machines,
       belongings: new Ec2Attachments({ ...parts, site: siteOf(site) }, { keepSnapshotsMs, per: 'attempt' }),
       guests: new AdoptedGuests(inside, digests),
-      ...createDriverPorts(service, { connection: { ...connection, memberMs }, rules, snapshots }),
+      ...createDriverPorts(service, {
+        connection: { ...connection, memberMs },
+        rules,
+        snapshots,
+        acceptsLoss,
+      }),
       journal: journalOf({ s3, place }, run),
       lease: openLease({ s3, place }, now),
     }),

@@ -1,4 +1,5 @@
 import type { ExitCode } from '@moult/service';
+import type { AdoptedOptions } from '../adopted/managed-adopted.js';
 import { sayUnchecked, warnOfUnrestorableBackup } from '../backup/restorable-backups.js';
 import { adoptedChange } from '../defined/adopted-change.js';
 import { applyChange, type Change, planChange } from '../defined/plan-and-apply.js';
@@ -47,7 +48,7 @@ function withChange(
   command: Command,
   work: (change: Change, runner: { readonly interrupts: Interrupts }) => Promise<ExitCode>,
 ): Promise<number> {
-  const { cluster, writes } = command;
+  const { cluster } = command;
   if (cluster.adopted === null)
     return withProvisioned(command, 'own', async (session) => {
       const code = await work(await provisionedChange(cluster, session), session);
@@ -57,7 +58,7 @@ function withChange(
   return withAdopted(command, ({ account, cluster: record }) =>
     withManagedAdopted(
       { account, cluster: record },
-      { writes, image: image.id ?? '', serviceVersion: service.version },
+      { ...selectAdoptedOptions(command), image: image.id ?? '', serviceVersion: service.version },
       (managed) => work(adoptedChange(cluster, { account, record }, managed), account),
     ),
   );
@@ -99,7 +100,12 @@ export function switchover(
 ): Promise<number> {
   if (command.cluster.adopted !== null)
     return withAdopted(command, (adopted) =>
-      switchOverAdopted(adopted, { node, answer, confirm: createPrompt(command, adopted.account) }),
+      switchOverAdopted(adopted, {
+        node,
+        answer,
+        acceptLoss: command.acceptLoss,
+        confirm: createPrompt(command, adopted.account),
+      }),
     );
   return withProvisioned(command, 'recorded', (session) =>
     switchOverProvisioned(session, { node, answer, confirm: createPrompt(command, session) }),
@@ -134,7 +140,9 @@ export function withManaged(
   command: Command,
   work: (managed: ManagedCluster) => Promise<ExitCode>,
 ): Promise<number> {
-  return withAdopted(command, (adopted) =>
-    withManagedAdopted(adopted, { writes: command.writes, acceptDowntime: command.acceptDowntime }, work),
-  );
+  return withAdopted(command, (adopted) => withManagedAdopted(adopted, selectAdoptedOptions(command), work));
+}
+
+function selectAdoptedOptions({ writes, acceptDowntime, acceptLoss }: Command): AdoptedOptions {
+  return { writes, acceptDowntime, acceptLoss };
 }

@@ -8,14 +8,14 @@ import {
 } from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode, type ServiceDefinition } from '@moult/service';
 import type { HeldLease } from '../account/held-lease.js';
-import { recordSettingsEvent } from '../operations/settings-record.js';
 import { type OperationScope, withOperation } from '../operations/with-operation.js';
 import { reportDeclined } from '../program/outcome.js';
 import { cautionLine } from '../render/plan-lines.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
 import type { Runner } from '../rollout/managed-cluster.js';
 import { noMembersSeen } from '../rollout/members.js';
-import { describeAcceptedLoss, mayLose, refuseLoss, selectLost } from '../rollout/state-at-risk.js';
+import { recordAcceptedLoss } from '../rollout/record-loss.js';
+import { mayLose, refuseLoss, selectLost } from '../rollout/state-at-risk.js';
 import {
   decideSwitchover,
   findImageObstacle,
@@ -86,7 +86,12 @@ export async function switchOver(cluster: SwitchoverCluster, request: Switchover
     const fresh = await assess(switching, shown.to);
     if (fresh.kind === 'already-leads') return fresh.leader;
     if (fresh.from === shown.from) {
-      await recordAcceptedLoss(cluster, fresh);
+      await recordAcceptedLoss(
+        scope.records,
+        runner,
+        `switchover from ${fresh.from} to ${fresh.to}`,
+        fresh.seen,
+      );
       return transfer(switching, fresh, lease);
     }
     const because = `The leader has changed from ${shown.from} to ${fresh.from} in the meantime.`;
@@ -161,22 +166,6 @@ function confirmTransfer(runner: Runner, { from, to }: Transfer, confirm: Confir
   if (runner.checks?.given !== undefined)
     runner.say(cautionLine('Maintenance windows, alarms, hooks and approval do not apply to a switchover.'));
   return confirm(`Make ${to} the ${nameLeader(runner)} in place of ${from}? Writes pause meanwhile.`);
-}
-
-/** A switchover has no journal of its own, so an accepted loss is recorded among the changes of cluster settings. */
-async function recordAcceptedLoss(
-  { runner, scope }: SwitchoverCluster,
-  { from, to, seen }: CheckedTransfer,
-): Promise<void> {
-  for (const sentence of describeAcceptedLoss(seen.atRisk ?? [], runner.acceptedLosses)) {
-    const says = `switchover from ${from} to ${to}. ${sentence}`;
-    await recordSettingsEvent(
-      scope.records,
-      { kind: 'finished', says, by: runner.holder, at: runner.now().toISOString() },
-      'alone',
-    );
-    runner.say(cautionLine(sentence));
-  }
 }
 
 /** Transfers leadership, and returns the new leader once the members have confirmed it. */

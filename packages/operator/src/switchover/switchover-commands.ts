@@ -1,7 +1,7 @@
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { type AdoptedSession, observeAdopted } from '../adopted/adopted-target.js';
 import { recordedService } from '../adopted/cluster/services.js';
-import { readManagedAdopted } from '../adopted/managed-adopted.js';
+import { type AdoptedOptions, readManagedAdopted } from '../adopted/managed-adopted.js';
 import { openAdopted } from '../adopted/open-adopted.js';
 import { admitCommand } from '../operations/with-operation.js';
 import { nodesOf } from '../provisioned/engine/release-of.js';
@@ -51,11 +51,11 @@ export async function switchOverProvisioned(
 /** Moves the leader of an adopted cluster. */
 export async function switchOverAdopted(
   { account, cluster }: Omit<AdoptedSession, 'opened'>,
-  request: SwitchoverRequest,
+  request: SwitchoverRequest & Pick<AdoptedOptions, 'acceptLoss'>,
 ): Promise<ExitCode> {
   const connect = (): ReturnType<typeof openAdopted> => openAdopted(account, cluster);
   const { scope, runner, last } = assignCluster(
-    await readManagedAdopted({ account, cluster }, connect),
+    await readManagedAdopted({ account, cluster }, connect, { acceptLoss: request.acceptLoss }),
     'switchover',
   );
   await admitCommand(scope, { last });

@@ -2,6 +2,7 @@ import { type CallOptions, type Dial, httpTransport, memberDeadlineMs } from '@m
 import type { ClusterConnection } from '@moult/service';
 import { postgresClient, type PostgresClient } from './client.js';
 import { checkWriteAccess, type PatroniAccess, patroniMembers, patroniStatus } from './patroni.js';
+import type { DatabaseAccess } from './session.js';
 import { preferTls } from './tunnel-tls.js';
 
 /** Patroni's own environment variables, by their names in `connection.secrets()`. */
@@ -24,24 +25,26 @@ export async function adoptedPatroni(connection: ClusterConnection, node: string
   };
 }
 
-/** A client of an adopted node. It reaches PostgreSQL on the node's loopback interface, at the port that Patroni publishes. */
+/** An adopted node's PostgreSQL, on the node's loopback interface, at the port that Patroni publishes. */
+export async function adoptedDatabase(connection: ClusterConnection, node: string): Promise<DatabaseAccess> {
+  const password = connection.adopted?.login?.secret;
+  return {
+    host: node,
+    // This port is a placeholder. The `dial` function opens the connection and chooses the real one.
+    port: 0,
+    user: (await connection.secrets()).get('superuser') ?? 'postgres',
+    ...(password === undefined ? {} : { password }),
+    database: 'postgres',
+    dial: dialOf(connection, node),
+  };
+}
+
+/** A client of an adopted node. */
 export async function adoptedMember(connection: ClusterConnection, node: string): Promise<PostgresClient> {
   const patroni = await adoptedPatroni(connection, node);
   const { writable } = knownOf(connection);
-  const password = connection.adopted?.login?.secret;
-  const client = postgresClient({
-    patroni,
-    deadlineMs: patroni.deadlineMs,
-    database: {
-      host: node,
-      // This port is a placeholder. The `dial` function opens the connection and chooses the real one.
-      port: 0,
-      user: (await connection.secrets()).get('superuser') ?? 'postgres',
-      ...(password === undefined ? {} : { password }),
-      database: 'postgres',
-      dial: dialOf(connection, node),
-    },
-  });
+  const database = await adoptedDatabase(connection, node);
+  const client = postgresClient({ patroni, deadlineMs: patroni.deadlineMs, database });
   return {
     ...client,
     // Check write access to Patroni with the status query. Reads need no authentication, so a wrong password would otherwise show only at

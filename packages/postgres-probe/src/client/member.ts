@@ -1,7 +1,7 @@
 import { etcdSecretNames } from '@moult/etcd-probe';
 import { httpTransport, memberDeadlineMs, secretOf } from '@moult/member-probe';
 import type { ClusterConnection } from '@moult/service';
-import { adoptedMember } from './adopted-member.js';
+import { adoptedDatabase, adoptedMember } from './adopted-member.js';
 import { postgresClient, type PostgresClient } from './client.js';
 import type { PatroniAccess } from './patroni.js';
 import type { DatabaseAccess } from './session.js';
@@ -25,6 +25,7 @@ export const passwordNames = {
 
 /** How the superuser connects to a node's PostgreSQL. */
 export async function databaseAccess(reach: ClusterConnection, node: string): Promise<DatabaseAccess> {
+  if (reach.adopted !== undefined) return adoptedDatabase(reach, node);
   return {
     host: node,
     port: databasePort,

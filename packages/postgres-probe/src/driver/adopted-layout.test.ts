@@ -48,14 +48,14 @@ test('a member in failsafe mode is unhealthy', async () => {
   expect(seen.members[0]?.answer).toMatchObject({ healthy: false });
 });
 
-test('the plan warns of asynchronous replication, and of slots that a switchover loses', async () => {
+test('the plan warns of asynchronous replication, and of physical slots that a switchover loses', async () => {
   const slots = [...database.slots, { name: 'barman', wal: 'reserved' }];
   const primary = { database: { ...database, slots, logicalSlots: ['debezium', 'kept'] } };
   const settings = { slots: { kept: { type: 'logical' } }, postgresql: { use_slots: false } };
   expect((await observe(primary, settings)).cautions).toEqual([
     expect.stringContaining('asynchronous'),
     expect.stringContaining('use_slots'),
-    expect.stringContaining(': barman, debezium.'),
+    expect.stringContaining(': barman.'),
     expect.stringContaining('A consumer of debezium, kept'),
   ]);
   const hooked = { ...settings, postgresql: { before_stop: 'disconnect-consumers' } };

@@ -47,13 +47,13 @@ const slotSettings = z.object({
   postgresql: z.object({ use_slots: z.unknown().optional(), before_stop: z.unknown().optional() }).catch({}),
 });
 
-/** Warnings about replication slots. https://patroni.readthedocs.io/en/latest/dynamic_configuration.html */
+/** Warnings about replication slots, apart from the logical ones at risk. https://patroni.readthedocs.io/en/latest/dynamic_configuration.html */
 export function layoutCautions(leader: MemberFacts | null, nodes: readonly string[]): readonly string[] {
   if (leader === null) return [];
   const { slots, postgresql } = slotSettings.parse(leader.settings);
   const { slots: physical, logicalSlots = [] } = leader.database;
   const managed = new Set([...Object.keys(slots), ...nodes.map(slotName)]);
-  const lost = [...physical.map(({ name }) => name), ...logicalSlots].filter((name) => !managed.has(name));
+  const lost = physical.map(({ name }) => name).filter((name) => !managed.has(name));
   const cautions: string[] = [];
   if (/^(false|off|no|0)$/i.test(String(postgresql.use_slots)))
     cautions.push(
@@ -61,7 +61,7 @@ export function layoutCautions(leader: MemberFacts | null, nodes: readonly strin
     );
   if (lost.length > 0)
     cautions.push(
-      `Patroni does not move these replication slots to the new primary: ${lost.join(', ')}. To keep them, add them to "slots" with patronictl edit-config.`,
+      `Patroni does not move these physical replication slots to the new primary: ${lost.join(', ')}. To keep them, add them to "slots" with patronictl edit-config.`,
     );
   if (logicalSlots.length > 0 && postgresql.before_stop === undefined)
     cautions.push(

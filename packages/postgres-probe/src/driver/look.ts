@@ -37,7 +37,7 @@ export function postgresObserver(
   return {
     status: async (client, limits) => {
       const facts = await memberFacts(client, { ...limits, order: 'no' });
-      const hasSlots = context.adopted !== true && (facts.database.logicalSlots ?? []).length > 0;
+      const hasSlots = (facts.database.logicalSlots ?? []).length > 0;
       const slots = hasSlots ? await client.logicalSlots?.(limits) : undefined;
       return slots === undefined ? facts : { ...facts, slots };
     },
@@ -57,9 +57,8 @@ export function postgresObserver(
       const primary = members.find(({ label }) => label === leader?.patroni.name);
       const written = primary?.client ? primary.sentinels : null;
       const { nodes, adopted = false } = context;
-      const slots = adopted
-        ? { cautions: layoutCautions(leader, nodes) }
-        : judgeSlots(answersOf(seen), leader);
+      const slots = judgeSlots(answersOf(seen), leader, adopted ? 'adopted' : 'created');
+      const layout = adopted ? layoutCautions(leader, nodes) : [];
       return {
         answerOf: ({ label, answer, sentinels }, index) => {
           const own = memberAnswer(
@@ -78,7 +77,7 @@ export function postgresObserver(
         guard: guardIn(leader?.settings),
         unsafe: [...unsafeSettings(seen, consensus), ...(adopted ? unsafeLayout(leader, nodes) : [])],
         ...slots,
-        cautions: [...cautionsOf(seen, consensus), ...slots.cautions, ...warnOfRejectedPlugins(leader)],
+        cautions: [...cautionsOf(seen, consensus), ...layout, ...slots.cautions, ...warnOfRejectedPlugins(leader)],
         ...keptBy(seen),
         ...retentionOf(leader ?? answersOf(seen)[0]),
         ...(await measureChecks(members, seen, orders)),

@@ -100,16 +100,12 @@ export const postgres: ServiceDefinition = {
       connect: (node: string) => postgresMember(connection, node),
       now: connection.now,
       timing: connection,
+      slotKeeper: new SlotKeeper({ copies: openSlotCopies(connection), now: connection.now, acceptsLoss }),
     };
     if (connection.adopted !== undefined)
       return withLocalEtcd(postgresDriver({ ...options, adopted: true }), connection);
-    const slotKeeper = new SlotKeeper({
-      copies: openSlotCopies(connection),
-      now: connection.now,
-      acceptsLoss,
-    });
     // The etcd driver only observes here and takes no snapshots, so nothing is written to its snapshot folder.
-    return postgresDriver({ ...options, slotKeeper, vote: etcd.driver(etcd.rules(), connection, tmpdir()) });
+    return postgresDriver({ ...options, vote: etcd.driver(etcd.rules(), connection, tmpdir()) });
   },
   adoption: postgresAdoption,
   provisioning,

@@ -50,9 +50,13 @@ test('a declared slot is at risk while a standby sends no feedback', async () =>
   expect(atRisk?.[0]?.says).toContain('hot_standby_feedback is off on pg-3');
 });
 
-test('an adopted cluster only gets a warning', async () => {
-  const seen = await observe({ adopted: true });
-  expect([seen.atRisk, seen.cautions?.[0]]).toEqual([undefined, expect.stringContaining('feed')]);
+test("an adopted cluster's undeclared slot is at risk, and the advice fits its owner's tools", async () => {
+  expect((await observe({ adopted: true })).atRisk).toEqual([
+    { name: 'feed', says: expect.stringContaining('patronictl edit-config') as string },
+  ]);
+  const kept = await observe({ ...declared, adopted: true }, () => ({ fetchesFiles: false }));
+  expect(kept.atRisk).toMatchObject([{ lostBy: 'conversion' }]);
+  expect(kept.cautions?.join()).not.toContain('build --refresh');
 });
 
 test.each<[string, (node: string) => Partial<MemberSlots>]>([

@@ -1,12 +1,20 @@
 import type { ServiceSeen } from '@moult/rolling-upgrade';
 import type { MemberFacts } from '../gather/seen.js';
 import { readDeclaredSlots } from './declared.js';
-import { findSlotsAtRisk, findUnconvertedSlots, listSlotCautions, type SlotHolder } from './risks.js';
+import {
+  type ClusterOrigin,
+  findSlotsAtRisk,
+  findUnconvertedSlots,
+  listSlotCautions,
+  type SlotHolder,
+  warnOfOlderImage,
+} from './risks.js';
 
 /** Evaluates the logical slots of the members that responded. `leader` is null if they agree on no primary. Pure. */
 export function judgeSlots(
   members: readonly MemberFacts[],
   leader: MemberFacts | null,
+  origin: ClusterOrigin,
 ): Pick<ServiceSeen, 'atRisk'> & { readonly cautions: readonly string[] } {
   const holders = members.map(({ patroni, database, slots }): SlotHolder => ({
     node: patroni.name,
@@ -14,13 +22,14 @@ export function judgeSlots(
     ...(slots ?? { slots: [], sendsFeedback: true, fetchesFiles: true }),
   }));
   const declared = readDeclaredSlots((leader ?? members[0])?.settings ?? {});
-  const unsafe = findSlotsAtRisk(holders, declared);
+  const unsafe = findSlotsAtRisk(holders, declared, origin);
   const atRisk = [...unsafe, ...findUnconvertedSlots(declared)];
   return {
     ...(atRisk.length > 0 && { atRisk }),
     cautions: [
       ...unsafe.map(({ says }) => says),
       ...listSlotCautions(holders, declared, leader?.database.position ?? 0),
+      ...(origin === 'created' ? warnOfOlderImage(holders, declared) : []),
     ],
   };
 }

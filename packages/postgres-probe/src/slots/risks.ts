@@ -9,32 +9,46 @@ export interface SlotHolder extends MemberSlots {
   readonly isPrimary: boolean;
 }
 
+/** Whether Moult has created the cluster, or adopted it. */
+export type ClusterOrigin = 'adopted' | 'created';
+
+/** Where the operator declares a slot, and how they turn `hot_standby_feedback` on. */
+const advice = {
+  created: { declare: 'logicalSlots, and apply that edit alone', feedback: 'ALTER SYSTEM RESET' },
+  adopted: { declare: '"slots" with patronictl edit-config', feedback: 'patronictl edit-config' },
+} as const;
+
 type Declared = ReadonlyMap<string, SlotDeclaration>;
 
 /** The slots that Patroni would drop at a restart or a switchover. An invalid slot has nothing left to lose. Pure. */
 export function findUndeclaredSlots(
   members: readonly SlotHolder[],
   declared: Declared,
+  origin: ClusterOrigin = 'created',
 ): readonly StateAtRisk[] {
   const found = members.flatMap(({ node, slots }) =>
     slots
       .filter((slot) => !slot.isInvalid && !matchesDeclaration(slot, declared.get(slot.name)))
       .map(({ name, database, plugin }) => ({
         name,
-        says: `A restart or a switchover drops the logical replication slot ${name} on ${node}, with the changes that its consumer has not read. To keep it, add ${name}: ${JSON.stringify({ database, plugin })} to logicalSlots, and apply that edit alone.`,
+        says: `A restart or a switchover drops the logical replication slot ${name} on ${node}, with the changes that its consumer has not read. To keep it, add ${name}: ${JSON.stringify({ database, plugin })} to ${advice[origin].declare}.`,
       })),
   );
   return found.filter(({ name }, at) => found.findIndex((one) => one.name === name) === at);
 }
 
 /** The slots that a replacement of nodes or a switchover would lose. Pure. */
-export function findSlotsAtRisk(members: readonly SlotHolder[], declared: Declared): readonly StateAtRisk[] {
+export function findSlotsAtRisk(
+  members: readonly SlotHolder[],
+  declared: Declared,
+  origin: ClusterOrigin,
+): readonly StateAtRisk[] {
   const mute = members.filter(({ sendsFeedback }) => !sendsFeedback).map(({ node }) => node);
   const unprotected = (mute.length === 0 ? [] : listKeptSlots(members, declared)).map(({ name }) => ({
     name,
-    says: `A switchover can lose the logical replication slot ${name}, because hot_standby_feedback is off on ${mute.join(', ')}. Turn it on with ALTER SYSTEM RESET.`,
+    says: `A switchover can lose the logical replication slot ${name}, because hot_standby_feedback is off on ${mute.join(', ')}. Turn it on with ${advice[origin].feedback}.`,
   }));
-  return [...findUndeclaredSlots(members, declared), ...unprotected];
+  return [...findUndeclaredSlots(members, declared, origin), ...unprotected];
 }
 
 /** The slots that a major upgrade loses, although they survive other changes. Pure. */
@@ -63,8 +77,13 @@ export function listSlotCautions(
   return [
     ...(primary?.slots ?? []).flatMap((slot) => warnOfBacklog(slot, position)),
     ...kept.flatMap((slot) => warnOfMissingCopies(slot, members)),
-    ...(kept.length === 0 || members.every(({ fetchesFiles }) => fetchesFiles) ? [] : [olderImage]),
   ];
+}
+
+/** A warning if one of Moult's images is too old to fetch the files of a declared slot. Pure. */
+export function warnOfOlderImage(members: readonly SlotHolder[], declared: Declared): readonly string[] {
+  const isUnused = listKeptSlots(members, declared).length === 0;
+  return isUnused || members.every(({ fetchesFiles }) => fetchesFiles) ? [] : [olderImage];
 }
 
 const olderImage =

@@ -58,7 +58,9 @@ export function openSlotCopies(connection: ClusterConnection): SlotCopies {
       });
     };
   return {
-    prepareStop: (node, limits) => ensureStopHook(connection, node, limits),
+    // Patroni's configuration of an adopted cluster is its owner's, so the plan warns of a missing hook instead.
+    prepareStop: (node, limits) =>
+      connection.adopted === undefined ? ensureStopHook(connection, node, limits) : Promise.resolve(),
     read: async ({ from, to }, limits) => {
       const { protectedXmin, ...primary } = await inMember({ node: from }, limits, (one) =>
         readFiles(one, to),

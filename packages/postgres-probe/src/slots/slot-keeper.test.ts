@@ -78,17 +78,20 @@ test('a copy that is behind is decoded, and is made anew only if nothing else wo
   expect(stuck.state.calls).toEqual(['decode pg-2', 'drop pg-2']);
 });
 
-test('the driver of a created cluster requests no switchover before the copy is usable', async () => {
+test.each([
+  ['a created', {}],
+  ['an adopted', { adopted: {} }],
+])('the driver of %s cluster requests no switchover before the copy is usable', async (_, origin) => {
   const { state, copies } = createKeeper(uncopied);
   const switchOver = vi.fn(() => Promise.resolve());
   vi.spyOn(slotCopies, 'openSlotCopies').mockReturnValue(copies);
-  vi.spyOn(members, 'postgresMember').mockImplementation((_, node) => {
+  vi.spyOn(members, 'postgresMember').mockImplementation((__, node) => {
     const answer = <Value>(value: Value) => vi.fn(() => Promise.resolve(value));
     const { database, patroni, members: listed } = factsOf(node);
     const client = { status: answer(database), patroni: answer(patroni), members: answer(listed) };
     return Promise.resolve({ ...client, settings: answer(declaringFeed), switchOver } as never);
   });
-  const connection = { nodes: ['pg-1', 'pg-2', 'pg-3'], now: () => 0 } as never;
+  const connection = { nodes: ['pg-1', 'pg-2', 'pg-3'], now: () => 0, ...origin } as never;
   const driver = postgres.driver({ connection, rules: postgresRules, snapshots: '' });
   const transfer = () => driver.transferLeadership('pg-1', 'pg-2', { token: '', notAfter: 10_000 });
 
@@ -100,4 +103,10 @@ test('the driver of a created cluster requests no switchover before the copy is 
   state.now = {};
   await transfer();
   expect(switchOver).toHaveBeenCalledOnce();
+});
+
+test('the Patroni configuration of an adopted cluster is left unchanged', async () => {
+  vi.restoreAllMocks();
+  const copies = slotCopies.openSlotCopies({ adopted: {} } as never);
+  await expect(copies.prepareStop('pg-1', {})).resolves.toBeUndefined();
 });

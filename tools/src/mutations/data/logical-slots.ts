@@ -95,10 +95,16 @@ export const logicalSlotInvariants: readonly DataInvariant[] = [
         'requests no switchover',
       ),
       inKeeper('service/index')(
-        'created clusters wait',
-        '...options, slotKeeper,',
-        '...options,',
+        'created and adopted clusters wait',
+        'slotKeeper: new SlotKeeper(',
+        'unused: new SlotKeeper(',
         'requests no switchover',
+      ),
+      target(`${operator}/adopted/adopted-target`, `${operator}/adopted/state-at-risk`)(
+        'an adopted upgrade waits',
+        'mayLose(name, plan, session.acceptedLosses)',
+        'true',
+        'an upgrade of an adopted cluster',
       ),
       inOperator('provisioned/rollout/open-run')(
         'an upgrade waits',
@@ -172,6 +178,12 @@ export const logicalSlotInvariants: readonly DataInvariant[] = [
         'refuseLoss(selectLost(seen.atRisk ?? [], null), acceptedLosses);',
         '',
         'a switchover',
+      ),
+      target(`${operator}/adopted/move-one-by-one`)(
+        'a move of data is refused',
+        'refuseLoss(selectLost(seen.atRisk ?? [], null), turns.acceptedLosses);',
+        '',
+        'state at risk',
       ),
       inOperator('defined/cluster-settings')(
         'settings are refused',

@@ -1,0 +1,60 @@
+import { expectReasons } from '@moult/laboratory';
+import { expect, test } from 'vitest';
+import { type Ended, OwnersCluster } from './owners-cluster.js';
+import { setUpPatroni } from './patroni/patroni-cluster.js';
+
+const say = (line: string): void => void process.stdout.write(`${line}\n`);
+
+test('an adopted Patroni cluster loses a logical slot only if that is accepted, and keeps a declared one', async () => {
+  await using owner = await OwnersCluster.make('patroni', say);
+  const { variables, member } = await setUpPatroni(owner);
+  const addresses = Object.values(await owner.nodes()).map(({ address }) => address);
+  const countStreaming = async (): Promise<number> =>
+    (await Promise.all(addresses.map((one) => member(one).status({ deadlineMs: 10_000 })))).filter(
+      ({ receiver }) => receiver?.status === 'streaming',
+    ).length;
+  await expect.poll(countStreaming, { timeout: 180_000, interval: 2_000 }).toBe(2);
+  const moult = async (line: string, expected = 0): Promise<Ended> => {
+    const ended = await owner.moult(line.split(' '), say, variables);
+    expect(ended.code, ended.said).toBe(expected);
+    return ended;
+  };
+  const findPrimary = async (): Promise<string> =>
+    (await member(addresses[0] ?? '').members()).find(({ role }) => role === 'leader')?.name ?? '';
+  const runOnPrimary = async (script: string): Promise<string> =>
+    owner.onNodes(script, [(await findPrimary()).replace('db.', '')]);
+  const query = (sql: string): Promise<string> =>
+    runOnPrimary(`cd /; runuser -u postgres -- psql -XAt -v ON_ERROR_STOP=1 -h /tmp -c "${sql}"`);
+  await moult(
+    'adopt db --service postgres --tag Role=patroni --reached-at private --terraform ignores-ami --yes',
+  );
+
+  await query('create table orders (item text)');
+  for (const name of ['feed', 'spare'])
+    await query(`select pg_create_logical_replication_slot('${name}', 'test_decoding')`);
+  await query("insert into orders values ('unread')");
+  const first = await findPrimary();
+  const upgrade = `cluster upgrade db --image ${owner.images.v2} --service-version 15.20`;
+  for (const line of [
+    upgrade,
+    'cluster switchover db --yes',
+    'cluster switchover db --yes --accept-loss spare',
+  ])
+    expectReasons(await moult(line, 4), ['state-at-risk']);
+  expect(await findPrimary()).toBe(first);
+
+  await runOnPrimary(`set -a; . /data/keys/patroni.env
+patronictl -c /etc/patroni/patroni.yml edit-config --force -s slots.feed.database=postgres -s slots.feed.plugin=test_decoding`);
+  // Patroni restarts each standby to give it a copy of the slot.
+  const countCopies = async (): Promise<number> =>
+    (await Promise.all(addresses.map((one) => member(one).status({ deadlineMs: 10_000 })))).filter(
+      ({ logicalSlots = [] }) => logicalSlots.includes('feed'),
+    ).length;
+  await expect.poll(countCopies, { timeout: 180_000, interval: 2_000 }).toBe(3);
+  await expect.poll(countStreaming, { timeout: 180_000, interval: 2_000 }).toBe(2);
+  await moult('cluster switchover db --yes --accept-loss spare');
+  expect(await findPrimary()).not.toBe(first);
+  expect(await query("select data from pg_logical_slot_peek_changes('feed', null, null)")).toContain(
+    'unread',
+  );
+}, 1_200_000);

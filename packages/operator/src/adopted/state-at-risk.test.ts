@@ -1,0 +1,59 @@
+import { S3SettingsJournal } from '@moult/aws';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { currentRun } from '../operations/current-run.js';
+import { assignCluster } from '../rollout/admit-action.js';
+import { planRollout, upgradeRequest } from '../rollout/plan-rollout.js';
+import { startRun } from '../rollout/run-rollout.js';
+import { switchOverAdopted } from '../switchover/switchover-commands.js';
+import { adoptable } from '../testing/adopted-account.js';
+import { type AdoptedScenario, adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
+import { adoptedTarget } from './adopted-target.js';
+import { runRecordsOf } from './managed-adopted.js';
+import * as connections from './open-adopted.js';
+
+const refused = { exitCode: 4, reasons: ['state-at-risk'] };
+const acceptance = 'The loss of feed is accepted';
+
+/** An adopted cluster whose observations report a slot at risk. */
+async function createCluster(): Promise<AdoptedScenario> {
+  const adopted = await adoptedScenario('');
+  const { service } = adopted.scenario.world;
+  const look = service.look.bind(service);
+  const atRisk = [{ name: 'feed', says: 'The slot feed is lost.' }];
+  vi.spyOn(service, 'look').mockImplementation((nodes) => ({ ...look(nodes), atRisk }));
+  return adopted;
+}
+
+test('an upgrade of an adopted cluster is refused until the loss is accepted, which the journal records', async () => {
+  const { scenario, session } = await createCluster();
+  const target = adoptedTarget(session, await scenario.mustPlan('upgrade', '2'));
+  await expect(planRollout(target, upgradeRequest(await managedOf(session)))).rejects.toMatchObject(refused);
+
+  const cluster = assignCluster(await managedOf(session, { acceptLoss: ['feed'] }), 'upgrade');
+  const planned = await planRollout(target, upgradeRequest(cluster));
+  if (planned.kind !== 'planned') throw new Error('nothing was planned');
+  const ports = vi.spyOn(session.opened, 'ports');
+  const deployment = await cluster.resume({} as never);
+  expect(await startRun(cluster, { target: { ...target, deployment }, planned, last: cluster.last })).toBe(0);
+  expect((await currentRun(cluster.records)).progress.plan?.cautions.join()).toContain(acceptance);
+  expect(['feed', 'other'].map((name) => ports.mock.lastCall?.[3]?.(name))).toEqual([true, false]);
+});
+
+test('a switchover of an adopted cluster is refused until the loss is accepted, which is recorded', async () => {
+  const { scenario, session } = await createCluster();
+  const rules = { ...scenario.rules, traits: { ...scenario.rules.traits, leadership: 'transfer' as const } };
+  const service = { ...adoptable.etcd, rules: () => rules, driver: () => scenario.hands().ports.driver };
+  const account = { ...session.account, services: [{ name: 'etcd', load: () => Promise.resolve(service) }] };
+  const connection = { nodes: session.cluster.nodes.map(({ name }) => name) };
+  const opened = { ...session.opened, connection, [Symbol.asyncDispose]: () => Promise.resolve() };
+  const spy = vi.spyOn(connections, 'openAdopted').mockResolvedValue(opened as never);
+  onTestFinished(() => spy.mockRestore());
+  const request = { node: undefined, confirm: () => Promise.resolve(true), answer: () => undefined };
+  const { leader } = scenario.world.service;
+  await expect(switchOverAdopted({ ...session, account }, request)).rejects.toMatchObject(refused);
+  expect(scenario.world.service.leader).toBe(leader);
+
+  expect(await switchOverAdopted({ ...session, account }, { ...request, acceptLoss: ['feed'] })).toBe(0);
+  const { s3, place } = runRecordsOf(account, session.cluster);
+  expect(JSON.stringify((await new S3SettingsJournal(s3, place).read()).entries)).toContain(acceptance);
+});

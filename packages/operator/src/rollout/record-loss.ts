@@ -1,0 +1,20 @@
+import type { ServiceSeen } from '@moult/rolling-upgrade';
+import type { RunRecords } from '../operations/current-run.js';
+import { recordSettingsEvent } from '../operations/settings-record.js';
+import { cautionLine } from '../render/plan-lines.js';
+import type { Runner } from './managed-cluster.js';
+import { describeAcceptedLoss } from './state-at-risk.js';
+
+/** Records the accepted loss of a `step` that has no journal of its own, among the changes of cluster settings. */
+export async function recordAcceptedLoss(
+  records: RunRecords,
+  runner: Pick<Runner, 'acceptedLosses' | 'holder' | 'now' | 'say'>,
+  step: string,
+  { atRisk = [] }: Pick<ServiceSeen, 'atRisk'>,
+): Promise<void> {
+  for (const sentence of describeAcceptedLoss(atRisk, runner.acceptedLosses)) {
+    const [says, at] = [`${step}. ${sentence}`, runner.now().toISOString()];
+    await recordSettingsEvent(records, { kind: 'finished', says, by: runner.holder, at }, 'alone');
+    runner.say(cautionLine(sentence));
+  }
+}

@@ -23,7 +23,7 @@ test('commands warn of a backup that the new version cannot open, until there is
   const warned = { exitCode: 0, said: expect.stringMatching(`warning: .*cannot be restored`) as string };
   expect(await operator.run('plan')).toMatchObject(warned);
   expect(await operator.run('apply')).toMatchObject({ ...warned, result: { unrestorableBackup: { id } } });
-  expect(await operator.run('finalize')).toMatchObject(warned);
+  expect(await operator.run('finalize --no-backup')).toMatchObject(warned);
   expect(await operator.run('status')).toMatchObject({
     ...warned,
     status: { backup: { id: null, unrestorable: { id } } },

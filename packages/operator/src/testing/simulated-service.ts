@@ -136,7 +136,11 @@ export class SimulatedService {
     return {
       method: 'snapshot',
       series: () => 'any',
-      save: () => Promise.resolve(Buffer.from(this.format)),
+      save: () => {
+        // A backup's ID is the second in which it began.
+        this.#scenario.world.time.pass(1_000);
+        return Promise.resolve(Buffer.from(this.format));
+      },
       requiresLogin: () => Promise.resolve(false),
       secrets: () => Promise.resolve(new Map()),
       loader: { kind: 'offline', directory: 'kv', script: () => '' },

@@ -77,7 +77,12 @@ export function postgresObserver(
         guard: guardIn(leader?.settings),
         unsafe: [...unsafeSettings(seen, consensus), ...(adopted ? unsafeLayout(leader, nodes) : [])],
         ...slots,
-        cautions: [...cautionsOf(seen, consensus), ...layout, ...slots.cautions, ...warnOfRejectedPlugins(leader)],
+        cautions: [
+          ...cautionsOf(seen, consensus),
+          ...layout,
+          ...slots.cautions,
+          ...warnOfRejectedPlugins(leader),
+        ],
         ...keptBy(seen),
         ...retentionOf(leader ?? answersOf(seen)[0]),
         ...(await measureChecks(members, seen, orders)),

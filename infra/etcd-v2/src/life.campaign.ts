@@ -66,6 +66,13 @@ test('the same command resumes: all run 3.5.16, the cluster version rises, with 
   expect(await etcdService.members(opened.reach).missing(new Map([['kept/no', 'x']]))).toHaveLength(3);
 }, 420_000);
 
+test('the upgrade has stored one backup, of 3.4, and its resumption none', async () => {
+  const end = await lab.type([v2, 'backup', 'list', '--json']);
+  expect(end.code, end.said).toBe(0);
+  const listed = JSON.parse(end.data) as readonly { readonly copy?: true }[];
+  expect(listed.filter(({ copy }) => copy !== true)).toMatchObject([{ serviceVersion: '3.4.23' }]);
+}, 180_000);
+
 test('a rollback is refused once all members run the new version, with the reason and nothing replaced', async () => {
   const before = await lab.census();
   const end = await lab.type([v2, 'rollback']);

@@ -43,7 +43,8 @@ test('upgrading and destroying one of two etcd clusters in an environment leaves
   );
   expectReason(await lab.type([v1, 'create', '--cluster', 'consul']), 'other-service');
 
-  await run(v2, 'upgrade', '--cluster', 'orders');
+  // A backup would outlive the cluster, whose inventory must be empty afterwards.
+  await run(v2, 'upgrade', '--cluster', 'orders', '--no-backup');
   expect(await missing(lab, 'orders', 'orders')).toEqual([]);
   expect(await missing(lab, 'orders', 'billing')).toHaveLength(3);
 

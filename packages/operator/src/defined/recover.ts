@@ -13,7 +13,7 @@ import { type ClusterSession, clusterLabel, recordsOf } from '../provisioned/ses
 import { isLockedOut } from '../provisioned/stack/choose-spec.js';
 import { hasBusyVolume } from '../provisioned/stack/volume-changes.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
-import { explainNoBackup } from '../rollout/backup-choice.js';
+import { explainNoBackup, keepsData } from '../rollout/backup-choice.js';
 import { finalizeCluster } from '../rollout/finalize.js';
 import { isOngoing } from '../rollout/situation.js';
 import type { DefinedCluster } from './context.js';
@@ -116,7 +116,7 @@ export async function replaceDefined(
   );
 }
 
-/** Finalizes the last upgrade of an environment. Edits in `moult.config.ts` are ignored. */
+/** Finalizes the last upgrade of an environment. Edits in `moult.config.ts` are ignored. `requested` is false to decline the backup. */
 export async function finalizeDefined(
   cluster: DefinedCluster,
   opened: ClusterSession,
@@ -127,7 +127,7 @@ export async function finalizeDefined(
     await openSsh(cluster, await admitSession(opened, 'finalize'));
   const session = await loadRecordedSession(cluster, opened);
   await warnOfUnrestorableBackup(session);
-  const whyNone = explainNoBackup(cluster.service);
+  const whyNone = keepsData(session) ? explainNoBackup(cluster.service) : 'the environment is throwaway';
   const take = async (): Promise<void> => backUpBeforeChange(session, await readRunningStack(session));
   const backup = whyNone === undefined ? { take, requested } : { whyNone };
   return finalizeCluster(await readProvisioned(session), confirm, backup);

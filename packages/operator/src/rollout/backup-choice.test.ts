@@ -42,6 +42,13 @@ test.each([
   expect(await listBackups(operator)).toHaveLength(count);
 });
 
+test('a shrink stores a backup too', async () => {
+  const operator = new SimulatedOperator(5, 5);
+  operator.edit({ nodes: 3 });
+  expect(await operator.run('apply')).toMatchObject({ exitCode: 0 });
+  expect(await listBackups(operator)).toHaveLength(1);
+});
+
 test('a failed backup replaces no node, and names the option that declines it', async () => {
   const operator = createIrreversibleUpgrade();
   const save = watchBackups(operator).mockRejectedValue(
@@ -81,8 +88,9 @@ test('a throwaway environment takes no backup', async () => {
   Object.assign(operator.account.session, {
     lifetime: { kind: 'throwaway', expires: '2030-01-01T00:00:00Z' },
   });
-  expect(await operator.run('apply')).toMatchObject({ exitCode: 0 });
+  for (const line of ['apply', 'finalize']) expect(await operator.run(line)).toMatchObject({ exitCode: 0 });
   expect(await listBackups(operator)).toEqual([]);
+  expect(operator.prompts.at(-1)).toContain('no backup is taken: the environment is throwaway');
 });
 
 test('the confirmations say so if Moult cannot back up the service', async () => {

@@ -26,7 +26,7 @@ beforeAll(async () => {
   await owner.onNodes('until etcdctl endpoint health; do sleep 1; done');
   await adopt();
   firstRoots = await roots();
-  // Simulates the IAM policy of earlier Moult versions, which does not allow launching a trial instance.
+  // Simulates an IAM policy that does not allow launching a trial instance, so each upgrade has to accept its image.
   const operations = ['RunInstances', 'CreateSecurityGroup'];
   owner.place.local?.faults.add({ kind: 'error', operations, code: 'UnauthorizedOperation' });
 });
@@ -56,7 +56,7 @@ async function roots(): Promise<readonly string[]> {
 
 function upgrade(image: string, killAt?: RegExp): Promise<Ended> {
   const command = ['cluster', 'upgrade', 'kv', '--image', image, '--service-version', '3.5.30'];
-  return owner.moult(command, (line, stop) => {
+  return owner.moult([...command, '--accept-loss', image], (line, stop) => {
     if (killAt?.test(line) === true) stop('SIGKILL');
   });
 }
@@ -82,6 +82,12 @@ async function timeRollback(): Promise<number> {
   process.stdout.write(`rollback: member back after ${String(seconds)} s, done after ${String(total)} s\n`);
   return seconds;
 }
+
+test('without a trial, an image is refused before any member stops', async () => {
+  const command = ['cluster', 'upgrade', 'kv', '--image', images.unsafe, '--service-version', '3.5.30'];
+  expectReason(await owner.moult(command), 'image-unchecked');
+  await expectOldRoots();
+});
 
 test('a unit in a restart loop halts the upgrade with its log, and rollback reattaches the old root', async () => {
   const halted = await upgrade(images.crashing);

@@ -111,6 +111,7 @@ export const reasonCodes = [
   'first-release',
   'image-check-failed',
   'image-starts-without-data',
+  'image-unchecked',
   'trial-unreachable',
   'image-incompatible',
   'image-lacks-rpc-tls',

@@ -17,7 +17,7 @@ export interface AdoptedScope {
   readonly groups?: readonly string[];
   /** The name or ARN of the SSM parameter with the members' token or password. Omit if the credential comes from elsewhere. */
   readonly parameter?: string;
-  /** Set to also allow `check-image`, which launches a trial instance. */
+  /** Set to also allow `check-image`, whose trial instance gets a copy of a node's data. */
   readonly checksImages?: true;
   /** Set if upgrades check CloudWatch alarms. */
   readonly readsAlarms?: true;
@@ -85,7 +85,7 @@ export function adoptedPolicy(scope: AdoptedScope): PolicyDocument {
     },
     ...groupStatements(scope),
     ...parameterStatements(scope),
-    ...(scope.checksImages === true ? trialStatements(scope) : []),
+    ...trialStatements(scope),
     {
       Sid: 'Records',
       Action: ['s3:DeleteObject', 's3:GetObject', 's3:ListBucket', 's3:PutObject'],

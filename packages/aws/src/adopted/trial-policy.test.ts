@@ -37,12 +37,13 @@ test.each([
   ['DeleteSnapshot', 'snapshot/snap-1', 'Resource'],
   ['DeleteVolume', 'volume/vol-1', 'Resource'],
 ] as const)(
-  '%s on %s: only with the trial’s tag, and only if image checks are allowed',
+  '%s on %s: only with the trial’s tag, and a copy of the data only for check-image',
   (action, thing, key) => {
     expect(may(action, thing, { key })).toBe(true);
     expect(may(action, thing, { key, of: '_adopted-check-other' })).toBe(false);
     expect(may(action, thing)).toBe(false);
-    expect(may(action, thing, { key }, false)).toBe(false);
+    const copiesData = thing.startsWith('snapshot') && action !== 'DeleteSnapshot';
+    expect(may(action, thing, { key }, false)).toBe(!copiesData);
   },
 );
 

@@ -21,8 +21,8 @@ const looks = [
 ].map((things) => `ec2:Describe${things}`);
 
 /**
- * The additional IAM statements for `check-image`: launch an instance with a copy of a node's data and its own security group, and delete
- * resources with the trial's tag. They cannot pass an IAM role. Pure.
+ * The IAM statements for trials: launch an instance with its own security group, and delete resources with the trial's tag. For
+ * `check-image`, the instance may have a copy of a node's data. They cannot pass an IAM role. Pure.
  * https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazonec2.html
  */
 export function trialStatements({
@@ -30,13 +30,18 @@ export function trialStatements({
   account,
   region,
   site,
-}: Pick<AdoptedScope, 'account' | 'partition' | 'region' | 'site'>): readonly Omit<Statement, 'Effect'>[] {
+  checksImages,
+}: Pick<AdoptedScope, 'account' | 'checksImages' | 'partition' | 'region' | 'site'>): readonly Omit<
+  Statement,
+  'Effect'
+>[] {
   const any = (...types: readonly string[]): readonly string[] =>
     types.map((type) => `arn:${partition}:ec2:${region}:${owners[type] ?? account}:${type}/*`);
   const marked = (key: string) => ({
     StringEquals: { [`${key}/${tagKeys.environment}`]: trialEnvironment(site.name) },
   });
   const made = any('instance', 'security-group', 'snapshot', 'volume');
+  const inputs = any('security-group', ...(checksImages === true ? ['snapshot'] : []));
   return [
     { Sid: 'TrialLook', Action: looks, Resource: ['*'] },
     // Two statements, because a combined one would let RunInstances use any existing security group or snapshot.
@@ -49,7 +54,7 @@ export function trialStatements({
     {
       Sid: 'TrialInside',
       Action: ['ec2:CreateSecurityGroup', 'ec2:CreateSnapshot'],
-      Resource: any('security-group', 'snapshot'),
+      Resource: inputs,
       Condition: marked('aws:RequestTag'),
     },
     {
@@ -60,7 +65,7 @@ export function trialStatements({
     {
       Sid: 'TrialUseOwn',
       Action: ['ec2:RunInstances'],
-      Resource: any('security-group', 'snapshot'),
+      Resource: inputs,
       Condition: marked('aws:ResourceTag'),
     },
     { Sid: 'TrialGroup', Action: ['ec2:CreateSecurityGroup'], Resource: any('vpc') },

@@ -56,7 +56,12 @@ export function adoptedTarget(
       const serviceVersion = wanted.serviceVersion ?? runningVersion(seen);
       const rules = opened.rules(seen.service, serviceVersion);
       const irreversible = intent === 'upgrade' ? rollbackCautions(seen.service, rules, serviceVersion) : [];
-      const service = { ...seen.service, cautions: [...irreversible, ...(seen.service.cautions ?? [])] };
+      const cautions = [
+        ...irreversible,
+        ...describeAcceptedImage(session, image),
+        ...(seen.service.cautions ?? []),
+      ];
+      const service = { ...seen.service, cautions };
       const release = releaseSchema.parse({
         cluster: cluster.name,
         release: image.name,
@@ -159,6 +164,16 @@ export function observeAdopted(
     { cluster: cluster.name, nodes: nodesOf(cluster), strategy },
     maxObservations,
   );
+}
+
+/** The sentence with which the plan, and so the journal, records that an image needs no result from its trial. Pure. */
+function describeAcceptedImage(
+  { acceptedLosses = [] }: AdoptedSession,
+  { id }: RolloutTarget['image'],
+): readonly string[] {
+  return acceptedLosses.includes(id)
+    ? [`${id} is accepted with --accept-loss, even if its trial has no result.`]
+    : [];
 }
 
 function nodesOf({ nodes }: AdoptedCluster): readonly NodeSpec[] {

@@ -7,18 +7,20 @@ import type { Account } from './cluster/account.js';
 import { adoptableService } from './cluster/services.js';
 import { type AdoptedCluster, adoptedPlace, splitByUnit } from './cluster/record.js';
 import { machineSessions } from './machine-sessions.js';
+import type { ImageVerdict } from './image-verdicts.js';
 import {
   applyVerdict,
   bootWithoutData,
   type Candidate,
   isUnreachable,
+  refuseUndecided,
   trialUnreachable,
 } from './require-safe-image.js';
 import { modelNode, pollTrial, withTrial, withTrialLease } from './trial.js';
 
 /**
  * Tests an image on two trial instances that cannot reach the members. Without a data volume, the service must not start; with a copy of a
- * node's data, it must start by itself. Returns 4 if either test fails. `snapshot` is an existing snapshot of a data volume to use.
+ * node's data, it must start by itself. Ends with 4 unless both tests pass. `snapshot` is an existing snapshot of a data volume to use.
  * Both tests are repeated for each systemd unit that the nodes run.
  */
 export async function checkImage(
@@ -31,20 +33,22 @@ export async function checkImage(
     throw CommandFailed.of('image-not-releasable', 4, `The image ${image.id} is revoked.`);
   return withTrialLease(account, cluster, async (leased) => {
     const owner = snapshot === undefined ? cluster : await startingWithOwnerOf(leased, cluster, snapshot);
+    const results: (readonly [Candidate, ImageVerdict])[] = [];
     for (const group of splitByUnit(cluster)) {
       const candidate = { cluster: group, image };
       const verdict = await bootWithoutData(leased, candidate).catch((error: unknown) => {
-        // An unreachable first trial instance is not a failure yet, because its boot may hang on the missing data volume. The second trial
-        // decides.
+        // The boot may hang on the missing data volume. The second trial shows whether the image can be reached at all.
         if (!isUnreachable(error)) throw error;
         return { kind: 'undecided', because: errorMessage(error) } as const;
       });
       applyVerdict(leased, candidate, verdict);
+      results.push([candidate, verdict]);
     }
     for (const [index, group] of splitByUnit(owner).entries()) {
       const code = await bootWithData(leased, { cluster: group, image }, index === 0 ? snapshot : undefined);
       if (code !== 0) return code;
     }
+    for (const [candidate, verdict] of results) refuseUndecided(candidate, verdict);
     return 0;
   });
 }

@@ -114,7 +114,7 @@ export async function readManagedAdopted(
       target: createPreviewTarget(await connect(), await wanted()),
     }),
     check: async () => adoptedTarget(await connect(), await wanted()),
-    prepare: (checked) => prepare({ account, cluster }, checked),
+    prepare: (checked) => prepare({ account, cluster, acceptedLosses }, checked),
     previous: async () => {
       const target = await loadRollbackTarget(account, cluster.name, last.progress);
       return { ...managed, check: async (request) => checkRollback(await connect(), target, request) };
@@ -169,7 +169,7 @@ async function resolveNamedTarget(
 
 /** Returns the upgrade target for the `plan` command. It runs the checks of {@link prepare}, except those that launch a trial instance. */
 function createPreviewTarget(session: AdoptedSession, wanted: RolloutTarget): Target {
-  const { account, cluster } = session;
+  const { account, cluster, acceptedLosses } = session;
   const target = adoptedTarget(session, wanted);
   return {
     ...target,
@@ -177,7 +177,7 @@ function createPreviewTarget(session: AdoptedSession, wanted: RolloutTarget): Ta
       await target.checkPlan(planned);
       if (planned.kind !== 'planned') return;
       await checkReplacement(account, cluster, planned.plan, 'preview');
-      await previewImageCheck(account, { cluster, image: wanted.image });
+      await previewImageCheck(account, { cluster, image: wanted.image, acceptedLosses });
     },
   };
 }
@@ -198,7 +198,7 @@ async function checkRollback(
 }
 
 async function prepare(
-  { account, cluster }: Omit<AdoptedSession, 'opened'>,
+  { account, cluster, acceptedLosses }: Omit<AdoptedSession, 'opened'>,
   checked: Parameters<ManagedCluster['prepare']>[0],
 ): Promise<Target> {
   if (checked === null)
@@ -216,6 +216,7 @@ async function prepare(
   }
   const { plan } = planned;
   await checkReplacement(account, cluster, plan, 'run');
-  if (plan.intent === 'upgrade') await requireSafeImage(account, { cluster, image: plan.image });
+  if (plan.intent === 'upgrade')
+    await requireSafeImage(account, { cluster, image: plan.image, acceptedLosses });
   return target;
 }

@@ -1,17 +1,19 @@
 import type { Image } from '@moult/rolling-upgrade';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { adoptedAccount } from '../testing/adopted-account.js';
 import { awsClients, named } from '../testing/aws-clients.js';
 import { MemoryObjects } from '../testing/memory-objects.js';
+import { checkImage } from './check-image.js';
 import type { AdoptedCluster } from './cluster/record.js';
-import { storedVerdict } from './image-verdicts.js';
+import { type ImageVerdict, storedVerdict } from './image-verdicts.js';
 import { previewImageCheck, requireSafeImage } from './require-safe-image.js';
+import * as trials from './trial.js';
 
 const node = { instance: 'i-1', mount: { at: '/var/lib/etcd', type: 'xfs' } };
 const cluster = { name: 'kv', unit: 'etcd', nodes: [node], login: {} } as unknown as AdoptedCluster;
 const candidate = { cluster, image: { id: 'ami-1', name: 'new' } as Image };
 
-/** A fake account with the IAM policy of earlier Moult versions, which does not allow launching a trial instance. */
+/** A fake account whose IAM policy does not allow launching a trial instance. */
 function withoutTrials(store = new MemoryObjects(), userData = 'YQ==') {
   const denied = named('UnauthorizedOperation', 'not allowed');
   const known: Record<string, object> = {
@@ -21,7 +23,7 @@ function withoutTrials(store = new MemoryObjects(), userData = 'YQ==') {
   return { ...adoptedAccount(store), clients: awsClients(answers, store) };
 }
 
-async function remembering(kind: 'safe' | 'unsafe'): Promise<MemoryObjects> {
+async function remembering(kind: ImageVerdict['kind']): Promise<MemoryObjects> {
   const store = new MemoryObjects();
   await (await storedVerdict(withoutTrials(store), cluster, 'ami-1')).write({ kind, because: 'seen' });
   return store;
@@ -62,11 +64,45 @@ test('a verdict holds only for its image and its user data', async () => {
   expect((await storedVerdict(withoutTrials(store, 'Yg=='), cluster, 'ami-1')).verdict).toBeNull();
 });
 
-test('without the permissions for a trial the upgrade goes on with a warning, and nothing is remembered', async () => {
+const unchecked = { exitCode: 4, reasons: ['image-unchecked'] };
+
+test('without the permissions for a trial the upgrade is refused, and nothing is remembered', async () => {
   const account = withoutTrials();
-  await requireSafeImage(account, candidate);
-  expect(account.lines).toEqual([expect.stringMatching(/^ {2}! .*policy.* --check-image/)]);
+  const refusal = requireSafeImage(account, candidate);
+  await expect(refusal).rejects.toMatchObject(unchecked);
+  await expect(refusal).rejects.toThrow(/policy[^]*--accept-loss ami-1/);
   expect((await storedVerdict(account, cluster, 'ami-1')).verdict).toBeNull();
+});
+
+test.each([requireSafeImage, previewImageCheck])(
+  '%o refuses a trial without a result, unless the operator names the image',
+  async (check) => {
+    const account = withoutTrials(await remembering('undecided'));
+    await expect(check(account, { ...candidate, acceptedLosses: ['ami-2'] })).rejects.toMatchObject(
+      unchecked,
+    );
+    await check(account, { ...candidate, acceptedLosses: ['ami-1'] });
+    expect(account.lines).toEqual([expect.stringMatching(/^ {2}! +It is not known/)]);
+  },
+);
+
+test('naming the image does not accept one that is known to be unsafe', async () => {
+  const account = withoutTrials(await remembering('unsafe'));
+  await expect(requireSafeImage(account, { ...candidate, acceptedLosses: ['ami-1'] })).rejects.toMatchObject({
+    reasons: ['image-starts-without-data'],
+  });
+});
+
+test('check-image does not pass if only the trial with data has a result', async () => {
+  const account = withoutTrials();
+  onTestFinished(() => void vi.restoreAllMocks());
+  vi.spyOn(trials, 'withTrialLease').mockImplementation((leased, _, work) => work(leased));
+  vi.spyOn(trials, 'withTrial')
+    .mockResolvedValueOnce({ kind: 'undecided', because: 'seen' })
+    .mockResolvedValueOnce({ answer: { kind: 'done' }, wasReached: true });
+  await expect(checkImage(account, { ...cluster, service: 'etcd' }, candidate.image)).rejects.toMatchObject(
+    unchecked,
+  );
 });
 
 test('a plan lists the carried files, and after a trial those of the image that they overwrite', async () => {

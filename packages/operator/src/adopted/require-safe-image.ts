@@ -12,15 +12,18 @@ import { modelNode, pollTrial, withTrial, withTrialLease } from './trial.js';
 export interface Candidate {
   readonly cluster: AdoptedCluster;
   readonly image: Image;
+  /** The names from `--accept-loss`. The image's id accepts that its trial has no result. */
+  readonly acceptedLosses?: readonly string[] | undefined;
 }
 
 /**
  * Refuses an image whose service starts without its data volume: such a member would join the cluster empty. Boots the image unless
- * its verdict is stored. If no trial is possible, it warns; the run then rolls a node back at the first sign of an empty start.
+ * its verdict is stored. An image is also refused if its trial has no result.
  * @throws {CommandFailed} (4) with the lines that the image needs.
  */
-export async function requireSafeImage(account: Account, { cluster, image }: Candidate): Promise<void> {
-  for (const group of splitByUnit(cluster)) await requireSafeUnit(account, { cluster: group, image });
+export async function requireSafeImage(account: Account, candidate: Candidate): Promise<void> {
+  for (const cluster of splitByUnit(candidate.cluster))
+    await requireSafeUnit(account, { ...candidate, cluster });
 }
 
 async function requireSafeUnit(account: Account, candidate: Candidate): Promise<void> {
@@ -38,21 +41,24 @@ async function requireSafeUnit(account: Account, candidate: Candidate): Promise<
     (await withTrialLease(account, cluster, (leased) => bootWithoutData(leased, candidate)).catch(
       withoutTrial,
     ));
+  refuseUndecided(candidate, verdict);
   applyVerdict(account, candidate, verdict);
 }
 
 /**
  * The image check for `plan`, which launches no instance: it reports a stored trial result, or announces that `upgrade` will run the trial.
- * @throws {CommandFailed} (4) if the image is known to be unsafe.
+ * @throws {CommandFailed} (4) if the stored result is not `safe`.
  */
-export async function previewImageCheck(account: Account, { cluster, image }: Candidate): Promise<void> {
-  for (const group of splitByUnit(cluster)) await previewUnitCheck(account, { cluster: group, image });
+export async function previewImageCheck(account: Account, candidate: Candidate): Promise<void> {
+  for (const cluster of splitByUnit(candidate.cluster))
+    await previewUnitCheck(account, { ...candidate, cluster });
 }
 
 async function previewUnitCheck(account: Account, candidate: Candidate): Promise<void> {
   const { cluster, image } = candidate;
   const { verdict } = await storedVerdict(account, cluster, image.id);
   if (verdict !== null) {
+    refuseUndecided(candidate, verdict);
     applyVerdict(account, candidate, verdict);
     return;
   }
@@ -107,6 +113,25 @@ export function trialUnreachable(because: string): CommandFailed {
 }
 
 /**
+ * Safety rule: a trial without a result does not show that an image is safe. Only the operator can accept that. Pure.
+ * @throws {CommandFailed} (4)
+ */
+export function refuseUndecided(candidate: Candidate, { kind, because }: ImageVerdict): void {
+  const { cluster, image, acceptedLosses = [] } = candidate;
+  if (kind !== 'undecided' || acceptedLosses.includes(image.id)) return;
+  throw CommandFailed.of('image-unchecked', 4, [
+    `${describeUndecided(candidate, because)} A member that does can lose writes that it has acknowledged.`,
+    'Remove that cause, and make sure that the image has:',
+    ...linesToAdd(cluster),
+    `To upgrade without a result instead, add --accept-loss ${image.id} to the upgrade.`,
+  ]);
+}
+
+function describeUndecided({ cluster, image }: Candidate, because: string): string {
+  return `It is not known whether ${image.id} starts ${cluster.unit} without its data: ${because.replace(/\.$/, '')}.`;
+}
+
+/**
  * Prints the result of booting an image without its data volume.
  * @throws {CommandFailed} (4) if the image is `unsafe`.
  */
@@ -125,7 +150,7 @@ export function applyVerdict(
   else
     say(
       cautionLine(
-        `It is not known whether ${image.id} starts ${cluster.unit} without its data: ${because.replace(/\.$/, '')}. If it does, the first node is stopped and rolled back.${hasFiles ? " A service that starts on its data before the node's files are restored runs with the image's files until Moult restarts it." : ''}`,
+        `${describeUndecided({ cluster, image }, because)} If it does, the first node is stopped and rolled back.${hasFiles ? " A service that starts on its data before the node's files are restored runs with the image's files until Moult restarts it." : ''}`,
       ),
     );
   for (const line of carriedLines({ cluster, image }, overwritten)) say(line);
@@ -163,6 +188,6 @@ function linesToAdd(cluster: AdoptedCluster): readonly string[] {
 function trialFailureReason({ typed }: Account, error: unknown): string {
   const isDenied = error instanceof Error && error.name === 'UnauthorizedOperation';
   return isDenied
-    ? `the credentials may not start a trial machine (${typed.other('policy', '--check-image')} prints the permissions)`
+    ? `the credentials may not start a trial machine (${typed.other('policy')} prints the permissions)`
     : errorMessage(error);
 }

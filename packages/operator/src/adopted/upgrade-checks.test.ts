@@ -270,3 +270,28 @@ test('an upgrade to an image that is known to be unsafe is refused before it beg
     reasons: ['image-starts-without-data'],
   });
 });
+
+test('plan and upgrade take an image whose trial has no result only with --accept-loss, which the plan records', async () => {
+  const account = accountWith(dryRun(named('DryRunOperation', '')));
+  await (await storedVerdict(account, cluster, 'ami-2')).write({ kind: 'undecided', because: 'it hung' });
+  const work = { account, cluster, opened: openedWith('3.5.16') } as const;
+  const open = async (acceptLoss: readonly string[]) => {
+    const managed = await managedOf(work, { image: 'ami-2', acceptLoss });
+    const request = { intent: 'upgrade', last: managed.last } as const;
+    const target = await managed.check(request);
+    if (target === null) throw new Error('The upgrade has no target.');
+    const planned = await planRollout(target, request);
+    return {
+      planned,
+      plan: async () => (await managed.preview()).target?.checkPlan(planned),
+      upgrade: () => managed.prepare({ target, planned }),
+    };
+  };
+  const refused = await open([]);
+  await expect(refused.plan()).rejects.toMatchObject({ reasons: ['image-unchecked'] });
+  await expect(refused.upgrade()).rejects.toMatchObject({ reasons: ['image-unchecked'] });
+  const accepted = await open(['ami-2']);
+  await accepted.plan();
+  await accepted.upgrade();
+  expect(JSON.stringify(accepted.planned)).toContain('ami-2 is accepted with --accept-loss');
+});

@@ -23,6 +23,13 @@ export const emptyStartInvariants: readonly DataInvariant[] = [
         test: [`${scripts}/trial.test.ts`, 'is unsafe'],
       },
       {
+        rule: 'a trial without a result is refused',
+        file: `${adopted}/require-safe-image.ts`,
+        find: "kind !== 'undecided' ||",
+        put: 'true ||',
+        test: [`${adopted}/require-safe-image.test.ts`, 'refuses a trial without a result'],
+      },
+      {
         rule: 'an unsafe image is refused',
         file: `${adopted}/require-safe-image.ts`,
         find: "if (kind === 'unsafe')",
@@ -86,6 +93,20 @@ export const emptyStartInvariants: readonly DataInvariant[] = [
         find: 'await requireSafeImage(',
         put: 'await ((..._) => undefined)(',
         test: [`${adopted}/upgrade-checks.test.ts`, 'known to be unsafe is refused before it begins'],
+      },
+      {
+        rule: 'upgrade requires the result of a trial',
+        file: `${adopted}/require-safe-image.ts`,
+        find: '));\n  refuseUndecided(candidate, verdict);',
+        put: '));',
+        test: [`${adopted}/require-safe-image.test.ts`, 'without the permissions for a trial'],
+      },
+      {
+        rule: 'upgrade accepts the image that the operator names',
+        file: `${adopted}/managed-adopted.ts`,
+        find: 'image: plan.image, acceptedLosses',
+        put: 'image: plan.image',
+        test: [`${adopted}/upgrade-checks.test.ts`, 'only with --accept-loss'],
       },
       {
         rule: 'the status reports an empty start',

@@ -44,7 +44,12 @@ export const productionInvariants: readonly DataInvariant[] = [
       upgrade('a damaging version is refused', 'damage === undefined', 'true', 'is not upgraded'),
       upgrade('a rollback is exempt', "planned.plan.intent === 'rollback'", 'false', 'rolled back'),
       upgrade('a running version is kept', '!running.includes(serviceVersion)', 'true', 'rolled back'),
-      creation('a restore is exempt', 'session.isRestoreTarget === true', 'false', 'a restore keeps'),
+      creation(
+        'a restore is exempt',
+        'session.isRestoreTarget === true',
+        'false',
+        'keeps its version and size',
+      ),
       stack('kept data is exempt', 'existing === null && !holdsData', 'existing === null', 'was kept'),
     ],
     callSites: [

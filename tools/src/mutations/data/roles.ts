@@ -36,8 +36,8 @@ export const roleInvariants: readonly DataInvariant[] = [
       {
         rule: 'every unit gets a trial boot',
         file: 'packages/operator/src/adopted/require-safe-image.ts',
-        find: 'splitByUnit(cluster)) await requireSafeUnit',
-        put: '[cluster]) await requireSafeUnit',
+        find: 'splitByUnit(candidate.cluster)) await requireSafeUnit',
+        put: '[candidate.cluster]) await requireSafeUnit',
         test: ['packages/operator/src/adopted/require-safe-image.test.ts', 'the unit of every role'],
       },
     ],

@@ -1,9 +1,26 @@
 import { expectReasons } from '@moult/laboratory';
 import { expect, test } from 'vitest';
 import { type Ended, OwnersCluster } from './owners-cluster.js';
-import { setUpPatroni } from './patroni/patroni-cluster.js';
+import { type OwnersPatroni, setUpPatroni } from './patroni/patroni-cluster.js';
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
+const psql = 'runuser -u postgres -- /usr/lib/postgresql/15/bin/psql -XAt -v ON_ERROR_STOP=1 -h /tmp';
+
+/** Adds a logical slot to Patroni's dynamic configuration, as the cluster's owner would. */
+async function declareSlot(
+  address: string,
+  variables: OwnersPatroni['variables'],
+  name: string,
+): Promise<void> {
+  const login = [variables['PATRONI_RESTAPI_USERNAME'], variables['PATRONI_RESTAPI_PASSWORD']].join(':');
+  const response = await fetch(`http://${address}:8008/config`, {
+    method: 'PATCH',
+    headers: { authorization: `Basic ${Buffer.from(login).toString('base64')}` },
+    body: JSON.stringify({ slots: { [name]: { database: 'postgres', plugin: 'test_decoding' } } }),
+    signal: AbortSignal.timeout(10_000),
+  });
+  expect(response.status, await response.text()).toBe(200);
+}
 
 test('an adopted Patroni cluster loses a logical slot only if that is accepted, and keeps a declared one', async () => {
   await using owner = await OwnersCluster.make('patroni', say);
@@ -21,10 +38,8 @@ test('an adopted Patroni cluster loses a logical slot only if that is accepted, 
   };
   const findPrimary = async (): Promise<string> =>
     (await member(addresses[0] ?? '').members()).find(({ role }) => role === 'leader')?.name ?? '';
-  const runOnPrimary = async (script: string): Promise<string> =>
-    owner.onNodes(script, [(await findPrimary()).replace('db.', '')]);
-  const query = (sql: string): Promise<string> =>
-    runOnPrimary(`cd /; runuser -u postgres -- psql -XAt -v ON_ERROR_STOP=1 -h /tmp -c "${sql}"`);
+  const query = async (sql: string): Promise<string> =>
+    owner.onNodes(`cd /; ${psql} -c "${sql}"`, [(await findPrimary()).replace('db.', '')]);
   await moult(
     'adopt db --service postgres --tag Role=patroni --reached-at private --terraform ignores-ami --yes',
   );
@@ -43,8 +58,7 @@ test('an adopted Patroni cluster loses a logical slot only if that is accepted, 
     expectReasons(await moult(line, 4), ['state-at-risk']);
   expect(await findPrimary()).toBe(first);
 
-  await runOnPrimary(`set -a; . /data/keys/patroni.env
-patronictl -c /etc/patroni/patroni.yml edit-config --force -s slots.feed.database=postgres -s slots.feed.plugin=test_decoding`);
+  await declareSlot(addresses[0] ?? '', variables, 'feed');
   // Patroni restarts each standby to give it a copy of the slot.
   const countCopies = async (): Promise<number> =>
     (await Promise.all(addresses.map((one) => member(one).status({ deadlineMs: 10_000 })))).filter(

@@ -102,6 +102,19 @@ test('a subscriber misses no row after it was restored into a second environment
   expect(await listActiveJobs('scratch')).toBe('');
 });
 
+test('no member of the copy has contacted a member of its source', { timeout }, async () => {
+  const { lab } = cluster;
+  const sources = (await lab.describe()).nodes.map(({ serviceAddress }) => serviceAddress);
+  for (const instance of await lab.instances('scratch')) {
+    const log = await lab.rootOn(instance, 'journalctl -u postgres -o cat');
+    const addresses = new Set(log.match(/\d+(\.\d+){3}/g));
+    expect(
+      sources.filter((address) => addresses.has(address)),
+      log,
+    ).toEqual([]);
+  }
+});
+
 test('the printed statements let the copy take over from its source', { timeout }, async () => {
   const statements = restoreOutput.match(/^(alter subscription|update) .*;$/gm) ?? [];
   expect(statements).toHaveLength(2);

@@ -193,6 +193,16 @@ export type BackupSupport = (SnapshotMethod | VolumeMethod) & {
     preset(secrets: SecretStore, size: number): Promise<void>;
   };
   readonly archive?: ArchiveSupport;
+  /**
+   * For a service whose members find each other in a store that the backup includes, and which may name another cluster's members. Both parts
+   * run before any member starts, and must be idempotent.
+   */
+  readonly memberStore?: {
+    /** A shell script that root runs on every node. It starts the store, but not the member. */
+    readonly startScript: string;
+    /** Removes the members of other clusters from the store. It is retried until it resolves. */
+    removeForeignMembers(context: RestoreContext): Promise<void>;
+  };
   /** Keeps clients out while restored members could give wrong answers. Both parts must be idempotent. */
   readonly admission?: {
     /** A shell script that root runs on every node before its member starts. */

@@ -168,3 +168,20 @@ test('the loader learns whether the backup is from another environment', async (
     expect(script.mock.calls.map(([input]) => input.isCopy)).toEqual([isCopy, isCopy, isCopy]);
   }
 });
+
+test("the members of the backup's source are removed before any member starts", async () => {
+  const account = new BackupAccount();
+  const removeForeignMembers = () => Promise.resolve(account.steps.push('remove foreign members'));
+  Object.assign(account.session.release.service.backup ?? {}, {
+    memberStore: { startScript: '#verify', removeForeignMembers },
+  });
+  await backup(account.session, { operands: [], keepDays: undefined, confirm, answer: () => undefined });
+  await restore(account.session, newest);
+  expect(account.steps.slice(-8, -3)).toEqual([
+    'verify i-1',
+    'verify i-2',
+    'verify i-3',
+    'remove foreign members',
+    'start i-1',
+  ]);
+});

@@ -65,6 +65,7 @@ export class RestoreStages {
   async start(): Promise<void> {
     await this.#shareMarkers();
     await this.#restoreSecrets();
+    await this.#removeForeignMembers();
     const { admission } = this.#support;
     await this.#startMembers(admission?.closeScript);
     const loader = chooseLoader(this.#support, this.#job.manifest);
@@ -127,6 +128,22 @@ export class RestoreStages {
       await this.#nodes.start(member);
     }
     this.#isStarted = true;
+  }
+
+  /** Safety rule: a restored member never follows a member of the backup's source. */
+  async #removeForeignMembers(): Promise<void> {
+    const nodes = this.#nodes;
+    const { memberStore } = this.#support;
+    if (memberStore === undefined) return;
+    for (const member of nodes.members) {
+      await nodes.mount(member);
+      await nodes.retry(`${member.name} to start its store of members`, () =>
+        runAsRoot(nodes.scripts(member), memberStore.startScript),
+      );
+    }
+    await nodes.retry('the store of members to answer', () =>
+      memberStore.removeForeignMembers(this.#buildContext()),
+    );
   }
 
   async #restoreSecrets(): Promise<void> {

@@ -9,7 +9,13 @@ import { buildDisableScript, buildRecordRemoval, describeDisabledAutomation } fr
 import { secondRole } from './passwords.js';
 import { buildCheckScript, runAsPostgres, singleUserSettings } from './recovered-copy.js';
 import { readPosition } from './recovery.js';
-import { allowPromotion, dropDeclaredSlots, keepArchivingOff, restoredMembers } from './restored-members.js';
+import {
+  allowPromotion,
+  dropDeclaredSlots,
+  keepArchivingOff,
+  removeForeignMembers,
+  restoredMembers,
+} from './restored-members.js';
 
 /** The deadline for the checkpoint before a volume snapshot (ms). With a large cache it can take minutes. */
 const flushMs = 600_000;
@@ -89,6 +95,11 @@ case $control in *WARNING* | *warning*) echo 'the control file of PostgreSQL is 
     script: loadScript,
   },
   readPosition,
+  memberStore: {
+    startScript: 'systemctl start etcd.service',
+    removeForeignMembers: ({ reach, description }) =>
+      removeForeignMembers(restoredMembers(reach), description.nodes),
+  },
   describeCopy: ({ reach }) => describeDisabledAutomation(restoredMembers(reach)),
   afterRestore:
     'The restored data needs a new WAL archive. With pointInTimeRecovery it has one, and a base backup follows; an archive_command of your own is off now.',

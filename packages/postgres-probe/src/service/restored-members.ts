@@ -1,6 +1,6 @@
 import { etcdMember } from '@moult/etcd-probe';
 import { travelMs } from '@moult/member-probe';
-import { type ClusterConnection, tryParseJson } from '@moult/service';
+import { type ClusterConnection, type ClusterLayout, tryParseJson } from '@moult/service';
 import { z } from 'zod';
 import { databaseAccess, postgresMember } from '../client/member.js';
 import type { ClusterSettings } from '../client/patroni.js';
@@ -22,6 +22,7 @@ export interface RestoredMembers {
 }
 
 const runningMember = z.object({ state: z.literal('running') });
+const announcedMember = z.object({ conn_url: z.url() });
 
 /** Connects to the members with Moult's own logins. */
 export function restoredMembers(reach: ClusterConnection): RestoredMembers {
@@ -39,6 +40,31 @@ export function restoredMembers(reach: ClusterConnection): RestoredMembers {
     readState: async () => (await (await etcd()).readPrefix('/service/', 'linearizable')).entries,
     deleteState: async (key) => (await etcd()).deleteKey(key),
   };
+}
+
+/**
+ * Deletes the keys of the members that Patroni's restored state announces at another cluster's addresses, and their leader lock. Safety rule:
+ * a restored member never clones or follows its source. These keys would expire only after Patroni has read them. The lock is deleted first,
+ * because a repeated call recognises it only by its member's key.
+ */
+export async function removeForeignMembers(
+  members: Pick<RestoredMembers, 'deleteState' | 'readState'>,
+  nodes: readonly Pick<ClusterLayout['nodes'][number], 'name' | 'serviceAddress'>[],
+): Promise<void> {
+  const entries = await members.readState();
+  const foreignKeys = entries
+    .filter(({ key, value }) => {
+      const announced = announcedMember.safeParse(tryParseJson(decode(value)));
+      if (!key.includes('/members/') || !announced.success) return false;
+      const node = nodes.find(({ name }) => key.endsWith(`/members/${name}`));
+      return new URL(announced.data.conn_url).hostname !== node?.serviceAddress;
+    })
+    .map(({ key }) => key);
+  const foreignLocks = entries
+    .filter(({ key }) => key.endsWith('/leader'))
+    .filter(({ key, value }) => foreignKeys.includes(`${key.replace(/leader$/, 'members')}/${decode(value)}`))
+    .map(({ key }) => key);
+  for (const key of [...foreignLocks, ...foreignKeys]) await members.deleteState(key);
 }
 
 /**
@@ -77,7 +103,9 @@ export async function dropDeclaredSlots(members: RestoredMembers): Promise<void>
 }
 
 function isRunningMember({ key, value }: StateEntry): boolean {
-  return (
-    key.includes('/members/') && runningMember.safeParse(tryParseJson(Buffer.from(value).toString())).success
-  );
+  return key.includes('/members/') && runningMember.safeParse(tryParseJson(decode(value))).success;
+}
+
+function decode(value: Uint8Array): string {
+  return Buffer.from(value).toString();
 }

@@ -31,6 +31,8 @@ const create = target('packages/operator/src/defined/restore.ts', `${backup}/sou
 const grant = target('packages/aws/src/backup/archive-grant.ts', `${backup}/source-archive`);
 const volumeLoad = target(`${backup}/restore-data.ts`, `${backup}/restore-data`);
 const finish = target(`${backup}/restore-stages.ts`, `${backup}/source-archive`);
+const start = target(`${backup}/restore-stages.ts`, `${backup}/restore-data`);
+const state = target(`${probe}/service/restored-members.ts`, `${probe}/service/restored-members`);
 const judge = target(`${cluster}/judge-archive.ts`, `${cluster}/archive-status`);
 
 /** Invariants of point-in-time recovery. */
@@ -85,6 +87,19 @@ export const archiveInvariants: readonly DataInvariant[] = [
       load('a copy runs no jobs', 'isCopy ? build', 'false ? build', 'disables subscriptions'),
       load('a restore in place keeps its jobs', 'isCopy ? build', 'true ? build', 'disables subscriptions'),
       load('a repeated load keeps its record', 'grep -qsx ${restore}', 'false', 'keeps its record'),
+      state(
+        "the source's members are removed",
+        '[...foreignLocks, ...foreignKeys]',
+        'foreignLocks',
+        'from a copy',
+      ),
+      state(
+        "the source's lock is removed",
+        '[...foreignLocks, ...foreignKeys]',
+        'foreignKeys',
+        'from a copy',
+      ),
+      state('own members stay', '!== node?.serviceAddress', "!== ''", 'deposes no leader'),
     ],
     callSites: [
       volumeLoad('a backup is loaded as a copy', 'hasArchive, isCopy,', 'hasArchive,', 'another environment'),
@@ -93,6 +108,12 @@ export const archiveInvariants: readonly DataInvariant[] = [
         'isCopy: this.#source !== null',
         'isCopy: false',
         'loads a copy',
+      ),
+      start(
+        'foreign members are removed first',
+        'await this.#removeForeignMembers();',
+        '',
+        'before any member starts',
       ),
       finish('a copy says what is disabled', 'await this.#sayDisabled();', '', 'loads a copy'),
     ],

@@ -1,11 +1,14 @@
-import { expect, test } from 'vitest';
+import type { ClusterSession } from '@moult/cli';
+import type { ClusterCommands } from '@moult/operator/cluster';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { runProgram } from '../rehearse/program.js';
 import { configOf } from '../request/config-of.js';
 import { formatCommand, readRequest, type RehearsalRequest } from '../request/request.js';
 import { plainUpgrade } from '../scenario/upgrade.js';
 import { copySource } from '../test-support/copy-source.js';
 import { ProjectFolder } from '../test-support/project-folder.js';
-import { chooseCommands } from '../scenario/commands.js';
+import { chooseCommands, chooseCreation } from '../scenario/commands.js';
+import * as derivedCluster from '../scenario/derived-cluster.js';
 import { keyPrefix } from './data-copy.js';
 import { chooseSubject } from './own-rehearsal.js';
 
@@ -59,6 +62,19 @@ test("a copy has the environment's region, images, instance type and volumes", a
   expect(service.own?.from.service.version).toBe('3.5.16');
   expect(substitutions).toEqual([]);
   expect(formatCommand(request)).toMatch(/ --data-from prod --cluster orders --scenario upgrade --seed 42$/);
+});
+
+// Safety rule: a restore from another environment is what disables a copy's subscriptions and scheduled jobs.
+test('the backup is restored as a copy of another environment', async () => {
+  const { service } = await requestFor('');
+  const restore = vi.fn<ClusterCommands['restore']>();
+  const spy = vi.spyOn(derivedCluster, 'runOnDerived').mockImplementation(async (_, __, work) => {
+    await work({ restore } as unknown as ClusterCommands);
+    return 0;
+  });
+  onTestFinished(() => spy.mockRestore());
+  await chooseCreation(service, 'ami-from').restore?.({} as ClusterSession, copySource.backup);
+  expect(restore.mock.calls).toEqual([[copySource.backup.id, { from: 'prod' }]]);
 });
 
 test('a copy requires authentication only if its backup did', async () => {

@@ -33,6 +33,10 @@ const volumeLoad = target(`${backup}/restore-data.ts`, `${backup}/restore-data`)
 const finish = target(`${backup}/restore-stages.ts`, `${backup}/source-archive`);
 const start = target(`${backup}/restore-stages.ts`, `${backup}/restore-data`);
 const state = target(`${probe}/service/restored-members.ts`, `${probe}/service/restored-members`);
+const rehearsal = target(
+  'packages/rehearsal/src/scenario/commands.ts',
+  'packages/rehearsal/src/own/data-copy',
+);
 const judge = target(`${cluster}/judge-archive.ts`, `${cluster}/archive-status`);
 
 /** Invariants of point-in-time recovery. */
@@ -115,6 +119,7 @@ export const archiveInvariants: readonly DataInvariant[] = [
         '',
         'before any member starts',
       ),
+      rehearsal('a rehearsal restores a copy', '{ from: environment }', '{}', 'restored as a copy'),
       finish('a copy says what is disabled', 'await this.#sayDisabled();', '', 'loads a copy'),
     ],
   },

@@ -8,7 +8,7 @@ import {
 } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
-import { type BackupSupport, requireCapability } from '@moult/service';
+import { type BackupSupport, CommandFailed, requireCapability } from '@moult/service';
 import type { ObservedCluster } from '../provisioned/engine/open-cluster.js';
 import { openObservedCluster } from '../provisioned/rollout/open-run.js';
 import type { CommandSession } from '../provisioned/session/admit-session.js';
@@ -63,7 +63,6 @@ async function backUpSnapshot(leased: LeasedSession, job: BackupJob): Promise<Ba
   await using snapshot = await takeSnapshot(session, opened.reach, node);
   const manifest: BackupManifest = { ...fields, data: { kind: 'snapshot', bytes: snapshot.size } };
   await backupsOf(session).upload(manifest, snapshot, saved);
-  await warnOfAlarms(session, opened);
   return await finishBackup(session, manifest);
 }
 
@@ -77,7 +76,6 @@ async function backUpVolumes(
     await using opened = await openObservedCluster(leased.session, stack);
     const facts = await readFacts(leased, stack, opened, job.keepDays);
     const snapshots = await startSnapshots(leased, stack, support, { id: facts.fields.id, node: facts.node });
-    await warnOfAlarms(session, opened);
     return { ...facts, started: snapshots };
   });
   await waitForSnapshots(session, started);
@@ -103,6 +101,7 @@ async function readFacts(
   const { service } = session.release;
   const support = requireCapability(service, 'backup');
   await requireLogins(session, stack, ['health', 'backup']);
+  await checkAlarms(session, opened);
   const now = session.now();
   const { node, version } = await chooseBackupSource(session, opened.eyes, stack);
   // Records the leader's own image and release, because before an upgrade, and after an aborted one, the Terraform stack names others.
@@ -140,11 +139,22 @@ async function readDataFormat(
   return dataFormat === undefined ? {} : { dataFormat };
 }
 
-async function warnOfAlarms({ say }: ClusterSession, { eyes, reach }: ObservedCluster): Promise<void> {
+/**
+ * Safety rule: no backup is taken during an alarm, except that of a full database. The leader may be the corrupt member, and a restore would
+ * give its data to every member, clear the alarm, and report a healthy cluster.
+ * @throws {CommandFailed} (4)
+ */
+async function checkAlarms({ say, typed }: ClusterSession, { eyes, reach }: ObservedCluster): Promise<void> {
   const alarms = (await eyes.driver.look(reach.nodes)).unsafe.filter(({ setting }) => setting === 'alarm');
-  for (const [name, because] of new Map(alarms.map((one) => [one.value, one.because])))
+  const corruption = alarms.find(({ value }) => value !== 'NOSPACE');
+  if (corruption !== undefined) {
+    const because = `A backup could hold corrupt data, because the cluster has the alarm ${corruption.value}. The earlier backups are kept.`;
+    throw CommandFailed.of('member-unhealthy', 4, because, typed.other('status'));
+  }
+  const [full] = alarms;
+  if (full !== undefined)
     say(
-      `warning: the backup was taken during the alarm ${name}, and a restore brings its cause back: ${because}`,
+      `warning: the backup is taken during the alarm ${full.value}, and a restore brings its cause back: ${full.because}`,
     );
 }
 

@@ -12,6 +12,12 @@ function duringWait(rule: string, file: string, change: readonly string[], test:
   return { ...without(rule, file, change, test), test: [`${folder}/concurrent-backup.test.ts`, test] };
 }
 
+/** Like {@link without}, for the rule about alarms. */
+function duringAlarm(rule: string, change: readonly string[]): Mutation {
+  const test = 'alarm of corruption';
+  return { ...without(rule, 'take-backup.ts', change, test), test: [`${folder}/take-backup.test.ts`, test] };
+}
+
 const ordered = 'a restore verifies, stops every member';
 const notOwned = 'is not a resource of its cluster';
 
@@ -26,6 +32,7 @@ export const backupInvariants: readonly DataInvariant[] = [
         ['one.leader === one.node', 'one.healthy'],
         'without a leader',
       ),
+      duringAlarm('corrupt data is no backup', ['corruption !== undefined', 'false']),
       without(
         'the leader must not change',
         'volume-backup.ts',
@@ -55,6 +62,7 @@ export const backupInvariants: readonly DataInvariant[] = [
       ),
     ],
     callSites: [
+      duringAlarm('a backup checks the alarms', ['await checkAlarms(session, opened);']),
       without(
         'the volume is flushed',
         'volume-backup.ts',

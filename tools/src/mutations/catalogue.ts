@@ -33,6 +33,7 @@ import { newerRecordInvariants } from './data/newer-records.js';
 import { onlyCopyInvariants } from './data/only-copies.js';
 import { operationInvariants } from './data/operations.js';
 import { postgresInvariants } from './data/postgres.js';
+import { otherDataInvariants } from './data/other-data.js';
 import { productionInvariants } from './data/production.js';
 import { postgresUpgradeInvariants } from './data/postgres-upgrades.js';
 import { remedyInvariants } from './data/remedies.js';
@@ -125,6 +126,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...newNodeInvariants,
   ...archiveInvariants,
   ...productionInvariants,
+  ...otherDataInvariants,
   ...indexOrderInvariants,
   ...logicalSlotInvariants,
   ...onlyCopyInvariants,

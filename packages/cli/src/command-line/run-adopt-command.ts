@@ -50,6 +50,7 @@ export async function runAdoptCommand(
       meant,
       service: options.service ?? null,
       ...files,
+      acceptedLosses: options.acceptLoss,
       login: {
         user: options.user ?? null,
         reachedAt: options.reachedAt,

@@ -61,13 +61,17 @@ export async function checkDescription(
   const typed = hintsFor(name, { options: given, args, environment });
   return withAccount({ options: given, typed, environment, services }, async (account) => {
     const login = { user: options.user ?? null, reachedAt: options.reachedAt, confirmKeys: null };
-    const { findings } = await surveyCluster(account, {
+    const survey = await surveyCluster(account, {
       meant,
       service: name,
       login,
       files: 'given',
       rootData: 'to-move',
     });
+    // A loss that the operator can accept is left to `adopt`, which has the option for it.
+    const findings = survey.findings.map((one) =>
+      one.loss === undefined ? one : ({ ...one, kind: 'warning' } as const),
+    );
     const warnings = printTraces([...traces.values()], options);
     for (const warning of warnings) account.say(terminalLine(`! ${warning}`));
     recordResult({ findings, ...(warnings.length > 0 && { warnings }) });

@@ -11,6 +11,7 @@ import { adopt } from './adopt.js';
 import type { Account } from './cluster/account.js';
 import { readAdopted } from './cluster/record.js';
 import { openAdopted } from './open-adopted.js';
+import { obstacleReasons } from './survey/finding.js';
 import { surveyCluster } from './survey/survey-cluster.js';
 
 /** The made-up service has one request: a member sends its name on every connection. */
@@ -89,12 +90,12 @@ function ledgerAccount(): Account & { readonly lines: readonly string[] } {
 }
 
 /** A fake SSH session to an instance. It reports a server process only if the survey searches with this service's process pattern. */
-function sessionTo(id: string, stop: string): SshSession {
+function sessionTo(id: string, facts: object): SshSession {
   const server = {
     service: 'ledger',
     unit: id === 'i-3' ? 'witness' : 'ledgerd',
     state: 'enabled',
-    stop,
+    stop: '',
     user: id === 'i-1' ? 'books' : '',
     data: '/srv/ledger',
     dataOn: `vol-${id}`,
@@ -118,6 +119,7 @@ function sessionTo(id: string, stop: string): SshSession {
     ],
     own: [],
     changed: [],
+    ...facts,
   };
   const blob = Buffer.concat([Buffer.from([0, 0, 0, 11]), Buffer.from('ssh-ed25519'), Buffer.alloc(36)]);
   return {
@@ -132,21 +134,21 @@ function sessionTo(id: string, stop: string): SshSession {
   } as unknown as SshSession;
 }
 
-function surveyLedger(account: Account, stop = '') {
+function surveyLedger(account: Account, facts: object = {}, acceptedLosses: readonly string[] = []) {
   const login = { user: null, reachedAt: 'private', confirmKeys: null } as const;
   return surveyCluster(
     account,
-    { meant: { by: 'id', ids }, service: null, files: 'unknown', login },
+    { meant: { by: 'id', ids }, service: null, files: 'unknown', login, acceptedLosses },
     (_, instances) =>
       Promise.resolve({
-        machines: instances.map((instance) => ({ instance, session: sessionTo(instance.id, stop) })),
+        machines: instances.map((instance) => ({ instance, session: sessionTo(instance.id, facts) })),
         findings: [],
       }),
   );
 }
 
 async function adoptLedger(account: Account, stop = '') {
-  const survey = () => surveyLedger(account, stop);
+  const survey = () => surveyLedger(account, { stop });
   const confirm = () => Promise.resolve(true);
   await adopt(
     account,
@@ -246,4 +248,11 @@ test('an invalid description of another service is ignored with a notice', async
   };
   expect(await adoptLedger({ ...account, services: [...account.services, draft] })).not.toBeNull();
   expect(account.lines.join('\n')).toContain('draft.moult.yaml:3');
+});
+
+test('a survey has no blocker for a folder whose loss is accepted', async () => {
+  const listBlockers = async (accepted: readonly string[]) =>
+    obstacleReasons((await surveyLedger(ledgerAccount(), { otherOpen: ['/tmp/lock'] }, accepted)).findings);
+  expect(await listBlockers([])).toContain('state-at-risk');
+  expect(await listBlockers(['/tmp'])).toEqual([]);
 });

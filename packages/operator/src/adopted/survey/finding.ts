@@ -11,6 +11,25 @@ interface FindingText {
   readonly says: string;
   /** The remedy: a sentence, or lines to add to a file. */
   readonly next?: string;
+  /** For a blocker about data that an upgrade would lose: the name with which `--accept-loss` accepts that. */
+  readonly loss?: string;
+}
+
+/** Turns the blockers whose loss the operator has named into warnings. Pure. */
+export function acceptLosses(
+  findings: readonly Finding[],
+  accepted: readonly string[] = [],
+): readonly Finding[] {
+  return findings.map((finding) => {
+    const { node, says, loss } = finding;
+    if (loss === undefined || !accepted.includes(loss)) return finding;
+    return {
+      kind: 'warning',
+      ...(node === undefined ? {} : { node }),
+      says,
+      next: 'That is accepted with --accept-loss.',
+    };
+  });
 }
 
 /** The reason codes of the findings that block the upgrade. */

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { adoptable } from '../../testing/adopted-account.js';
 import { instanceSurvey, machineSurvey } from '../../testing/surveys.js';
 import { companionsOf } from './companions.js';
-import { obstacleReasons } from './finding.js';
+import { acceptLosses, obstacleReasons } from './finding.js';
 import { judgeMachine, type SurveyedMachine, servicesDiffer } from './machines.js';
 
 const any = { services: Object.values(adoptable), wanted: null };
@@ -51,8 +51,16 @@ test('data outside its directory and volume is refused, and so is the move of a 
   expect(judged({ otherData: ['/second/nodes/0/node.lock'] })).toMatchObject([
     { reason: 'data-volume-unsupported' },
   ]);
-  expect(judged({ otherOpen })).toMatchObject([{ kind: 'warning' }]);
   expect([judgeMove({ otherOpen }), judgeMove({})]).toEqual([['data-volume-unsupported'], []]);
+});
+
+test('a file outside the data volume is refused, unless the loss of its folder is accepted', () => {
+  const findings = judged({ otherOpen: ['/var/lib/hints/1.db', '/var/lib/hints/2.db', '/tmp/lock'] });
+  expect(obstacleReasons(findings)).toEqual(['state-at-risk', 'state-at-risk']);
+  expect(acceptLosses(findings, ['/tmp'])).toMatchObject([
+    { kind: 'refused', next: expect.stringContaining('--accept-loss /var/lib/hints') as string },
+    { kind: 'warning', node: 'kv-1' },
+  ]);
 });
 
 test('a unit that is not enabled causes a warning', () => {
@@ -83,9 +91,11 @@ test('a machine with no server, two servers or another service is refused with t
   );
 });
 
-test('another stateful server on the machine is warned of, unless it is a companion', () => {
+test('another stateful server on the machine is refused, unless it is accepted or a companion', () => {
   const machine = surveyed({ ...machineSurvey(), servers: ['consul', 'etcd'] });
-  expect(judgeMachine(machine, any)).toMatchObject([
+  const findings = judgeMachine(machine, any);
+  expect(obstacleReasons(acceptLosses(findings, ['vault']))).toEqual(['state-at-risk']);
+  expect(acceptLosses(findings, ['consul'])).toMatchObject([
     { kind: 'warning', says: expect.stringContaining('consul') as string },
   ]);
   const adoption = { ...adoptable.etcd.adoption, companions: [adoptable.consul.adoption.server] };

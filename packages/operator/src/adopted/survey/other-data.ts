@@ -1,9 +1,11 @@
+import { posix } from 'node:path';
 import type { ServerFacts } from '@moult/aws';
+import { shellWord } from '../../render/shell-word.js';
 import type { Finding } from './finding.js';
 
 /**
- * Safety rule: Moult snapshots, moves and mounts one directory's volume per node, so a server with data elsewhere is refused. A file that
- * merely looks like data is a warning, unless the directory is yet to be moved and may thus be only a part of the data. Pure.
+ * Safety rule: Moult snapshots, moves and mounts one directory's volume per node, so a server with data elsewhere is refused. The loss of a
+ * file that merely looks like data can be accepted, unless the directory is yet to be moved and may thus be only a part of the data. Pure.
  */
 export function judgeOtherData({
   data,
@@ -22,9 +24,27 @@ export function judgeOtherData({
       },
     ];
   if (otherOpen.length === 0) return [];
-  const says = `the server also writes to ${otherOpen.join(', ')}, which an upgrade does not keep with ${data}.`;
-  if (!dataOnRoot) return [{ kind: 'warning', says, next: 'If that is data, move it to the data volume.' }];
+  if (!dataOnRoot) return refuseOtherFolders(otherOpen, data);
   const next =
     'If the data directory is a parent of that one, lengthen server.openFile in the description; * matches any name. Otherwise move all data to an EBS volume yourself.';
-  return [{ kind: 'refused', reason, says, next }];
+  return [{ kind: 'refused', reason, says: describeOtherFiles(otherOpen, data), next }];
+}
+
+/** One blocker for each folder. The loss is named by the folder, because the names of a server's files may change between two surveys. */
+function refuseOtherFolders(files: readonly string[], data: string): readonly Finding[] {
+  const folders = new Set(files.map((file) => posix.dirname(file)));
+  return [...folders].map((folder) => ({
+    kind: 'refused',
+    reason: 'state-at-risk',
+    loss: folder,
+    says: describeOtherFiles(
+      files.filter((file) => posix.dirname(file) === folder),
+      data,
+    ),
+    next: `If that is data, move it to the data volume. Otherwise adopt with --accept-loss ${shellWord(folder)}.`,
+  }));
+}
+
+function describeOtherFiles(files: readonly string[], data: string): string {
+  return `the server also writes to ${files.join(', ')}, which an upgrade does not keep with ${data}.`;
 }

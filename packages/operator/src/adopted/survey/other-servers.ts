@@ -2,7 +2,10 @@ import type { ServerFacts } from '@moult/aws';
 import type { AdoptableService } from '../cluster/services.js';
 import type { Finding } from './finding.js';
 
-/** Refuses a machine that lacks a required companion, and warns of other stateful servers, which a reboot stops without any check. Pure. */
+/**
+ * Refuses a machine that lacks a required companion. Safety rule: it also refuses another stateful server, because an upgrade would stop
+ * that server's members without any check, and could discard the data of all of them. Pure.
+ */
 export function judgeOtherServers(
   server: ServerFacts,
   detected: readonly string[],
@@ -24,9 +27,11 @@ export function judgeOtherServers(
   return [
     ...((server.companions?.length ?? 0) < required.length ? [missing] : []),
     ...strangers.map((name): Finding => ({
-      kind: 'warning',
+      kind: 'refused',
+      reason: 'state-at-risk',
+      loss: name,
       says: `a server of ${name} also runs there. An upgrade reboots it without checking its quorum, and discards any of its data on the root volume.`,
-      next: `Move ${name} to other machines first, or make sure that it survives this.`,
+      next: `Move ${name} to other machines first. If it survives this, adopt with --accept-loss ${name}.`,
     })),
   ];
 }

@@ -16,7 +16,7 @@ import type { MemberReach } from '../cluster/member-reach.js';
 import type { AdoptedCluster, MemberNode } from '../cluster/record.js';
 import { adoptableServices, descriptionSource } from '../cluster/services.js';
 import { askMembers, type Readers } from './ask-members.js';
-import type { Finding } from './finding.js';
+import { acceptLosses, type Finding } from './finding.js';
 import { instanceLabel, judgeInstances } from './instances.js';
 import { carriedFiles, type FileOptions, judgeLostFiles } from './lost-files.js';
 import { judgeMachine, type ServiceChoice, type SurveyedMachine, servicesDiffer } from './machines.js';
@@ -32,6 +32,8 @@ export interface SurveyAsked extends FileOptions {
   readonly login: LoginAsked;
   /** `to-move`: data on a root volume is not a blocker, because `--move-data` will move it. */
   readonly rootData?: 'to-move';
+  /** The names from `--accept-loss`: other servers on the machines, and folders outside the data volume. */
+  readonly acceptedLosses?: readonly string[] | undefined;
 }
 
 /** The observed state of a cluster that Moult did not create. */
@@ -137,7 +139,7 @@ function buildNode({ member, server }: NamedMachine, clusterUnit: string, option
 async function surveyInside(
   account: Account,
   open: readonly OpenMachine[],
-  { service, rootData, carry = [] }: SurveyAsked,
+  { service, rootData, carry = [], acceptedLosses }: SurveyAsked,
 ): Promise<{
   readonly machines: readonly SurveyedMachine[];
   readonly known: readonly NamedMachine[];
@@ -162,7 +164,10 @@ async function surveyInside(
     findings: [
       ...silent,
       ...servicesDiffer(machines),
-      ...machines.flatMap((one) => judgeMachine(one, choice, rootData)),
+      ...acceptLosses(
+        machines.flatMap((one) => judgeMachine(one, choice, rootData)),
+        acceptedLosses,
+      ),
       ...named.flatMap((one) => ('kind' in one ? [one] : [])),
     ],
   };

@@ -20,6 +20,7 @@ import {
 } from '@moult/laboratory';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { plant } from './testing/planted.js';
+import { terminate } from './testing/terminate.js';
 
 const { v3 } = scripts.postgres;
 const env = { MOULT_SETTINGS: postgresSettings };
@@ -139,12 +140,6 @@ case "$*" in *--link*) touch /run/postgres/at-work; sleep 600 ;; esac`,
   await expectAll('17.12', application);
 }, 1_800_000);
 
-/** Terminates a node's instance. */
-async function terminate(node: string): Promise<void> {
-  const InstanceIds = [await lab.instanceOf(node)];
-  await lab.clients.ec2.send(new TerminateInstancesCommand({ InstanceIds }));
-}
-
 test('if the converting instance is terminated, the run moves its volume to a new one and continues', async () => {
   await foundAnew(lab, 15);
   const application = new Application(lab, writeToPostgres);
@@ -158,7 +153,7 @@ case "$*" in *--link*) touch /run/postgres/at-work; sleep 600 ;; esac`,
   });
   const upgrade = lab.type([v3, 'upgrade'], { env });
   await waitForWrapper([leader], upgrade);
-  await terminate(leader);
+  await terminate(lab, leader);
   const end = await upgrade;
   expect(end.code, end.said).toBe(0);
   await application.stop();

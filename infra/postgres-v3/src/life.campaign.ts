@@ -1,8 +1,10 @@
 import { postgresService } from '@moult/cli';
 import {
   Application,
+  expectHalt,
   expectReasons,
   Laboratory,
+  leaderOfPostgres,
   phrases,
   postgresSettings,
   scripts,
@@ -10,8 +12,12 @@ import {
   writeToPostgres,
 } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { plant } from './testing/planted.js';
+import { terminate } from './testing/terminate.js';
 
 const { v2, v3 } = scripts.postgres;
+
+const data = '/var/lib/moult/data/postgres';
 
 const env = { MOULT_SETTINGS: postgresSettings };
 
@@ -76,6 +82,63 @@ test('a rollback needs confirmation, keeps all writes from before the conversion
   const again = await lab.type([v3, 'upgrade'], { env });
   expect(again.code, again.said).toBe(0);
   expect(await seen(before.slice(0, before.length - lost.length))).toEqual(all('17.12'));
+}, 1_800_000);
+
+/** The primary, the only node that keeps the data of PostgreSQL 15, and the standby that was converted in place. */
+async function findRoles() {
+  const leader = await leaderOfPostgres(lab);
+  const standbys = (await lab.describe()).nodes.map(({ name }) => name).filter((name) => name !== leader);
+  const keepsOldData = `[ -e ${data}/15/global/pg_control ] && echo yes || echo no`;
+  const answers = await Promise.all(standbys.map((node) => lab.root(node, keepsOldData)));
+  expect([...answers].sort()).toEqual(['no', 'yes']);
+  return {
+    leader,
+    keeper: standbys[answers.indexOf('yes')] ?? '',
+    successor: standbys[answers.indexOf('no')] ?? '',
+  };
+}
+
+/** Signals that a program has begun, and holds it until the test lets it go on. */
+const held = `touch /run/postgres/at-work
+while [ ! -e /run/postgres/go-on ]; do sleep 0.2; done
+exec "$real" "$@"`;
+
+async function waitUntilHeld(node: string): Promise<void> {
+  const read = () => lab.root(node, 'rm /run/postgres/at-work && echo held').catch(String);
+  await expect.poll(read, { timeout: 180_000 }).toBe('held');
+}
+
+test('a rollback that loses the only old data before it is in use can be undone', async () => {
+  const { leader, keeper } = await findRoles();
+  const script = `case "$*" in *stop) ;; *) exec "$real" "$@" ;; esac\n${held}`;
+  const mend = await plant(lab, { node: leader, program: 'pg_ctl', script });
+  const rollback = lab.type([v3, 'rollback', '--yes'], { env });
+  await waitUntilHeld(leader);
+  await terminate(lab, keeper);
+  await lab.root(leader, 'touch /run/postgres/go-on');
+  await expect.poll(() => lab.root(leader, `cat ${data}/major`), { timeout: 60_000 }).toBe('15');
+  await mend();
+  await lab.root(leader, 'rm /run/postgres/go-on');
+  await lab.root(leader, '/usr/lib/moult/convert-data undo 15');
+  expectHalt(await rollback, { subject: /^cluster/, step: 'restore-data' });
+  const aborted = await lab.type([v3, 'abort', '--because', 'the keeper is terminated'], { env });
+  expect(aborted.code, aborted.said).toBe(3);
+  const repaired = await lab.type([v3, 'replace', keeper, '--yes'], { env });
+  expect(repaired.code, repaired.said).toBe(0);
+  expect(await seen(unconverted)).toEqual(all('17.12'));
+}, 1_800_000);
+
+test('a rollback replaces the instance with the only old data if it is terminated while the others copy', async () => {
+  const { leader, keeper, successor } = await findRoles();
+  for (const node of [leader, successor])
+    await plant(lab, { node, program: 'pg_basebackup', script: held, major: 15 });
+  const rollback = lab.type([v3, 'rollback', '--yes'], { env });
+  await waitUntilHeld(leader);
+  await terminate(lab, keeper);
+  for (const node of [leader, successor]) await lab.root(node, 'touch /run/postgres/go-on');
+  const end = await rollback;
+  expect(end.code, end.said).toBe(0);
+  expect(await seen(unconverted)).toEqual(all('15.20'));
 }, 1_800_000);
 
 test('destroy with its data leaves nothing', async () => {

@@ -1,14 +1,20 @@
 import type { Laboratory } from '@moult/laboratory';
 
-/**
- * Replaces a PostgreSQL 17 program on a node with a script, in which `$real` is the original. Returns an idempotent function that restores
- * it.
- */
+/** A script that replaces a PostgreSQL program on a node. In it, `$real` is the original. */
+interface Planted {
+  readonly node: string;
+  readonly program: string;
+  readonly script: string;
+  /** The program's major version; default: 17. */
+  readonly major?: number;
+}
+
+/** Replaces a program with a script. Returns an idempotent function that restores it. */
 export async function plant(
   lab: Laboratory,
-  { node, program, script }: { readonly node: string; readonly program: string; readonly script: string },
+  { node, program, script, major = 17 }: Planted,
 ): Promise<() => Promise<void>> {
-  const path = `/usr/lib/postgresql/17/bin/${program}`;
+  const path = `/usr/lib/postgresql/${String(major)}/bin/${program}`;
   await lab.root(
     node,
     `mv ${path} ${path}.real

@@ -22,10 +22,9 @@ export function versionNow({ plan, progress }: Pick<Situation, 'plan' | 'progres
  */
 export function halfConverted(situation: Situation): Subject | null {
   const phase = findOpenConversion(situation);
-  const { conversion } = situation.plan;
-  if (conversion?.way !== 'forth' || phase === null) return phase;
+  if (phase === null || isUndone(situation)) return null;
   const isAborting = situation.progress.phase.kind === 'aborting';
-  return isUndone(situation, conversion.from) || (isAborting && needsOnlyRebuild(situation)) ? null : phase;
+  return phase === closing && isAborting && needsOnlyRebuild(situation) ? null : phase;
 }
 
 /** The nodes whose volume is deleted. An observation that did not query a node's volume says nothing about it. */
@@ -65,7 +64,7 @@ export function findOpenConversion({ plan, progress }: Pick<Situation, 'plan' | 
  */
 export function nodeWithoutMachine(situation: Situation): NodeSpec | undefined {
   const { plan, progress, observation } = situation;
-  if (plan.conversion?.way !== 'forth') return undefined;
+  if (plan.conversion?.way === 'back' && !hasEveryMemberSwitched(situation)) return undefined;
   const lost = listNodesWithoutVolume(situation);
   return plan.nodes.find(({ name, volume }) => {
     // Its recovery would fail, and meanwhile keep the other members from getting the converted data.
@@ -84,14 +83,26 @@ export function nodeWithoutMachine(situation: Situation): NodeSpec | undefined {
   });
 }
 
+/** Whether every member has carried out the command to return to the old data, which the image of a rollback can read. */
+function hasEveryMemberSwitched({ progress }: Situation): boolean {
+  const state = subjectOf(progress, opening).steps['restore-data'];
+  return state?.kind === 'acted' && state.effect.kind === 'convert-data' && state.effect.then.length === 0;
+}
+
 /**
- * Whether a failed conversion has been reverted, by the instance itself or manually: there is a leader, and every member reports the old
- * version. This counts only after a halt, because a conversion that has just been requested looks the same.
+ * Whether a failed conversion or rollback has been reverted, by the instance itself or manually. This counts only after a halt, because one
+ * that has just been requested looks the same.
  */
-function isUndone({ plan, progress, observation }: Situation, from: string): boolean {
-  const { phase } = progress;
-  if (phase.kind !== 'aborting' || phase.after === null) return false;
+function isUndone(situation: Situation): boolean {
+  const { phase } = situation.progress;
+  return phase.kind === 'aborting' && phase.after !== null && servesAsBefore(situation);
+}
+
+/** Whether there is a leader, and every member that responds reports the version from before the run. */
+export function servesAsBefore({ plan, observation }: Situation): boolean {
   const { freshMs } = plan.settings;
   const versions = plan.nodes.flatMap(({ name }) => answerOf(observation, name, freshMs)?.version ?? []);
-  return leaderOf(observation, freshMs) !== null && versions.every((version) => version === from);
+  return (
+    leaderOf(observation, freshMs) !== null && versions.every((version) => version === plan.conversion?.from)
+  );
 }

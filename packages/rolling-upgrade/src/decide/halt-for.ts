@@ -3,7 +3,7 @@ import { guardFound } from '../journal/guard-left.js';
 import { subjectOf } from '../journal/progress.js';
 import type { Verdict } from '../journal/verdict.js';
 import { closing, type StepName, type Subject } from '../model/step-name.js';
-import { halfConverted, listNodesWithoutVolume, needsOnlyRebuild } from './data-site.js';
+import { halfConverted, listNodesWithoutVolume, needsOnlyRebuild, servesAsBefore } from './data-site.js';
 import { downgradeRefusal } from './downgrade.js';
 import { listMemberCauses } from './member-causes.js';
 import { moveOf, nodeSite, nodesOut, type Situation } from './site.js';
@@ -90,6 +90,8 @@ function adviseOnConversion(
     return needsOnlyRebuild(situation)
       ? [{ command: 'abort', when: `to end the run here, and then replace ${lost} with --rebuild` }]
       : [resume, abortWithout(lost)];
+  if (step === 'restore-data' && servesAsBefore(situation))
+    return [{ command: 'abort', when: 'to keep the converted data, and then repair the cluster' }, resume];
   // A member whose conversion fails reverts its data by itself. Afterwards, an abort would leave members that cannot form a cluster.
   if (step === 'convert-data') return null;
   return subject === half ? [resume] : [resume, abortWithout(subject)];

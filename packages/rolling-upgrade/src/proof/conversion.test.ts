@@ -28,7 +28,9 @@ async function snapshotOfLeftData(scenario: Scenario): Promise<'at rest' | 'none
   if (order?.kind !== 'convert-data' || order.then.length > 0 || order.act === 'convert') return 'too early';
   const node = scenario.world.nodes.find(({ volume }) => volume === snapshot.volume)?.name;
   const isFollower =
-    order.act === 'restore' ? node === order.node : !scenario.world.service.convertedInPlace.has(node ?? '');
+    order.act === 'restore'
+      ? node === order.node
+      : !scenario.world.service.data.convertedInPlace.has(node ?? '');
   // Without `per: 'attempt'`, the cloud would return the older snapshot that was taken when the node was replaced.
   const isNew = snapshot.per === 'attempt';
   return isFollower && isNew ? 'at rest' : 'too early';
@@ -138,7 +140,7 @@ test.each(['kv-1', 'kv-2', 'kv-3'])('no conversion starts while a member is down
   scenario.world.time.pass(plan.settings.leaseMs);
   const end = await scenario.runOnce(null);
   expect(end).toMatchObject({ kind: 'halted', halt: { step: 'convert-data' } });
-  expect(scenario.world.service.converted.size).toBe(0);
+  expect(scenario.world.service.data.converted.size).toBe(0);
   const orders = (await scenario.world.journal.read(0)).flatMap(({ fact }) =>
     fact.kind === 'effect-intended' && fact.effect.kind === 'convert-data' ? [fact.effect.act] : [],
   );

@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { defaultSettings } from '../model/settings.js';
 import { aftermath, Scenario } from '../simulator/index.js';
 import type { Listener } from '../simulator/hands.js';
 import { planned, scenarioHere, setup, versions } from '../test-support/converting.js';
@@ -84,67 +83,3 @@ test('if no instance can be launched for it, the run can be aborted once another
   });
   expect((await versions(scenario)).filter((version) => version === '2')).toHaveLength(2);
 });
-
-/** A scenario with a ten-minute deadline for `restore-data`, because the default of twelve hours takes seconds to simulate. */
-function impatient(): Scenario {
-  const settings = {
-    ...setup.settings,
-    deadlinesMs: { ...defaultSettings.deadlinesMs, 'restore-data': 600_000 },
-  };
-  const scenario = new Scenario({ ...setup, settings });
-  scenario.world.service.versionsBefore.set('ami-3', '2');
-  return scenario;
-}
-
-test('in a rollback, the other members proceed although the instance that got the last command is lost', async () => {
-  const scenario = impatient();
-  expect(await scenario.runToEnd(await planned(scenario))).toMatchObject({ outcome: 'done' });
-  const back = await scenario.mustPlan('rollback', '2');
-  const told: string[] = [];
-  await scenario.runOnce(back, scenario.hands(), (event) => {
-    if (event.kind !== 'answered' || event.effect.kind !== 'convert-data' || event.outcome.kind !== 'done')
-      return;
-    const { node, instance } = event.effect;
-    if (told.length === 0) {
-      scenario.world.carryOut({ kind: 'terminate', instance }, { token: 'by somebody' });
-      // Wait until no stale read still shows the instance.
-      scenario.world.time.pass(2 * (scenario.world.profile.staleMs + scenario.world.profile.stopMs));
-    }
-    told.push(node);
-  });
-  expect(new Set(told).size).toBe(3);
-});
-
-// Safety rule: in a rollback the leader returns to the old data first, and accepts no writes until a standby does too. A lost standby must
-// not delay the other one.
-test.each([
-  ['terminate', 'before its turn'],
-  ['terminate', 'while it goes back'],
-  ['stop-instance', 'before its turn'],
-] as const)(
-  'in a rollback, a standby whose instance is lost (%s) %s does not delay the other one',
-  async (kind, when) => {
-    const scenario = impatient();
-    expect(await scenario.runToEnd(await planned(scenario))).toMatchObject({ outcome: 'done' });
-    const back = await scenario.mustPlan('rollback', '2');
-    const restored: string[] = [];
-    let lost: string | undefined;
-    const end = await scenario.runOnce(back, scenario.hands(), (event) => {
-      if (event.kind !== 'answered' || event.effect.kind !== 'convert-data') return;
-      const { node, then } = event.effect;
-      if (event.outcome.kind === 'done') restored.push(node);
-      const isNow = when === 'before its turn' || (restored.length === 1 && node !== restored[0]);
-      if (lost !== undefined || !isNow) return;
-      lost = when === 'before its turn' ? then[0] : node;
-      const { cloud, profile, time } = scenario.world;
-      const machine = [...cloud.machines.values()].find(
-        (one) => one.node === lost && one.state === 'running',
-      );
-      scenario.world.carryOut({ kind, instance: machine?.id ?? '' }, { token: 'by somebody' });
-      time.pass(2 * (profile.staleMs + profile.stopMs));
-    });
-    expect(restored).toHaveLength(2);
-    expect(restored).not.toContain(lost);
-    expect(end).toMatchObject({ kind: 'halted', halt: { step: 'restore-data' } });
-  },
-);

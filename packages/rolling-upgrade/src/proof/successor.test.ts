@@ -71,7 +71,7 @@ test.each(['stopped', 'unreachable'])(
     const { service, cloud } = scenario.world;
     const hands = scenario.hands();
     const fault = onceConverting('done', (leader) => {
-      const [successor = ''] = [...service.convertedInPlace].filter((name) => name !== leader);
+      const [successor = ''] = [...service.data.convertedInPlace].filter((name) => name !== leader);
       if (how === 'stopped') endInstance(scenario, successor, 'stop-instance');
       else for (const one of cloud.machines.values()) one.lost ||= one.node === successor;
     });
@@ -83,7 +83,7 @@ test.each(['stopped', 'unreachable'])(
       copies.push(event.effect.node);
       if (event.outcome.kind === 'done' || copies.length > 5) hands.wish = 'now';
     });
-    expect(service.converted.size).toBe(3);
+    expect(service.data.converted.size).toBe(3);
   },
 );
 
@@ -92,14 +92,14 @@ test.each([0, 1, null])(
   async (successor) => {
     const scenario = scenarioHere();
     const { service, nodes } = scenario.world;
-    service.successor = successor;
+    service.data.successor = successor;
     const volumes: string[] = [];
     const end = await scenario.runOnce(await planned(scenario), scenario.hands(), (event) => {
       if (event.kind === 'answered' && event.effect.kind === 'snapshot-volume')
         volumes.push(event.effect.volume);
     });
     expect(end).toMatchObject({ kind: 'finished', outcome: 'done' });
-    const keeping = nodes.filter(({ name }) => !service.convertedInPlace.has(name));
+    const keeping = nodes.filter(({ name }) => !service.data.convertedInPlace.has(name));
     expect(keeping.map(({ volume }) => volume)).toContain(volumes.at(-1));
   },
 );

@@ -6,6 +6,7 @@ import { done, type Outcome } from '../perform/outcome.js';
 import type { Machine } from './machine.js';
 import type { SimCloud } from './sim-cloud.js';
 import type { CloudParts } from './sim-cloud.js';
+import { SimData } from './sim-data.js';
 
 /** A member of the simulated service. */
 interface Member {
@@ -39,14 +40,9 @@ export class SimService {
   readonly versions: Map<string, string> = new Map<string, string>();
   /** By image, the version that runs on data that was not converted. */
   readonly versionsBefore: Map<string, string> = new Map<string, string>();
-  /** Nodes whose data was converted. */
-  readonly converted: Set<string> = new Set<string>();
-  /** Nodes whose data was converted in place, which leaves none to go back to. */
-  readonly convertedInPlace: Set<string> = new Set<string>();
+  readonly data: SimData = new SimData();
   /** The node that was told to convert its data. It is the only possible leader until the conversion ends or is undone (null). */
   converts: string | null = null;
-  /** Which of the other members is converted together with the leader, counted from zero. Null for an image that converts none. */
-  successor: number | null = 0;
   /** Why the data cannot be converted, or null if it can. */
   inconvertible: string | null = null;
   /** Images with which a member never becomes healthy. */
@@ -111,7 +107,7 @@ export class SimService {
     if (act === 'check')
       return this.inconvertible === null ? done() : { kind: 'refused', because: this.inconvertible };
     if (act === 'convert') this.converts = node;
-    if (!this.#atWork.delete(`${act} ${node}`) && this.converted.has(node) === (act === 'restore')) {
+    if (!this.#atWork.delete(`${act} ${node}`) && this.data.converted.has(node) === (act === 'restore')) {
       this.#atWork.add(`${act} ${node}`);
       return { kind: 'again', because: `${node} is busy` };
     }
@@ -123,20 +119,13 @@ export class SimService {
     const isRefused = act === 'convert' && this.inconvertible !== null;
     this.converts = null;
     if (isRefused) return { kind: 'refused', because: this.inconvertible ?? '' };
-    if (act === 'convert' && !this.converted.has(name)) this.#convertInPlace(name);
-    if (act === 'restore') this.converted.delete(name);
-    else this.converted.add(name);
+    const others = [...this.#members.keys()].filter((other) => other !== name);
+    if (act === 'convert') this.data.convertInPlace(name, others);
+    if (act === 'copy') this.data.converted.add(name);
+    if (act === 'restore') this.data.restore(name);
+    if (this.leader === name && this.data.withoutData.has(name)) this.leader = null;
     member.since = this.#parts.time.now;
     return done();
-  }
-
-  #convertInPlace(leader: string): void {
-    const others = [...this.#members.keys()].filter((name) => name !== leader);
-    this.convertedInPlace.clear();
-    for (const name of [leader, ...others.filter((_, index) => index === this.successor)]) {
-      this.converted.add(name);
-      this.convertedInPlace.add(name);
-    }
   }
 
   setGuard(settings: Readonly<Record<string, string>>): Outcome {
@@ -164,7 +153,7 @@ export class SimService {
     const member = wrong === undefined ? this.#members.get(node) : undefined;
     const machine = member === undefined ? null : this.#servingMachine(member);
     const disk = member === undefined ? undefined : this.#cloud.disks.get(member.node.volume);
-    if (member === undefined || machine === null || disk === undefined) {
+    if (member === undefined || machine === null || disk === undefined || this.data.withoutData.has(node)) {
       const because = wrong === undefined ? 'connection refused' : `${wrong} answers at its address`;
       return { node, at, answer: { kind: 'silent', because } };
     }
@@ -181,7 +170,7 @@ export class SimService {
         appliedIndex: disk.applied,
         digest: 'same',
         member: `member-of-${disk.id}`,
-        ...(this.converted.has(node) && !this.convertedInPlace.has(node) && { keepsOtherData: true }),
+        ...(this.data.keepsOldData(node) && { keepsOtherData: true }),
         sentinel: this.sentinelAt === null || disk.applied < this.sentinelAt ? 'missing' : 'readable',
       },
     };
@@ -189,14 +178,14 @@ export class SimService {
 
   #versionOn({ root }: Machine, node: string): string {
     const before = this.versionsBefore.get(root?.image ?? '');
-    if (before !== undefined && !this.converted.has(node)) return before;
+    if (before !== undefined && !this.data.converted.has(node)) return before;
     return this.versions.get(root?.image ?? '') ?? 'unknown';
   }
 
   #isHealthy({ since, node }: Member, { root }: Machine, applied: number): boolean {
     const settled = this.#parts.time.now - since >= this.#parts.profile.serviceMs;
     const caughtUp = this.index - applied <= healthyLag;
-    const isLikeLeader = this.converted.has(node.name) === this.converted.has(this.leader ?? '');
+    const isLikeLeader = this.data.converted.has(node.name) === this.data.converted.has(this.leader ?? '');
     return (
       settled && caughtUp && isLikeLeader && !this.sickImages.has(root?.image ?? '') && this.leader !== null
     );
@@ -247,9 +236,7 @@ export class SimService {
   }
 
   #mayLead(node: string): boolean {
-    if (this.converts !== null) return this.converts === node;
-    const isConversionKept = [...this.convertedInPlace].every((one) => this.converted.has(one));
-    return this.convertedInPlace.size === 0 || this.converted.has(node) === isConversionKept;
+    return this.converts === null ? this.data.mayLead(node) : this.converts === node;
   }
 
   #lead(node: string): void {
@@ -261,6 +248,7 @@ export class SimService {
     const disk = this.#cloud.disks.get(member.node.volume);
     if (disk === undefined || this.#servingMachine(member) === null) return;
     if (this.heldBack.has(member.node.name)) return;
+    this.data.withoutData.delete(member.node.name);
     disk.applied = Math.min(this.index, disk.applied + catchUpPerTick);
   }
 

@@ -1,6 +1,7 @@
 import type { Mutation } from '../mutation.js';
 
 const tests = 'proof/conversion.test.ts';
+const rollbackTests = 'proof/lost-in-rollback.test.ts';
 const successorTests = 'proof/successor.test.ts';
 
 /** The safety rules of a data conversion. */
@@ -31,7 +32,35 @@ export const dataRules: readonly Mutation[] = [
     file: 'decide/steps/data-orders.ts',
     find: "orderFor(here, 'restore', node, left) ?? ",
     put: '',
-    test: ['proof/lost-converter.test.ts', 'in a rollback, a standby whose instance is lost'],
+    test: [rollbackTests, 'does not delay another keeper'],
+  },
+  {
+    rule: 'in a rollback, the keeper of the old data directly follows the leader',
+    file: 'decide/steps/data-orders.ts',
+    find: 'first: keepersFirst',
+    put: 'first: leaderFirst',
+    test: [rollbackTests, 'directly follows the leader'],
+  },
+  {
+    rule: 'a member without old data stays on the new version while no other can give it a copy',
+    file: 'decide/steps/data-orders.ts',
+    find: ' && (index === 0 || mayOvertake(here, name))',
+    put: '',
+    test: [rollbackTests, 'if the keeper is lost before its turn'],
+  },
+  {
+    rule: 'an instance that is lost after its member has returned to the old data is replaced',
+    file: 'decide/data-site.ts',
+    find: ' && !hasEveryMemberSwitched(situation)',
+    put: '',
+    test: [rollbackTests, 'gets a new instance'],
+  },
+  {
+    rule: 'the image of a rollback never starts on converted data',
+    file: 'decide/data-site.ts',
+    find: "if (plan.conversion?.way === 'back' && !hasEveryMemberSwitched(situation)) return undefined;",
+    put: '',
+    test: [rollbackTests, 'before its turn'],
   },
   {
     rule: 'a lost successor does not delay the copy to another member',

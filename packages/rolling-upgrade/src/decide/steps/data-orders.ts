@@ -65,16 +65,48 @@ export function orderToConvert(here: Site): Order | null {
 }
 
 /**
- * The next command to restore the old data, starting with the leader. Writes are then unavailable until a standby follows it, so a standby
- * whose instance is lost or stopped goes last.
+ * The next command to restore the old data, starting with the leader. Writes are then unavailable until two members have that data, so those
+ * that keep it follow, and a standby whose instance is lost or stopped goes last.
  */
 export function orderToRestore(here: Site): Order | null {
   const step = 'restore-data';
   const left = listWaiting(here, step) ?? [];
-  const node = left.length < here.plan.nodes.length ? left.find((name) => mayRun(here, name)) : undefined;
+  const isNext = (name: string, index: number): boolean =>
+    mayRun(here, name) && (index === 0 || mayOvertake(here, name));
+  const node = left.length < here.plan.nodes.length ? left.find(isNext) : undefined;
   return (
-    orderFor(here, 'restore', node, left) ?? nextOrder(here, { step, act: 'restore', first: leaderFirst })
+    orderFor(here, 'restore', node, left) ?? nextOrder(here, { step, act: 'restore', first: keepersFirst })
   );
+}
+
+/** The member whose turn it is to return to the old data, if its instance is lost or stopped. */
+export function findLostInRollback(here: Site): string | undefined {
+  const [next] = listWaiting(here, 'restore-data') ?? [];
+  return next === undefined || mayRun(here, next) ? undefined : next;
+}
+
+/**
+ * Whether a member may return to the old data before one that is lost. Safety rule: a member without that data stays on the new version
+ * while no other can give it a copy, so that the rollback can still be undone.
+ */
+function mayOvertake(here: Site, name: string): boolean {
+  const { plan, observation } = here;
+  return (
+    keepsOldData(here, name) ||
+    plan.nodes.some(
+      (node) => answerOf(observation, node.name, plan.settings.freshMs)?.version === plan.serviceVersion,
+    )
+  );
+}
+
+function keepsOldData({ plan, observation }: Site, name: string): boolean {
+  return answerOf(observation, name, plan.settings.freshMs)?.keepsOtherData === true;
+}
+
+/** The leader, the members that keep the old data, and then the others. Empty while there is no leader. */
+function keepersFirst(here: Site): readonly string[] {
+  const all = leaderFirst(here);
+  return [...new Set([...all.slice(0, 1), ...all.filter((name) => keepsOldData(here, name)), ...all])];
 }
 
 /**

@@ -2,12 +2,13 @@ import { subjectOf } from '../../journal/progress.js';
 import { holds, no, notApplicable, notYet, type Verdict } from '../../journal/verdict.js';
 import { answerOf, isHealthyVoter } from '../../model/health.js';
 import type { DataStep } from '../../model/step-name.js';
-import { listNodesWithoutVolume, needsOnlyRebuild } from '../data-site.js';
+import { listNodesWithoutVolume, needsOnlyRebuild, servesAsBefore } from '../data-site.js';
 import { settingsSafe } from '../gates/safety.js';
 import { sameAnswer } from '../gates/whole-again.js';
 import { type Gate, moveOf, type NodeSite, nodeSite, type Site, type Step } from '../site.js';
 import { healthGates } from './after.js';
 import {
+  findLostInRollback,
   instanceOf,
   lastOrder,
   orderToCheck,
@@ -60,7 +61,7 @@ export const restoreData: Step<Site> = {
   name: 'restore-data',
   before: unlessBegun('restore-data', everyNode(healthGates)),
   act: orderToRestore,
-  after: [allBackOnOldData, ...everyNode([sameAnswer])],
+  after: [noLostMemberAwaited, allBackOnOldData, ...everyNode([sameAnswer])],
   acts: 'on-this-look',
   shownBy: 'a-later-look',
   seen: 'once',
@@ -160,6 +161,16 @@ function noRebuildNeeded(here: Site): Verdict {
   return needsOnlyRebuild(here)
     ? no(on, `the volume of ${listNodesWithoutVolume(here).join(', ')} was deleted`)
     : notApplicable(on);
+}
+
+/** Names the lost member that a rollback waits for, and halts if the others can go on with the converted data. */
+function noLostMemberAwaited(here: Site): Verdict {
+  const on = 'data-restored';
+  const lost = findLostInRollback(here);
+  if (lost === undefined) return notApplicable(on);
+  return servesAsBefore(here)
+    ? no(on, `${lost} has no running instance, and the other members serve the converted data`)
+    : notYet(on, `${lost} has not returned to the old data, and has no running instance`);
 }
 
 function allBackOnOldData({ plan, observation }: Site): Verdict {

@@ -71,10 +71,8 @@ export function adoptedChange(cluster: DefinedCluster, adopted: Adopted, managed
     basis: basisOf(managed.last),
     isResume,
     upgrade: isResume ? null : { from: null, to: definition, adopted: identityOf(adopted) },
-    get isIrreversible() {
-      return irreversible.length > 0;
-    },
-    whyNoBackup: adoptedBackups,
+    readBackupNeed: () =>
+      Promise.resolve({ isIrreversible: irreversible.length > 0, whyNoBackup: adoptedBackups }),
     plan: (answer) =>
       planCluster(managed, (result) => {
         const { roll } = result as { readonly roll: Plan | null };

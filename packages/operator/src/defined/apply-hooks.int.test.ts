@@ -24,6 +24,7 @@ const fakes = vi.hoisted(() => ({
   specs: [] as ClusterSpec[],
   backUp: vi.fn(),
   grow: vi.fn(),
+  observe: () => Promise.resolve({ running: ['1.8.7'], lastUsed: [] }),
   replaceNodes: vi.fn(),
   situation: null as object | null,
 }));
@@ -34,6 +35,7 @@ vi.mock('@moult/cluster-stack', async (original) => ({
   synthesiseCluster: (spec: ClusterSpec) => fakes.specs.push(spec) && fakes.folder,
 }));
 vi.mock('../backup/backup.js', () => ({ backUpBeforeChange: fakes.backUp }));
+vi.mock('../provisioned/rollout/data-versions.js', () => ({ observeDataVersions: fakes.observe }));
 vi.mock('../provisioned/rollout/grow-file-systems.js', () => ({ growFileSystems: fakes.grow }));
 vi.mock('../provisioned/rollout/restore-shared-secret.js', () => ({ restoreSharedSecret: vi.fn() }));
 vi.mock('../provisioned/stack/ensure-secrets.js', () => ({ ensureSecrets: vi.fn() }));
@@ -73,9 +75,7 @@ vi.mock('../provisioned/commands/operate.js', () => ({
 }));
 
 beforeEach(() => {
-  fakes.backUp.mockReset();
-  fakes.grow.mockReset();
-  fakes.replaceNodes.mockReset();
+  vi.resetAllMocks();
   fakes.situation = null;
 });
 

@@ -1,4 +1,3 @@
-import { backUpBeforeChange } from '../backup/backup.js';
 import type { ClusterSource } from '../definition/resolved.js';
 import type { StackRequest } from '../provisioned/stack/stack-request.js';
 import { type DeploymentRecord, keepsInstances } from './deployment-record.js';
@@ -16,7 +15,8 @@ interface Approved {
   readonly contents: ClusterSource['contents'];
   /** Whether the stored record already names this deployment as the current one. */
   readonly isRecorded: boolean;
-  readonly backup: boolean;
+  /** Stores a backup if the change needs one. */
+  readonly backUp: Hooks['beforeRollout'];
 }
 
 /**
@@ -24,7 +24,7 @@ interface Approved {
  * node: opening SSH in a separate apply would change the state, and so invalidate the saved plan. It also follows the growth of the file
  * systems, because a member with a full disk cannot be backed up.
  */
-export function applyHooks({ verify, record, contents, isRecorded, backup }: Approved): Hooks {
+export function applyHooks({ verify, record, contents, isRecorded, backUp }: Approved): Hooks {
   // A change that keeps the instances counts as deployed only once Terraform has applied it. Otherwise `repair` would repeat a
   // change that AWS refuses, and fail too. For any other change, the instances' tags tell which definition is deployed.
   const isTentative = !isRecorded && keepsInstances(record);
@@ -44,7 +44,7 @@ export function applyHooks({ verify, record, contents, isRecorded, backup }: App
     beforeRollout: async (session, stack) => {
       if (stage !== 'applied') return;
       stage = 'ready';
-      if (backup) await backUpBeforeChange(session, stack);
+      await backUp(session, stack);
     },
   };
 }

@@ -36,8 +36,7 @@ export function createGrowthChange({
     basis,
     isResume: false,
     upgrade: null,
-    isIrreversible: false,
-    whyNoBackup: 'only the volumes grow',
+    readBackupNeed: () => Promise.resolve({ isIrreversible: false, whyNoBackup: 'only the volumes grow' }),
     admit: () => admitSession(given, 'grow-volumes').then(() => undefined),
     plan: (answer) => {
       say(

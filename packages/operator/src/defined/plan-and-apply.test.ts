@@ -42,7 +42,7 @@ function scene(changes: Partial<Change> = {}, factsAtApply = changes.basis ?? ba
     say: () => undefined,
     basis,
     isResume: false,
-    isIrreversible: false,
+    readBackupNeed: () => Promise.resolve({ isIrreversible: false }),
     upgrade: { from, to },
     plan: () => Promise.resolve(2),
     apply: async ({ verify, override }) => {

@@ -16,7 +16,7 @@ import { type RehearsalStatus, rehearsalStatus, type unknownStart } from './rehe
 import { ignoreMovedSsh, type PlanBasis, readSavedPlan, refuseStalePlan, savePlan } from './saved-plan.js';
 
 /** The change from the definition that an environment runs to that of the working tree. Provisioned and adopted clusters implement it. */
-export interface Change extends BackupNeed {
+export interface Change {
   readonly cluster: Pick<DefinedCluster, 'environment' | 'hints' | 'home' | 'requireRehearsal'> &
     Partial<Pick<DefinedCluster, 'service'>>;
   readonly say: (line: string) => void;
@@ -34,6 +34,8 @@ export interface Change extends BackupNeed {
   admit?(): Promise<void>;
   /** Prints the plan, and changes nothing. Returns 2 if there are changes. */
   plan(answer: (plan: unknown) => void): Promise<ExitCode>;
+  /** Reads whether a backup must precede the change. Call it after `plan`, which refuses a change that is impossible. */
+  readBackupNeed(): Promise<BackupNeed>;
   /** Makes the change. Before it changes anything, it must call `verify` with the plan's current inputs, which refuses a stale plan. */
   apply(approval: {
     readonly verify: (now: PlanBasis) => void;
@@ -42,6 +44,8 @@ export interface Change extends BackupNeed {
     readonly override?: string | undefined;
     /** Whether to store a backup after `verify` has passed, and before any node is replaced. */
     readonly backup?: boolean;
+    /** The operator's own choice, for a need that shows only once the members can be reached. */
+    readonly requestedBackup?: boolean | undefined;
   }): Promise<ExitCode>;
   /**
    * Called instead of `apply` if the plan is empty. It completes any final steps that a killed command left undone, such as enabling
@@ -77,7 +81,7 @@ export async function planChange(change: Change, { out, rehearsal, answer }: Pla
   const code = await change.plan((result) => (plan = result));
   if (code === 2) {
     sayStatus(change, status);
-    announceBackup(change.say, chooseBackup(change, undefined));
+    announceBackup(change.say, chooseBackup(await change.readBackupNeed(), undefined));
   }
   answer(plan);
   if (out === undefined) return code;
@@ -109,19 +113,26 @@ export async function applyChange(change: Change, options: ApplyOptions): Promis
   if (isResume) say('an unfinished run is applying this definition, and will be resumed');
   else if ((await change.plan(() => undefined)) === 0) return change.finish();
   const override = admit(change, status, options.skipRehearsal);
-  const choice = chooseBackup(change, options.backup);
+  const need = await change.readBackupNeed();
+  const choice = chooseBackup(need, options.backup);
   announceBackup(say, choice);
-  if (options.saved === undefined && !(await options.confirm(buildPrompt(change, choice))))
+  if (options.saved === undefined && !(await options.confirm(buildPrompt(change, need, choice))))
     return reportDeclined(change);
   const backup = choice.kind === 'taken';
-  return change.apply({ verify: (now) => refuseStalePlan(basis, now, next), approved, override, backup });
+  return change.apply({
+    verify: (now) => refuseStalePlan(basis, now, next),
+    approved,
+    override,
+    backup,
+    requestedBackup: options.backup,
+  });
 }
 
 async function readApprovedBasis(saved: ApplyOptions['saved'], current: PlanBasis): Promise<PlanBasis> {
   return typeof saved === 'string' ? readSavedPlan(saved) : (saved ?? current);
 }
 
-function buildPrompt({ cluster, isIrreversible }: Change, choice: BackupChoice): string {
+function buildPrompt({ cluster }: Change, { isIrreversible }: BackupNeed, choice: BackupChoice): string {
   const question = `Apply this to ${cluster.environment ?? ''}?`;
   return isIrreversible ? warnInPrompt(question, choice) : question;
 }

@@ -1,9 +1,12 @@
 import { clusterInstances } from '@moult/aws';
 import { CommandFailed, type ExitCode } from '@moult/service';
+import { backUpBeforeChange } from '../backup/backup.js';
 import { warnOfOutdatedBackup } from '../backup/restorable-backups.js';
+import { backUpIfIrreversible } from '../backup/version-step-backup.js';
 import { differences } from '../definition/differences.js';
 import { digestOf } from '../definition/resolved.js';
 import { admitCommand } from '../operations/with-operation.js';
+import { memoize } from '../program/memoize.js';
 import { create } from '../provisioned/commands/create.js';
 import { type ProvisionedCluster, readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { finishCleanup, isCleanupPending } from '../provisioned/rollout/resize-cleanup.js';
@@ -16,12 +19,11 @@ import {
 } from '../provisioned/session/cluster-session.js';
 import type { StackState } from '../provisioned/session/stack-state.js';
 import { cautionLine } from '../render/plan-lines.js';
-import { explainNoBackup, keepsData } from '../rollout/backup-choice.js';
 import { planCluster } from '../rollout/plan.js';
-import { isOngoing } from '../rollout/situation.js';
+import { isBare, isOngoing } from '../rollout/situation.js';
 import { upgradeCluster } from '../rollout/upgrade.js';
 import { applyHooks } from './apply-hooks.js';
-import { versionStep } from '../rollout/version-step.js';
+import { readBackupNeed } from './backup-need.js';
 import { irreversibleSteps, refusedEdits } from './change-notes.js';
 import { planClusterSettings } from './cluster-settings.js';
 import type { DefinedCluster } from './context.js';
@@ -103,7 +105,9 @@ function growsDuringRun({ situation }: ProvisionedCluster, { record }: Running, 
 
 function needsResize(managed: ProvisionedCluster, { definition }: Deployed): boolean {
   const { stack } = managed;
-  return stack?.resize !== undefined || (!isBare(managed) && stack?.nodes.length !== definition.nodes);
+  return (
+    stack?.resize !== undefined || (!isBare(managed.situation) && stack?.nodes.length !== definition.nodes)
+  );
 }
 
 /** A cluster that keeps its number of nodes. */
@@ -121,8 +125,10 @@ function createUpgradeChange(given: Upgrading): Change {
     running.releases.length > 0 && running.releases.every((one) => one === session.release.name);
   const isRolledOut = hasArrived && runsTemplate(running, state);
   const isResume = isRecorded && isOngoing(managed.situation);
-  const isCreation = isBare(managed) || (continuesCreation(managed) && upgrade === null);
+  const isCreation = isBare(managed.situation) || (continuesCreation(managed) && upgrade === null);
   const facts = { hasOtherDefinition: !isRecorded };
+  const isDeployed = isRecorded && isRolledOut && upgrade === null;
+  const readNeed = memoize(() => readBackupNeed({ session, managed, running, from, wanted, isDeployed }));
   return {
     cluster,
     say: session.say,
@@ -131,8 +137,7 @@ function createUpgradeChange(given: Upgrading): Change {
     isResume,
     unfinishedPlan: isResume || !isRolledOut ? record.approved : undefined,
     upgrade,
-    isIrreversible: needsBackup(given),
-    whyNoBackup: whyNoBackup(cluster, managed, isRecorded && isRolledOut && upgrade === null),
+    readBackupNeed: readNeed,
     admit: () => admitSession(session, isCreation ? 'create' : 'upgrade', facts).then(() => undefined),
     plan: async (answer) => {
       await admitCommand(assignCommand(session, 'plan', facts).operations, { last: managed.last });
@@ -144,16 +149,20 @@ function createUpgradeChange(given: Upgrading): Change {
       // or Terraform's outputs.
       const isApplied =
         running.record !== null && digestOf(appliedDeployment(running.record)) === digestOf(wanted);
-      const differs = !isBare(managed) && (await planMemberChanges(session));
+      const differs = !isBare(managed.situation) && (await planMemberChanges(session));
       return isApplied && !differs ? code : 2;
     },
-    apply: async ({ verify, approved, override = record.override, backup = false }) => {
+    apply: async ({ verify, approved, override = record.override, backup = false, requestedBackup }) => {
       const hooks = applyHooks({
         verify: async (leased, stateNow) => verify(await given.readBasis(leased, stateNow)),
         record: { ...record, ...(override === undefined ? {} : { override }), approved },
         contents: cluster.contents,
         isRecorded,
-        backup,
+        backUp: async (applied, stack) => {
+          if (backup) await backUpBeforeChange(applied, stack);
+          else if ((await readNeed()).isProvisional === true)
+            await backUpIfIrreversible(applied, stack, requestedBackup);
+        },
       });
       const request = { ...hooks, volumes: 'modified', hasShownPlan: !isResume } as const;
       const cautions =
@@ -188,7 +197,8 @@ async function applyMemberChanges({ session, managed }: Upgrading, code: ExitCod
   if (code === 0 && managed.stack !== null)
     await finishCleanup(assignCommand(session, 'upgrade'), managed.stack);
   const isNew =
-    isBare(managed) || (isOngoing(managed.situation) && managed.situation.record.intent === 'create');
+    isBare(managed.situation) ||
+    (isOngoing(managed.situation) && managed.situation.record.intent === 'create');
   return applyClusterSettings(session, code, isNew ? 'exempt' : 'planned');
 }
 
@@ -226,36 +236,9 @@ async function basisOf(
   };
 }
 
-/** Whether a new run changes the data so that `rollback` cannot undo it. Larger volumes leave the data as it is, and may repair a full one. */
-function needsBackup({ cluster, session, managed, decision: { from, upgrade }, wanted }: Upgrading): boolean {
-  if (!keepsData(session) || isBare(managed) || isOngoing(managed.situation)) return false;
-  if (from === null) return upgrade === unknownStart;
-  return (
-    versionStep(from.definition.service.version, wanted.definition.service.version, cluster.service).length >
-    0
-  );
-}
-
-/** The reason why no backup precedes a change, if there is one. `isDeployed`: every instance already runs the definition. */
-function whyNoBackup(
-  { service }: DefinedCluster,
-  managed: ProvisionedCluster,
-  isDeployed: boolean,
-): string | undefined {
-  if (isBare(managed)) return 'the cluster is being created';
-  // A resumed run may have to bring a node back, which must not depend on a backup.
-  if (isOngoing(managed.situation)) return 'an unfinished run is resumed';
-  // Such an apply only opens SSH to another address or repairs the cluster, and a repair must not depend on a backup.
-  return isDeployed ? 'the cluster already runs this definition' : explainNoBackup(service);
-}
-
 /** Whether every instance has the launch template that Terraform last applied. A new key pair changes it, but not the release name. */
 function runsTemplate({ templateVersions = [] }: Running, state: StackState | null): boolean {
   return templateVersions.every((version) => version === state?.description?.launchTemplate.version);
-}
-
-function isBare({ situation }: ProvisionedCluster): boolean {
-  return ['nothing-yet', 'stack-unfinished', 'no-machines'].includes(situation.kind);
 }
 
 /** Whether the last run created or repaired the nodes with this release. */

@@ -3,6 +3,7 @@ import type { ClusterDescription, StackResize } from '@moult/cluster-stack';
 import { CommandFailed, type ExitCode, requireCapability } from '@moult/service';
 import { warnOfOutdatedBackup } from '../backup/restorable-backups.js';
 import { backUpBeforeChange } from '../backup/backup.js';
+import { openSsh, readRunningStack } from '../backup/cluster-state.js';
 import { reasonPlaceholder } from '../render/command-hints.js';
 import { countKeptNodes, endResize } from '../provisioned/rollout/end-resize.js';
 import { type ProvisionedCluster, readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
@@ -10,6 +11,7 @@ import { countDnsNodes } from '../provisioned/rollout/published-nodes.js';
 import {
   type ClusterSession,
   readCurrentStackState,
+  recordsOf,
   secretsOf,
 } from '../provisioned/session/cluster-session.js';
 import { type StackState, volumesIn } from '../provisioned/session/stack-state.js';
@@ -24,10 +26,11 @@ import { describeLastRun } from '../rollout/status.js';
 import { upgradeCluster } from '../rollout/upgrade.js';
 import { findMixedEdits } from './change-notes.js';
 import type { DefinedCluster } from './context.js';
-import type { Deployed } from './deployment-record.js';
+import { type Deployed, readDeployment } from './deployment-record.js';
 import { type Change, overrideCaution } from './plan-and-apply.js';
 import { recordSize } from './record-deployment.js';
-import type { PlanBasis } from './saved-plan.js';
+import { describeSshRule, ignoreMovedSsh, type PlanBasis } from './saved-plan.js';
+import { loadRecordedSession } from './sessions.js';
 
 /** An existing cluster whose definition has another number of nodes, or whose resize is unfinished. */
 interface Resizing {
@@ -69,8 +72,11 @@ export async function readResizeChange(given: Resizing): Promise<Change> {
     basis,
     isResume,
     upgrade: isResume || isPartial ? null : { from: from.definition, to: wanted.definition },
-    isIrreversible: !hasRun && keepsData(session),
-    whyNoBackup: hasRun ? 'an unfinished run is resumed' : explainNoBackup(cluster.service),
+    readBackupNeed: () =>
+      Promise.resolve({
+        isIrreversible: !hasRun && keepsData(session),
+        whyNoBackup: hasRun ? 'an unfinished run is resumed' : explainNoBackup(cluster.service),
+      }),
     plan: async (answer) => {
       session.say(`definition: nodes: ${String(resize.from)} → ${String(resize.to)}`);
       session.say(cautionLine(requireCapability(cluster.service, 'resize').clients));
@@ -87,11 +93,11 @@ export async function readResizeChange(given: Resizing): Promise<Change> {
       if (countKeptNodes(stack, last) === resize.to)
         return endResize(assignCommand(session, 'resize'), stack, request).then(() => 0);
       await session.login();
+      if (backup === true) await backUpBeforeResize(given, verify);
       const applying: StackRequest = {
         ...request,
         hasShownPlan: !isResume,
-        beforeApply: async (leased, state) => verify(await given.readBasis(leased, state)),
-        ...(backup === true && { beforeRollout: backUpBeforeChange }),
+        beforeApply: async (leased, state) => verify(await readCurrentBasis(given, leased, state)),
       };
       return upgradeCluster(
         await readProvisioned(session, { request: applying }),
@@ -100,6 +106,27 @@ export async function readResizeChange(given: Resizing): Promise<Change> {
     },
     finish: () => Promise.resolve(0),
   };
+}
+
+/** The backup precedes the Terraform apply that records the resize, because a recorded resize refuses repairs, also after a failed backup. */
+async function backUpBeforeResize(given: Resizing, verify: (now: PlanBasis) => void): Promise<void> {
+  const { cluster, session, wanted } = given;
+  // Another command may have begun or changed something during the prompt.
+  await admitSession(session, 'resize', { nodes: wanted.definition.nodes });
+  verify(await readCurrentBasis(given, session, await readCurrentStackState(session)));
+  const recorded = assignCommand(await loadRecordedSession(cluster, session), 'backup');
+  await openSsh(recorded);
+  await backUpBeforeChange(recorded, omitNewNodes(await readRunningStack(recorded)));
+}
+
+/** The current inputs of the plan. They ignore that the backup has opened SSH to this machine. */
+async function readCurrentBasis(
+  { basis, readBasis }: Resizing,
+  session: ClusterSession,
+  state: StackState | null,
+): Promise<PlanBasis> {
+  const ssh = describeSshRule(state, await readDeployment(recordsOf(session)));
+  return ignoreMovedSsh(basis, { ...(await readBasis(session, state)), ...ssh });
 }
 
 async function refuseResize(given: Resizing, resize: StackResize, hasRun: boolean): Promise<void> {

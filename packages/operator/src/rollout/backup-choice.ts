@@ -7,6 +7,8 @@ export interface BackupNeed {
   readonly isIrreversible: boolean;
   /** The reason why no backup can precede the change. Omit if one can. */
   readonly whyNoBackup?: string | undefined;
+  /** The reason why an irreversible change takes a backup only on request. */
+  readonly whyNotByDefault?: string;
 }
 
 /** Whether a backup precedes a change. `unneeded`: the change can be rolled back, and the operator has asked for none. */
@@ -16,11 +18,13 @@ export type BackupChoice =
 
 /** Safety rule: a change that `rollback` cannot undo is backed up first, unless `requested` is false. Pure. */
 export function chooseBackup(
-  { isIrreversible, whyNoBackup }: BackupNeed,
+  { isIrreversible, whyNoBackup, whyNotByDefault }: BackupNeed,
   requested: boolean | undefined,
 ): BackupChoice {
   if (!isIrreversible && requested !== true) return { kind: 'unneeded' };
   if (whyNoBackup !== undefined) return { kind: 'omitted', because: whyNoBackup };
+  if (whyNotByDefault !== undefined && requested !== true)
+    return { kind: 'omitted', because: whyNotByDefault };
   return requested === false
     ? { kind: 'omitted', because: 'it is declined with --no-backup' }
     : { kind: 'taken' };

@@ -47,6 +47,11 @@ export function isOngoing(situation: Situation): situation is OngoingRun {
   return ['under-way', 'aborting', 'paused', 'halted'].includes(situation.kind);
 }
 
+/** Whether the cluster has no instances and no run in progress. */
+export function isBare({ kind }: Situation): boolean {
+  return ['nothing-yet', 'stack-unfinished', 'no-machines'].includes(kind);
+}
+
 /** The situation of a provisioned cluster. Pure and total. */
 export function situationOf(facts: SituationFacts): Situation {
   const { state, instances, runnerGone = false } = facts;

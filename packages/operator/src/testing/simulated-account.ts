@@ -1,7 +1,7 @@
 import type { Tag } from '@aws-sdk/client-ec2';
 import * as aws from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { type Ports, defaultSettings } from '@moult/rolling-upgrade';
+import { type Ports, defaultSettings, type VolumeSeen } from '@moult/rolling-upgrade';
 import type { Hands, Scenario } from '@moult/rolling-upgrade/simulator';
 import { MemoryJournal } from '@moult/rolling-upgrade/testing';
 import { basename } from 'node:path/posix';
@@ -38,6 +38,20 @@ export const simulatedSettings: NonNullable<Config['settings']> = {
     [...Object.keys(defaultSettings.deadlinesMs), 'rebuild-member'].map((step) => [step, 30_000]),
   ),
 };
+
+interface VolumeFilter {
+  readonly Name: string;
+  readonly Values: readonly string[];
+}
+
+function matchesVolume(
+  { Name, Values }: VolumeFilter,
+  { id, history }: Pick<VolumeSeen, 'history' | 'id'>,
+): boolean {
+  if (Name === 'tag-key') return Values.includes(aws.tagKeys.initialised) && history === 'initialised';
+  if (Name === 'volume-id') return Values.includes(id);
+  return clusterTags({}).some(({ Key, Value }) => Name === `tag:${Key}` && Values.includes(Value));
+}
 
 /** Connects the commands of a provisioned cluster to the simulator until the test ends, in place of EC2, SSM and SSH. `ami-N` has the service version N. */
 export class SimulatedAccount {
@@ -122,9 +136,9 @@ export class SimulatedAccount {
         }));
         return { Reservations: [{ Instances }] };
       },
-      DescribeVolumesCommand: ({ Filters = [] }: { Filters?: { Values: string[] }[] }) => ({
+      DescribeVolumesCommand: ({ Filters = [] }: { Filters?: VolumeFilter[] }) => ({
         Volumes: [...disks.values()]
-          .filter(({ id }) => Filters.every(({ Values }) => Values.includes(id)))
+          .filter((disk) => Filters.every((filter) => matchesVolume(filter, disk)))
           .map(({ id, zone }) => ({
             VolumeId: id,
             AvailabilityZone: zone,

@@ -49,15 +49,20 @@ export async function runUntilHalt(operator: SimulatedOperator, line: string): P
   return end;
 }
 
+/** Terminates every instance, and waits until EC2 lists none. */
+export function terminateInstances({ scenario }: SimulatedOperator): void {
+  const { cloud, time, profile } = scenario.world;
+  for (const machine of cloud.machines.values()) cloud.end(machine);
+  time.pass(4 * (profile.stopMs + profile.staleMs));
+}
+
 /** Leaves an operation unfinished on a cluster of {@link createUpgradedCluster}. */
 type Interruption = (operator: SimulatedOperator) => Promise<unknown>;
 
 /** One way to leave each operation unfinished. A resize needs a cluster with room for five nodes. */
 export const interruptions: Readonly<Record<Operation['kind'], Interruption>> = {
   creation: (operator) => {
-    const { cloud, time, profile } = operator.scenario.world;
-    for (const machine of cloud.machines.values()) cloud.end(machine);
-    time.pass(4 * (profile.stopMs + profile.staleMs));
+    terminateInstances(operator);
     return runUntil(operator, 'apply', 'attach-volume');
   },
   'resize-cleanup': ({ account }) => recordCleanup(recordsOf(account.session), 'pending'),

@@ -5,6 +5,7 @@ const described = 'packages/described-service';
 const cassandra = 'packages/cassandra-probe/src';
 const rebuildTests = `${operator}/provisioned/rollout/only-copies.test.ts`;
 const backupTests = `${operator}/rollout/backup-choice.test.ts`;
+const needTests = `${operator}/defined/backup-need.test.ts`;
 const kafkaTests = `${described}/src/kafka-losses.test.ts`;
 
 /** Invariants of the data that only one node has, and of changes that cannot be undone. */
@@ -119,10 +120,45 @@ export const onlyCopyInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'a version step is irreversible',
-        file: `${operator}/defined/provisioned-change.ts`,
-        find: 'isIrreversible: needsBackup(given)',
-        put: 'isIrreversible: false',
+        file: `${operator}/defined/backup-need.ts`,
+        find: 'step.isIrreversible ||',
+        put: '',
         test: [backupTests, 'a plain apply'],
+      },
+      {
+        rule: 'a first apply stays irreversible until it reaches a node',
+        file: `${operator}/defined/backup-need.ts`,
+        find: '&& isTakeover(upgrade)',
+        put: '&& upgrade.from === null',
+        test: [backupTests, 'tries its failed backup again'],
+      },
+      {
+        rule: 'a recorded conversion is still pending',
+        file: `${operator}/defined/backup-need.ts`,
+        find: 'isDeployed && !isIrreversible',
+        put: 'isDeployed',
+        test: [needTests, 'backs up a conversion'],
+      },
+      {
+        rule: 'kept data has a version',
+        file: `${operator}/defined/backup-need.ts`,
+        find: 'version ?? recorded ?? []',
+        put: '[]',
+        test: [backupTests, 'that kept data gets'],
+      },
+      {
+        rule: 'a step that has begun takes none by default',
+        file: `${operator}/rollout/version-step.ts`,
+        find: 'pending.length < versions.length',
+        put: 'false',
+        test: [backupTests, 'after an abort'],
+      },
+      {
+        rule: 'an image does not begin a conversion',
+        file: `${operator}/rollout/version-step.ts`,
+        find: 'converts ? running :',
+        put: 'false ? running :',
+        test: [needTests, 'does not mean'],
       },
       {
         rule: 'a resize is irreversible',
@@ -139,6 +175,20 @@ export const onlyCopyInvariants: readonly DataInvariant[] = [
         find: "const backup = choice.kind === 'taken';",
         put: 'const backup = false;',
         test: [backupTests, 'a plain apply'],
+      },
+      {
+        rule: 'apply decides again once SSH is open',
+        file: `${operator}/defined/provisioned-change.ts`,
+        find: '(await readNeed()).isProvisional === true',
+        put: 'false',
+        test: [needTests, 'if SSH is blocked'],
+      },
+      {
+        rule: 'a resize takes it before it is recorded',
+        file: `${operator}/defined/resize-change.ts`,
+        find: 'await backUpBeforeResize(given, verify);',
+        put: ';',
+        test: [backupTests, 'blocks no repair'],
       },
       {
         rule: 'finalize takes it',

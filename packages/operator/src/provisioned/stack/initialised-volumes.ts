@@ -1,5 +1,5 @@
 import { DescribeVolumesCommand, type Volume } from '@aws-sdk/client-ec2';
-import { removedNode, tagKeys, tagOf } from '@moult/aws';
+import { parseVolumeUse, removedNode, tagKeys, tagOf } from '@moult/aws';
 import { clusterId, type ClusterSession } from '../session/cluster-session.js';
 
 /** The volumes of the cluster's nodes that have held data, including those that are being deleted. */
@@ -12,4 +12,14 @@ export async function initialisedVolumes(session: ClusterSession): Promise<reado
   ];
   const { Volumes = [] } = await session.clients.ec2Reads.send(new DescribeVolumesCommand({ Filters }));
   return Volumes.filter(({ Tags }) => tagOf(Tags, tagKeys.node) !== removedNode);
+}
+
+/** The service version that last used each volume with data. Null for a volume whose tag does not say. */
+export async function readVolumeVersions(session: ClusterSession): Promise<readonly (string | null)[]> {
+  return (await initialisedVolumes(session))
+    .filter(({ State }) => State !== 'deleting' && State !== 'deleted')
+    .map(
+      ({ VolumeId = '', Tags }) =>
+        parseVolumeUse(VolumeId, tagOf(Tags, tagKeys.lastUse))?.serviceVersion ?? null,
+    );
 }

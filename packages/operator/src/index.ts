@@ -43,7 +43,7 @@ export {
 export { connect } from './provisioned/commands/connect.js';
 export type { Created } from './provisioned/commands/create.js';
 export { destroy, type DestroyRequest } from './provisioned/commands/destroy.js';
-export { status, type Status } from './provisioned/commands/operate.js';
+export { readReleaseStatus as status, type ReleaseStatus as Status } from './cluster/release-status.js';
 export { outputs } from './provisioned/commands/outputs.js';
 export { policy, type PolicyRequest, policyToPrint } from './compat/policy.js';
 export { preflight } from './provisioned/commands/preflight.js';

@@ -1,6 +1,7 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { describeExpiry } from '../adopted/certificate-ends.js';
 import { backup } from '../compat/session.js';
+import { status, type Status } from '../index.js';
 import { BackupAccount } from '../testing/backup-account.js';
 import { definedConsul } from '../testing/defined-consul.js';
 import { resolved } from '../testing/definitions.js';
@@ -47,6 +48,20 @@ test('status reports production as overdue until its first backup', async () => 
   expect((await operator.run('status')).status?.backup?.isOverdue).toBe(true);
   await operator.run('backup');
   expect((await operator.run('status')).status?.backup?.isOverdue).toBe(false);
+});
+
+test("a ready-made release's status reports production as overdue until its first backup", async () => {
+  const { account, service } = new SimulatedOperator();
+  const release = { ...account.session.release, service: service.definition };
+  const read = async () => {
+    const answer = vi.fn<(status: Status) => void>();
+    expect(await status({ ...account.session, release }, answer)).toBe(0);
+    return answer.mock.calls[0]?.[0].backup;
+  };
+  expect(await read()).toMatchObject({ id: null, isOverdue: true });
+  const dialog = { confirm: () => Promise.resolve(true), answer: () => undefined };
+  await backup({ ...account.session, release }, { operands: [], keepDays: undefined, ...dialog });
+  expect(await read()).toMatchObject({ isOverdue: false });
 });
 
 test('a part that cannot be read is null, and not empty', async () => {

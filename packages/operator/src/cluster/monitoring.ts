@@ -36,16 +36,28 @@ export async function readMonitoring(
   session: ClusterSession,
   limit: BackupLimit | undefined,
 ): Promise<Monitoring> {
-  const warn = (what: string) => (error: unknown) => {
-    session.say(`warning: cannot read the ${what}: ${errorMessage(error)}`);
-    return null;
-  };
   const archive = await readArchiveStatus(session);
   const [backup, certificates] = await Promise.all([
-    readBackupAge(session, archive, limit).catch(warn('backups')),
-    readCertificates(session).catch(warn('certificates')),
+    readBackupStatus(session, archive, limit),
+    readCertificates(session).catch((error: unknown) => warnOfUnreadable(session, 'certificates', error)),
   ]);
   return { backup, certificates, ...(archive && { archive }) };
+}
+
+/** Reads the newest restorable backup, and warns if it is overdue. Null if the backups cannot be read. */
+export function readBackupStatus(
+  session: ClusterSession,
+  archive: ArchiveStatus | undefined,
+  limit: BackupLimit | undefined,
+): Promise<Monitoring['backup']> {
+  return readBackupAge(session, archive, limit).catch((error: unknown) =>
+    warnOfUnreadable(session, 'backups', error),
+  );
+}
+
+function warnOfUnreadable({ say }: ClusterSession, what: string, error: unknown): null {
+  say(`warning: cannot read the ${what}: ${errorMessage(error)}`);
+  return null;
 }
 
 async function readBackupAge(
@@ -92,8 +104,9 @@ function describeOverdue(
   state: string,
   { maxAge, isDefault }: BackupLimit,
 ): string {
-  const origin = isDefault === true ? ' by default in production' : '';
-  return `warning: ${state}, but backup.maxAge is ${maxAge}${origin}. To take one: ${typed.other('backup')}`;
+  const limit =
+    isDefault === true ? `production needs one from the last ${maxAge}` : `backup.maxAge is ${maxAge}`;
+  return `warning: ${state}, but ${limit}. To take one: ${typed.other('backup')}`;
 }
 
 async function readCertificates(session: ClusterSession): Promise<Monitoring['certificates']> {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { formatOutcome } from '../program/outcome.js';
 import { commandHints } from '../render/command-hints.js';
 import { account, testSession } from '../testing/test-session.js';
-import { status } from '../provisioned/commands/operate.js';
+import { readReleaseStatus as status } from '../cluster/release-status.js';
 import { describeSituation } from './status.js';
 
 const where = {

@@ -2,8 +2,9 @@ import { done, type RunEvent, type StrategyName } from '@moult/rolling-upgrade';
 import { Scenario, recreateVolumes } from '@moult/rolling-upgrade/simulator';
 import { CommandFailed, type ExitCode, type Finalization, requireCapability } from '@moult/service';
 import { vi } from 'vitest';
+import { readReleaseStatus } from '../cluster/release-status.js';
 import { create } from '../provisioned/commands/create.js';
-import { plan, rollback, status, upgrade } from '../provisioned/commands/operate.js';
+import { plan, rollback, upgrade } from '../provisioned/commands/operate.js';
 import { replace } from '../provisioned/commands/replace.js';
 import type { DesiredDeployment } from '../provisioned/release/desired-deployment.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
@@ -24,7 +25,7 @@ const commands: Readonly<Record<string, (session: ClusterSession, args: string[]
   create: (session) => create(session),
   upgrade: (session) => upgrade(session),
   plan: (session) => plan(session, ignore),
-  status: (session) => status(session, ignore),
+  status: (session) => readReleaseStatus(session, ignore),
   rollback: (session) => rollback(session, yes),
   replace: (session, args) =>
     replace(

@@ -2,7 +2,7 @@ import type { ExitCode } from '@moult/service';
 import type { Confirm } from '../../rollout/confirm-write-loss.js';
 import { planCluster } from '../../rollout/plan.js';
 import { rollBackCluster } from '../../rollout/rollback.js';
-import { clusterStatus, type RunStatus } from '../../rollout/status.js';
+import type { RunStatus } from '../../rollout/status.js';
 import { upgradeCluster } from '../../rollout/upgrade.js';
 import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import type { ClusterSession } from '../session/cluster-session.js';
@@ -42,9 +42,4 @@ export async function rollback(
 ): Promise<ExitCode> {
   await session.login();
   return rollBackCluster(await readProvisioned(session, { rollbackTo: to, request }), ask);
-}
-
-/** Prints the current run and the health of every member. */
-export async function status(session: ClusterSession, answer: (status: Status) => void): Promise<ExitCode> {
-  return clusterStatus(await readProvisioned(session), answer);
 }

@@ -1,0 +1,27 @@
+import type { ExitCode } from '@moult/service';
+import type { Status } from '../provisioned/commands/operate.js';
+import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
+import type { ClusterSession } from '../provisioned/session/cluster-session.js';
+import { clusterStatus } from '../rollout/status.js';
+import { chooseBackupLimit, readBackupStatus } from './monitoring.js';
+import type { ClusterStatus } from './results.js';
+
+/** The result of a ready-made release's `status --json`. It has `backup` only in production. */
+export type ReleaseStatus = Pick<ClusterStatus, 'backup'> & Status;
+
+/** Prints the current run and the health of every member of a ready-made release, and whether production's backup is overdue. */
+export async function readReleaseStatus(
+  session: ClusterSession,
+  answer: (status: ReleaseStatus) => void,
+): Promise<ExitCode> {
+  const { config, release, requireRehearsal = false } = session;
+  const { environment } = config;
+  const limit = chooseBackupLimit({ access: {}, environment, requireRehearsal, service: release.service });
+  const managed = await readProvisioned(session);
+  const describe: typeof managed.describe = async () => {
+    const details = await managed.describe();
+    if (details.cluster === null || limit === undefined) return details;
+    return { ...details, backup: await readBackupStatus(session, undefined, limit) };
+  };
+  return clusterStatus({ ...managed, describe }, answer);
+}

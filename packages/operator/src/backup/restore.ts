@@ -22,6 +22,7 @@ import {
 } from '../provisioned/session/cluster-session.js';
 import { defaults } from '../provisioned/session/resolve-settings.js';
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
+import { isBare } from '../rollout/situation.js';
 import { checkCluster } from './check-cluster.js';
 import { chooseBackup } from './choose-backup.js';
 import { observeMembers, openSsh, readRunningStack } from './cluster-state.js';
@@ -36,6 +37,7 @@ import { chooseLoader, type RestoreJob } from './restore-data.js';
 import { remountVolumes } from './restore-instances.js';
 import { sayApplicationSteps, sayLostWrites, sayServiceSteps } from './restore-notices.js';
 import { findVolumeLosses, recordStage, runRestore } from './restore-run.js';
+import { refuseDamagingRestore } from './restored-version.js';
 import { SourceArchive } from './source-archive.js';
 import { removeRestoreLeftovers } from './staged-copies.js';
 import type { Restorable } from './stored-backups.js';
@@ -188,8 +190,8 @@ async function checkTarget(
   backup: Restorable,
   request: RestoreRequest & { readonly unfinished: RestoreEntry | null },
 ): Promise<(Creator & { readonly isNew: boolean }) | null> {
-  const { situation, last } = await readProvisioned(session);
-  const isNew = ['nothing-yet', 'stack-unfinished', 'no-machines'].includes(situation.kind);
+  const { situation, last, stack } = await readProvisioned(session);
+  const isNew = isBare(situation);
   // Safety rule: a restore resumes creating the cluster only if it began that creation itself. It never rolls out an edit or a newer image
   // to a running cluster.
   const isCreating = request.unfinished?.stage === 'create' && last.pointer.record?.intent === 'create';
@@ -199,16 +201,17 @@ async function checkTarget(
   }
   const creator = (isNew ? await request.creator?.() : undefined) ?? buildReleaseCreator(session, backup);
   const { clients, release, config, typed } = creator.session;
-  const { serviceVersion } = await chooseImage(clients.ec2Reads, release, config.imageId ?? null, typed);
+  const image = await chooseImage(clients.ec2Reads, release, config.imageId ?? null, typed);
   // The authentication setting is not compared when a restore resumes, because an interrupted creation may have written only some of its
   // secrets.
   const login = request.unfinished === null ? { requiresLogin: await willRequireLogin(creator.session) } : {};
   refuseIncompatible(creator.session, backup, {
-    serviceVersion,
+    serviceVersion: image.serviceVersion,
     ...chooseSize(config),
     isNew,
     ...login,
   });
+  await refuseDamagingRestore(creator.session, backup, { image, stack });
   return { ...creator, session: assignCommand(creator.session, 'restore'), isNew };
 }
 

@@ -7,6 +7,8 @@ import { stackTarget } from '../provisioned/rollout/stack-target.js';
 import { adoptedAccount } from '../testing/adopted-account.js';
 import { recordedSession } from '../testing/recorded-session.js';
 import { SimulatedOperator } from '../testing/simulated-operator.js';
+import { terminateInstances } from '../testing/unfinished-operations.js';
+import { refuseDamagingUpgrade } from './damaging-version.js';
 
 const damagedBy = (damaging: string) => (version: string) =>
   version === damaging ? { because: 'members diverge', instead: '3' } : undefined;
@@ -40,6 +42,43 @@ test('a cluster that runs such a version can be changed, repaired, upgraded and 
   operator.edit({ version: '2' });
   expect(await operator.run('apply')).toMatchObject({ exitCode: 0 });
   expect(await operator.run('rollback')).toMatchObject({ exitCode: 0 });
+});
+
+test('data without instances is not started with such a version, and can still be repaired', async () => {
+  const operator = createOperator('2');
+  Reflect.deleteProperty(operator.service.definition, 'finalization');
+  terminateInstances(operator);
+  operator.edit({ version: '2' });
+  for (const command of ['plan', 'apply'])
+    expect(await operator.run(command)).toMatchObject({ exitCode: 4, reasons: ['unsafe-version'] });
+  expect(operator.prompts).toEqual([]);
+  expect(await operator.run('repair')).toMatchObject({ exitCode: 0 });
+});
+
+test.each(['repair', 'apply'])(
+  '%s starts data without instances on the version that it has',
+  async (line) => {
+    const operator = createOperator('1');
+    terminateInstances(operator);
+    expect(await operator.run(line)).toMatchObject({ exitCode: 0 });
+  },
+);
+
+test('if no member responds, a plan is compared with the volumes, unless one has no tag', () => {
+  const check =
+    (...versions: readonly (string | undefined)[]) =>
+    () => {
+      const volumes = versions.map((version, at) => ({ id: String(at), history: 'initialised', version }));
+      const plan = {
+        intent: 'create',
+        serviceVersion: '2',
+        nodes: volumes.map(({ id }) => ({ volume: id })),
+      };
+      const planned = { kind: 'planned', plan, seen: { service: { members: [] }, cloud: { volumes } } };
+      refuseDamagingUpgrade({ name: 'kv', findDataDamage: damagedBy('2') }, planned as never);
+    };
+  expect(check('1', '1')).toThrow('is refused in production');
+  for (const allowed of [check('1', '2'), check('1', undefined), check()]) expect(allowed).not.toThrow();
 });
 
 test('a repair may bring back the only node that has reached such a version', async () => {

@@ -1,4 +1,6 @@
+import type { Observation, Plan } from '@moult/rolling-upgrade';
 import { CommandFailed, type ServiceDefinition } from '@moult/service';
+import { runningVersions } from './finalization-state.js';
 import type { PlannedRollout } from './managed-cluster.js';
 
 /** The part of a service that knows its damaging versions. */
@@ -19,15 +21,29 @@ export function refuseDamagingVersion(service: DamageTable, version: string): vo
 }
 
 /**
+ * Whether data volumes may hold a version. One whose last use is unknown (null) may hold any, so that its repair is never refused. Pure.
+ */
+export function mayHoldVersion(lastUsed: readonly (string | null)[], version: string): boolean {
+  return lastUsed.some((one) => one === null || one === version);
+}
+
+/**
  * Refuses a plan that changes production's version to one that damages data. A cluster keeps a version that one of its members already
- * runs, and may roll back to the one that it ran before. Pure.
+ * runs, or that its volumes hold if no member responds. It may roll back to the one that it ran before. Pure.
  * @throws {CommandFailed} (4)
  */
 export function refuseDamagingUpgrade(service: DamageTable, planned: PlannedRollout): void {
   if (planned.kind !== 'planned' || planned.plan.intent === 'rollback') return;
   const { serviceVersion } = planned.plan;
-  const running = planned.seen.service.members.flatMap(({ answer }) =>
-    answer.kind === 'answered' ? [answer.version] : [],
-  );
-  if (running.length > 0 && !running.includes(serviceVersion)) refuseDamagingVersion(service, serviceVersion);
+  const running = runningVersions(planned.seen.service);
+  const held = running.length > 0 ? running : listVolumeVersions(planned.plan, planned.seen);
+  // A cluster without data was checked before its creation began.
+  if (held.length > 0 && !mayHoldVersion(held, serviceVersion))
+    refuseDamagingVersion(service, serviceVersion);
+}
+
+function listVolumeVersions({ nodes }: Plan, { cloud }: Observation): readonly (string | null)[] {
+  return cloud.volumes
+    .filter(({ id, history }) => history === 'initialised' && nodes.some(({ volume }) => volume === id))
+    .map(({ version }) => version ?? null);
 }

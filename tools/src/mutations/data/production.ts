@@ -19,10 +19,14 @@ function target(
 const limit = target('cluster/monitoring', 'cluster/monitoring');
 const archive = target('cluster/monitoring', 'cluster/archive-status');
 const status = target('cluster/read-commands', 'cluster/monitoring');
+const releaseStatus = target('cluster/release-status', 'cluster/monitoring');
 const [creationFile, upgradeFile] = ['provisioned/stack/refuse-unsafe-creation', 'rollout/damaging-version'];
 const creation = target(creationFile, creationFile);
 const stack = target('provisioned/rollout/apply-stack', creationFile);
 const upgrade = target(upgradeFile, upgradeFile);
+const restoreTests = 'backup/restored-version';
+const restored = target(restoreTests, restoreTests);
+const restore = target('backup/restore', restoreTests);
 const provisioned = target('provisioned/rollout/stack-target', upgradeFile);
 const adopted = target('adopted/adopted-target', upgradeFile);
 
@@ -36,6 +40,7 @@ export const productionInvariants: readonly DataInvariant[] = [
     ],
     callSites: [
       status('status applies the limit', 'chooseBackupLimit(command.cluster)', 'undefined', 'first backup'),
+      releaseStatus("a release's status applies it", 'limit === undefined', 'true', 'ready-made release'),
     ],
   },
   {
@@ -43,17 +48,27 @@ export const productionInvariants: readonly DataInvariant[] = [
     rules: [
       upgrade('a damaging version is refused', 'damage === undefined', 'true', 'is not upgraded'),
       upgrade('a rollback is exempt', "planned.plan.intent === 'rollback'", 'false', 'rolled back'),
-      upgrade('a running version is kept', '!running.includes(serviceVersion)', 'true', 'rolled back'),
+      upgrade('a running version is kept', '!mayHoldVersion(held, serviceVersion)', 'true', 'rolled back'),
+      upgrade('volumes count without members', 'running.length > 0 ?', 'true ?', 'no member responds'),
+      upgrade('an untagged volume may hold it', 'one === null ||', '', 'no member responds'),
+      restored("a restore keeps its backup's version", '[manifest.serviceVersion, ', '[', 'its backup lacks'),
       creation(
         'a restore is exempt',
         'session.isRestoreTarget === true',
         'false',
         'keeps its version and size',
       ),
-      stack('kept data is exempt', 'existing === null && !holdsData', 'existing === null', 'was kept'),
+      creation('kept data keeps its size', 'stack === null && !holdsData', 'stack === null', 'was kept'),
+      creation(
+        'kept data gets no other version',
+        'mayHoldVersion(lastUsed, serviceVersion)',
+        'true',
+        'only if its volumes',
+      ),
     ],
     callSites: [
-      stack('a creation is checked', 'refuseUnsafeCreation(session, chosen);', ';', 'only production'),
+      stack('a creation is checked', 'await refuseUnsafeCreation(', 'void Array.of(', 'only production'),
+      restore('a restore is checked', 'await refuseDamagingRestore(', 'void Array.of(', 'its backup lacks'),
       provisioned(
         'an upgrade is checked',
         'refuseUnsafeChange(session, stack, planned);',

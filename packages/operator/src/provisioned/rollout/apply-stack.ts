@@ -230,7 +230,7 @@ async function chooseWithKept(
   const volumes = kept?.volumes ?? {};
   refuseStrays(chosen.spec, volumes, session.typed);
   const holdsData = kept !== null && kept.block !== null;
-  if (existing === null && !holdsData) refuseUnsafeCreation(session, chosen);
+  await refuseUnsafeCreation(session, chosen, { stack: existing, holdsData });
   const spec = await withExisting(session, request, chosen.spec, { state, volumes });
   return { chosen: { ...chosen, spec, changes: [...chosen.changes, ...grownLines(spec)] }, holdsData };
 }

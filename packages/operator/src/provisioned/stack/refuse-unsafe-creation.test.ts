@@ -20,6 +20,8 @@ interface Setup {
   readonly nodes?: number;
   readonly isDamaging?: boolean;
   readonly state?: 'data-kept' | 'new' | 'running';
+  /** The version that last used the kept data. Default: its volume has no such tag. */
+  readonly lastUsed?: string;
   readonly session?: Partial<ClusterSession>;
 }
 
@@ -28,7 +30,8 @@ const accepted = 'Terraform is not started here';
 
 /** Plans the stack of a service whose nodes all vote. Returns the reason of a refusal, or {@link accepted}. */
 function plan({ environment = 'prod', nodes = 3, isDamaging = false, state = 'new', ...setup }: Setup) {
-  const Tags = clusterTags({ node: 'consul-1', initialised: 'yes', block: '192.168.0.0/16' });
+  const use = setup.lastUsed === undefined ? {} : { 'last-use': `vol-0a release ami-1 ${setup.lastUsed}` };
+  const Tags = clusterTags({ node: 'consul-1', initialised: 'yes', block: '192.168.0.0/16', ...use });
   const Volumes = state === 'data-kept' ? [{ VolumeId: 'vol-0a', Tags }] : [];
   const { session, store } = recordedSession({ DescribeVolumesCommand: { Volumes } });
   if (state !== 'running') store.objects.delete(stateKey);
@@ -67,6 +70,12 @@ test.each<[string, Setup]>([
   ['a rehearsal', { session: { lifetime: { kind: 'throwaway', expires: '2030-01-01T00:00:00Z' } } }],
 ])('%s keeps its version and size', async (_, setup) => {
   expect(await plan({ nodes: 4, isDamaging: true, ...setup })).toBe(accepted);
+});
+
+test('kept data gets a version that damages data only if its volumes have it', async () => {
+  const kept = { isDamaging: true, state: 'data-kept' } as const;
+  expect(await plan({ ...kept, lastUsed: '1.7.3' })).toBe('unsafe-version');
+  expect(await plan({ ...kept, lastUsed: '1.8.7' })).toBe(accepted);
 });
 
 test('the session of a definition knows whether it requires a rehearsal', () => {

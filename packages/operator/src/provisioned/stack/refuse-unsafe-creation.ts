@@ -1,20 +1,56 @@
-import { planAddresses } from '@moult/cluster-stack';
+import { clusterInstances } from '@moult/aws';
+import { type ClusterDescription, planAddresses } from '@moult/cluster-stack';
 import { CommandFailed } from '@moult/service';
 import { nameSetting } from '../../render/command-hints.js';
-import { refuseDamagingVersion } from '../../rollout/damaging-version.js';
-import { type ClusterSession, isProductionSession } from '../session/cluster-session.js';
+import { keepsData } from '../../rollout/backup-choice.js';
+import { mayHoldVersion, refuseDamagingVersion } from '../../rollout/damaging-version.js';
+import type { ChosenImage } from '../session/choose-image.js';
+import { clusterId, type ClusterSession, isProductionSession } from '../session/cluster-session.js';
 import type { ChosenSpec } from './choose-spec.js';
+import { readVolumeVersions } from './initialised-volumes.js';
+
+/** What exists of a cluster before Terraform is applied. */
+interface Existing {
+  readonly stack: ClusterDescription | null;
+  /** Whether `destroy` has kept data volumes. */
+  readonly holdsData: boolean;
+}
 
 /**
- * Refuses to create a cluster with a version or a size that is known to be unsafe. The cluster of a restore or a rehearsal is exempt,
- * because it must match an existing one. Pure.
+ * Refuses to create a cluster with a version or a size that is known to be unsafe, or to start its data with such a version. The cluster of
+ * a rehearsal is exempt, because it must match an existing one. A restore checks its version itself, before it discards any data.
  * @throws {CommandFailed} (4)
  */
-export function refuseUnsafeCreation(session: ClusterSession, { spec, image }: ChosenSpec): void {
+export async function refuseUnsafeCreation(
+  session: ClusterSession,
+  { spec, image }: ChosenSpec,
+  { stack, holdsData }: Existing,
+): Promise<void> {
   if (session.isRestoreTarget === true || session.lifetime.kind === 'throwaway') return;
-  const { service } = session.release;
-  if (isProductionSession(session)) refuseDamagingVersion(service, image.serviceVersion);
-  if (service.provisioning?.allNodesVote === true) refuseZoneMajority(session, spec);
+  // A repair applies Terraform with the image that the stack has, whichever the nodes get. Its plan is checked later.
+  if (stack?.imageId !== image.image.id) await refuseDamagingStart(session, image, stack);
+  const isNew = stack === null && !holdsData;
+  if (isNew && session.release.service.provisioning?.allNodesVote === true) refuseZoneMajority(session, spec);
+}
+
+/**
+ * Refuses to start production on a version that damages data, unless the cluster already has it. A cluster with instances is left to the
+ * check of its plan, which knows the members' versions.
+ * @throws {CommandFailed} (4)
+ */
+export async function refuseDamagingStart(
+  session: ClusterSession,
+  { image, serviceVersion }: ChosenImage,
+  stack: ClusterDescription | null,
+): Promise<void> {
+  const { clients, release } = session;
+  if (!isProductionSession(session) || !keepsData(session)) return;
+  if (release.service.findDataDamage?.(serviceVersion) === undefined) return;
+  if (stack !== null && (await clusterInstances(clients.ec2Reads, clusterId(session))).length > 0) return;
+  const lastUsed = await readVolumeVersions(session);
+  const hasVersion =
+    lastUsed.length > 0 ? mayHoldVersion(lastUsed, serviceVersion) : stack?.imageId === image.id;
+  if (!hasVersion) refuseDamagingVersion(release.service, serviceVersion);
 }
 
 /** Safety rule: the voters keep their majority if any one zone is lost. */

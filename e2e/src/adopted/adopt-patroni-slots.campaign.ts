@@ -1,7 +1,7 @@
 import { expectReasons } from '@moult/laboratory';
 import { expect, test } from 'vitest';
 import { type Ended, OwnersCluster } from './owners-cluster.js';
-import { type OwnersPatroni, setUpPatroni } from './patroni/patroni-cluster.js';
+import { type OwnersPatroni, setUpPatroni, waitForFiles } from './patroni/patroni-cluster.js';
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 const psql = 'runuser -u postgres -- /usr/lib/postgresql/15/bin/psql -XAt -v ON_ERROR_STOP=1 -h /tmp';
@@ -24,6 +24,7 @@ async function declareSlot(
 
 test('an adopted Patroni cluster loses a logical slot only if that is accepted, and keeps a declared one', async () => {
   await using owner = await OwnersCluster.make('patroni', say);
+  const image = await owner.derive(owner.images.v2, 'patroni-waiting', waitForFiles);
   const { variables, member } = await setUpPatroni(owner);
   const addresses = Object.values(await owner.nodes()).map(({ address }) => address);
   const countStreaming = async (): Promise<number> =>
@@ -49,7 +50,7 @@ test('an adopted Patroni cluster loses a logical slot only if that is accepted, 
     await query(`select pg_create_logical_replication_slot('${name}', 'test_decoding')`);
   await query("insert into orders values ('unread')");
   const first = await findPrimary();
-  const upgrade = `cluster upgrade db --image ${owner.images.v2} --service-version 15.20`;
+  const upgrade = `cluster upgrade db --image ${image} --service-version 15.20`;
   for (const line of [
     upgrade,
     'cluster switchover db --yes',

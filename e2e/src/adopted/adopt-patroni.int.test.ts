@@ -2,18 +2,9 @@ import { expectReasons } from '@moult/laboratory';
 import { expect, test } from 'vitest';
 import { type Ended, OwnersCluster } from './owners-cluster.js';
 import { OwnersTraffic, writesWhileOut } from './owners-traffic.js';
-import { setUpPatroni } from './patroni/patroni-cluster.js';
+import { setUpPatroni, waitForFiles } from './patroni/patroni-cluster.js';
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
-
-/**
- * A script that adds the systemd drop-ins that `adopt` requires. They delay etcd and Patroni until Moult has copied Patroni's password file
- * to a new root volume.
- */
-const waitForFiles = `for unit in etcd patroni; do
-  mkdir /etc/systemd/system/$unit.service.d
-  printf '[Unit]\\nConditionPathIsMountPoint=/data\\nConditionPathExists=!/data/.moult-files\\n' >/etc/systemd/system/$unit.service.d/data.conf
-done`;
 
 /** The nodes that a run took down, in order. */
 function takenDown({ said }: Ended): readonly string[] {

@@ -14,6 +14,15 @@ export interface OwnersPatroni {
   readonly application: Client;
 }
 
+/**
+ * A script that adds the systemd drop-ins that `adopt` requires. They delay etcd and Patroni until Moult has copied Patroni's password file
+ * to a new root volume.
+ */
+export const waitForFiles = `for unit in etcd patroni; do
+  mkdir /etc/systemd/system/$unit.service.d
+  printf '[Unit]\\nConditionPathIsMountPoint=/data\\nConditionPathExists=!/data/.moult-files\\n' >/etc/systemd/system/$unit.service.d/data.conf
+done`;
+
 const newPassword = (): string => randomBytes(18).toString('hex');
 
 /** Starts a cluster with Patroni's defaults: asynchronous replication and a `ttl` of 30 s. Its etcd requires client certificates. */

@@ -49,8 +49,9 @@ function check(source: object, lastUsed: Readonly<Record<string, string>> = {}):
   return refuseDamagingRestore({ ...session, release }, restorable as never, { image, stack: null });
 }
 
-test("the version of a copy's upgrade, of an archive's cluster or of the target's data is exempt", async () => {
+test("the version of the backup, its upgrade, an archive's cluster or the target's data is exempt", async () => {
   const pointInTime = { time: '2026-01-31T14:05:00Z' };
+  await check({ manifest: { serviceVersion: '1.8.1' } });
   await check({ upgradedTo: '1.8.1' });
   await check(pointInTime, { staging: '1.8.1' });
   await check({}, { prod: '1.8.1' });

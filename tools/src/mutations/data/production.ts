@@ -51,7 +51,7 @@ export const productionInvariants: readonly DataInvariant[] = [
       upgrade('a running version is kept', '!mayHoldVersion(held, serviceVersion)', 'true', 'rolled back'),
       upgrade('volumes count without members', 'running.length > 0 ?', 'true ?', 'no member responds'),
       upgrade('an untagged volume may hold it', 'one === null ||', '', 'no member responds'),
-      restored("a restore keeps its backup's version", '[manifest.serviceVersion, ', '[', 'its backup lacks'),
+      restored("a restore keeps its backup's version", '[manifest.serviceVersion, ', '[', 'is exempt'),
       creation(
         'a restore is exempt',
         'session.isRestoreTarget === true',

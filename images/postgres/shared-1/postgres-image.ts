@@ -21,9 +21,6 @@ export interface PostgresImageOptions {
 /** Debian's AWS account (https://wiki.debian.org/Cloud/AmazonEC2Image), and the local cloud's. */
 const debianOwners = ['136693071363', 'amazon'];
 
-/** The units with which a standby follows a conversion. Only an image with two major versions enables them. */
-const linkUnits = ['postgres-link.path', 'postgres-link.service'];
-
 const from = (path: string): string => `../shared-1/${path}`;
 const fromEtcd = (path: string): string => `../../etcd/shared-1/${path}`;
 
@@ -33,6 +30,8 @@ const fromEtcd = (path: string): string => `../../etcd/shared-1/${path}`;
  */
 export function postgresImage({ version, base, sources }: PostgresImageOptions): ImageDefinitionInput {
   const hasTwo = sources.sources.some(({ name }) => name === 'postgres-before');
+  // With these units, a standby follows a conversion.
+  const linkUnits = hasTwo ? ['postgres-link.path', 'postgres-link.service'] : [];
   return defineImage({
     name: 'postgres',
     version,
@@ -40,7 +39,7 @@ export function postgresImage({ version, base, sources }: PostgresImageOptions):
     parameters: {
       PACKAGES: [...guestPackages, ...sources.packages].join(' '),
       OLDER_PACKAGES: sources.olderPackages.join(' '),
-      UNITS: [...guestUnits, 'postgres-indexes.service', ...(hasTwo ? linkUnits : [])].join(' '),
+      UNITS: [...guestUnits, 'postgres-indexes.service', ...linkUnits].join(' '),
       MASKED: guestMasked.join(' '),
     },
     sources: sources.sources,

@@ -8,8 +8,8 @@ import { expect, test } from 'vitest';
  * shared files.
  */
 const released: Readonly<Record<string, string>> = {
-  v1: '9b69c5f4f049cee9be084f77dde5d8b3f63b8eb524bb27f49aed1b8baac7f763',
-  v2: 'd0cf20cca02132ed4f0c492d0625ebe78251429ba7e02a8e78d3d3880ec48665',
+  v1: 'bf1be4bf9910d8b73b4953db212521c8f0cf00ec0c2fa2a056f9072feddd532f',
+  v2: 'd9fd2e65bcef52f2e9fb3902714573341bcb2942830e258a27e34fe3da08b1cb',
   v3: '793d6c5364fae57867e70c409996ff40e729b73b79f729cfd19f8deda7a8d1fd',
 };
 

@@ -1,14 +1,18 @@
 import type { CallOptions } from '@moult/member-probe';
+import { z } from 'zod';
 import type { PostgresClient } from '../client/client.js';
 import type { ClusterSettings } from '../client/patroni.js';
 import type { MemberFacts } from '../gather/seen.js';
-import { listStoredParameters } from '../settings/read-settings.js';
 import { readDeclaredSlots } from './declared.js';
 
 /** The parameter that lists the output plugins that slots may use. It exists since PostgreSQL 15.19, 18.6 and the releases of the same day. */
 export const pluginsParameter = 'output_plugin_libraries';
 
 const defaultPlugins = 'pgoutput, test_decoding';
+
+const storedPlugins = z.object({
+  postgresql: z.object({ parameters: z.object({ [pluginsParameter]: z.string() }) }),
+});
 
 /** The plugins of the slots that Patroni keeps. Pure. */
 export function listDeclaredPlugins(settings: ClusterSettings): readonly string[] {
@@ -39,7 +43,7 @@ export function addPlugins(allowed: string, plugins: readonly string[]): string 
 export async function allowDeclaredPlugins(primary: PostgresClient, limits: CallOptions): Promise<void> {
   const settings = await primary.settings(limits);
   const plugins = listDeclaredPlugins(settings);
-  const stored = listStoredParameters(settings)[pluginsParameter];
+  const stored = storedPlugins.safeParse(settings).data?.postgresql.parameters[pluginsParameter];
   if (listRejectedPlugins(stored ?? defaultPlugins, plugins).length === 0) return;
   const allowed = stored ?? (await primary.status(limits)).outputPlugins ?? defaultPlugins;
   const parameters = { [pluginsParameter]: addPlugins(allowed, plugins) };

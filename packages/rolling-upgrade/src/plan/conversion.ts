@@ -32,7 +32,7 @@ export function conversionOf(
   { intent, release, rules, observation }: Omit<Asked, 'unhealthy'>,
   states: readonly NodeState[],
 ): (Conversion & { readonly says: string }) | null {
-  const { serviceVersion: to, convertsFrom, conversionBlocker } = release;
+  const { serviceVersion: to, convertsFrom } = release;
   const { facts } = observation.service;
   const running = [...new Set(states.flatMap(({ version }) => version ?? []))].filter((one) => one !== to);
   for (const from of running) {
@@ -42,7 +42,8 @@ export function conversionOf(
         : rules.versionPath(from, to, [], facts);
     if (ruling.kind === 'allowed' || ruling.converts === undefined) continue;
     if (intent === 'rollback') return { way: 'back', from, says: ruling.converts };
-    if (convertsFrom !== undefined && conversionBlocker === undefined)
+    // Safety rule: a repair converts nothing, because it takes no backup first.
+    if (intent === 'upgrade' && convertsFrom !== undefined)
       return { way: 'forth', from: convertsFrom, says: ruling.converts };
   }
   return null;

@@ -78,9 +78,9 @@ test('an image that must not convert is refused before a node is replaced', asyn
   });
 });
 
-test('a repair with an image that must not convert keeps the old data', async () => {
+test.each([{ convertsFrom: '2' }, blocked])('a repair keeps the old data: %j', async (image) => {
   const scenario = scenarioHere();
-  const repair = await scenario.plan('heal', scenario.release('3', blocked));
+  const repair = await scenario.plan('heal', scenario.release('3', image));
   if (repair.kind !== 'planned') throw new Error(JSON.stringify(repair));
   expect(await scenario.runOnce(repair.plan)).toMatchObject({ kind: 'finished', outcome: 'done' });
   expect(await versions(scenario)).toEqual(['2', '2', '2']);

@@ -91,6 +91,13 @@ export const dataRules: readonly Mutation[] = [
     test: [tests, 'every node gets the image first'],
   },
   {
+    rule: 'a repair converts no data',
+    file: 'plan/conversion.ts',
+    find: "intent === 'upgrade' && convertsFrom !== undefined",
+    put: 'convertsFrom !== undefined',
+    test: [tests, 'a repair keeps the old data'],
+  },
+  {
     rule: 'the image must also contain the old version',
     file: 'plan/conversion.ts',
     find: 'release.convertsFrom === undefined',

@@ -6,17 +6,17 @@ import { type OwnersPatroni, setUpPatroni, waitForFiles } from './patroni/patron
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 const psql = 'runuser -u postgres -- /usr/lib/postgresql/15/bin/psql -XAt -v ON_ERROR_STOP=1 -h /tmp';
 
-/** Adds a logical slot to Patroni's dynamic configuration, as the cluster's owner would. */
-async function declareSlot(
+/** Changes Patroni's dynamic configuration, as the cluster's owner would. */
+async function configure(
   address: string,
   variables: OwnersPatroni['variables'],
-  name: string,
+  patch: object,
 ): Promise<void> {
   const login = [variables['PATRONI_RESTAPI_USERNAME'], variables['PATRONI_RESTAPI_PASSWORD']].join(':');
   const response = await fetch(`http://${address}:8008/config`, {
     method: 'PATCH',
     headers: { authorization: `Basic ${Buffer.from(login).toString('base64')}` },
-    body: JSON.stringify({ slots: { [name]: { database: 'postgres', plugin: 'test_decoding' } } }),
+    body: JSON.stringify(patch),
     signal: AbortSignal.timeout(10_000),
   });
   expect(response.status, await response.text()).toBe(200);
@@ -41,6 +41,8 @@ test('an adopted Patroni cluster loses a logical slot only if that is accepted, 
     (await member(addresses[0] ?? '').members()).find(({ role }) => role === 'leader')?.name ?? '';
   const query = async (sql: string): Promise<string> =>
     owner.onNodes(`cd /; ${psql} -c "${sql}"`, [(await findPrimary()).replace('db.', '')]);
+  // Otherwise Patroni drops every slot that it does not know, as soon as no consumer uses it.
+  await configure(addresses[0] ?? '', variables, { ignore_slots: [{ name: 'feed' }, { name: 'spare' }] });
   await moult(
     'adopt db --service postgres --tag Role=patroni --reached-at private --terraform ignores-ami --yes',
   );
@@ -58,8 +60,12 @@ test('an adopted Patroni cluster loses a logical slot only if that is accepted, 
   ])
     expectReasons(await moult(line, 4), ['state-at-risk']);
   expect(await findPrimary()).toBe(first);
+  expect(await query("select count(*) from pg_replication_slots where slot_type = 'logical'")).toContain('2');
 
-  await declareSlot(addresses[0] ?? '', variables, 'feed');
+  await configure(addresses[0] ?? '', variables, {
+    ignore_slots: [{ name: 'spare' }],
+    slots: { feed: { database: 'postgres', plugin: 'test_decoding' } },
+  });
   // Patroni restarts each standby to give it a copy of the slot.
   const countCopies = async (): Promise<number> =>
     (await Promise.all(addresses.map((one) => member(one).status({ deadlineMs: 10_000 })))).filter(

@@ -11,7 +11,11 @@ chmod 755 /usr/sbin/policy-rc.d
 apt-get -q update
 apt-get -q install -y --no-install-recommends adduser
 # Both run with the C library of this release; the newer package asks for one that was built later.
-dpkg -i --force-depends "$MOULT_SOURCE_ETCD_FILE" "$MOULT_SOURCE_ETCDCTL_FILE"
+dpkg --unpack --force-depends "$MOULT_SOURCE_ETCD_FILE" "$MOULT_SOURCE_ETCDCTL_FILE"
+# The newer package declares its user with the modifier "!", which the systemd of this release rejects.
+users=/usr/lib/sysusers.d/etcd-server.conf
+[ ! -e $users ] || sed -i 's/^u!/u/' $users
+dpkg --configure --force-depends etcd-server etcd-client
 rm /usr/sbin/policy-rc.d
 rm -rf /var/lib/etcd
 mkdir -p /var/lib/etcd /etc/systemd/system/etcd.service.d

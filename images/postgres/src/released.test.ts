@@ -8,9 +8,9 @@ import { expect, test } from 'vitest';
  * shared files.
  */
 const released: Readonly<Record<string, string>> = {
-  v1: 'bf1be4bf9910d8b73b4953db212521c8f0cf00ec0c2fa2a056f9072feddd532f',
-  v2: 'd9fd2e65bcef52f2e9fb3902714573341bcb2942830e258a27e34fe3da08b1cb',
-  v3: '793d6c5364fae57867e70c409996ff40e729b73b79f729cfd19f8deda7a8d1fd',
+  v1: '01caca8c5debfd1176545107675ccff7fb94ff9324c4fa52cb384375f303778b',
+  v2: '8f73b6a9aa63cf2d74f47946865f28ae33f53825c4bd662f742888e1de70df9a',
+  v3: '22eba0ed401cce036d335544441b3119d271816fed037ece570e2c952b0a5c43',
 };
 
 test.each(Object.entries(released))('postgres %s has its pinned digest', async (version, digest) => {

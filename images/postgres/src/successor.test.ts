@@ -109,3 +109,17 @@ test('a copy in progress confirms no commit, because pg_basebackup uses no slot'
     expect.arrayContaining(['no-slot']),
   );
 });
+
+test('a rollback that was undone can be repeated, although its first member has no old data', () => {
+  const systemKey = '/service/orders/initialize';
+  const converted = { major: '17', '17/global/pg_control': 'shut down' };
+  using first = new Member(converted, { [systemKey]: '0000000000' });
+  expect(first.run('convert-data', 'restore', '15').status).toBe(0);
+  expect(first.run('convert-data', 'settle').status).toBe(0);
+  expect(['major', 'copying'].map((name) => first.read(name))).toEqual(['15', '15']);
+
+  using keeper = new Member({ ...converted, '15/global/pg_control': 'shut down in recovery' }, first.etcd);
+  keeper.replaceProgram('../postgresql/15/bin/pg_controldata', 'echo "Database system identifier: 7654321"');
+  expect(keeper.run('convert-data', 'restore', '15').status).toBe(0);
+  expect(keeper.etcd[systemKey]).toBe('7654321');
+});

@@ -103,9 +103,13 @@ const held = `touch /run/postgres/at-work
 while [ ! -e /run/postgres/go-on ]; do sleep 0.2; done
 exec "$real" "$@"`;
 
-async function waitUntilHeld(node: string): Promise<void> {
-  const read = () => lab.root(node, 'rm /run/postgres/at-work && echo held').catch(String);
-  await expect.poll(read, { timeout: 180_000 }).toBe('held');
+/** Fails with the command's output if that ends first. */
+async function waitUntilHeld(node: string, command: Promise<{ readonly said: string }>): Promise<void> {
+  let output: string | undefined;
+  void command.then(({ said }) => (output = said));
+  const read = () => lab.root(node, 'rm /run/postgres/at-work && echo held').catch(() => output);
+  await expect.poll(async () => (output ??= await read()), { timeout: 180_000 }).toBeDefined();
+  expect(output).toBe('held');
 }
 
 test('a rollback that loses the only old data before it is in use can be undone', async () => {
@@ -113,7 +117,7 @@ test('a rollback that loses the only old data before it is in use can be undone'
   const script = `case "$*" in *stop) ;; *) exec "$real" "$@" ;; esac\n${held}`;
   const mend = await plant(lab, { node: leader, program: 'pg_ctl', script });
   const rollback = lab.type([v3, 'rollback', '--yes'], { env });
-  await waitUntilHeld(leader);
+  await waitUntilHeld(leader, rollback);
   await terminate(lab, keeper);
   await lab.root(leader, 'touch /run/postgres/go-on');
   await expect.poll(() => lab.root(leader, `cat ${data}/major`), { timeout: 60_000 }).toBe('15');
@@ -133,7 +137,7 @@ test('a rollback replaces the instance with the only old data if it is terminate
   for (const node of [leader, successor])
     await plant(lab, { node, program: 'pg_basebackup', script: held, major: 15 });
   const rollback = lab.type([v3, 'rollback', '--yes'], { env });
-  await waitUntilHeld(leader);
+  await waitUntilHeld(leader, rollback);
   await terminate(lab, keeper);
   for (const node of [leader, successor]) await lab.root(node, 'touch /run/postgres/go-on');
   const end = await rollback;

@@ -2,9 +2,13 @@
 # Safety rule: two versions never accept writes at the same time. Patroni exits if its data has another system identifier than etcd records,
 # so abandoned data never leads again. https://github.com/patroni/patroni/blob/v4.0.7/patroni/ha.py
 given_up=0000000000
+# The identifier of a version that is taken up again, until a member with its data notes the real one. Without any, Patroni would run initdb.
+awaited=0000000001
 
 # Before a version leads for the first time Patroni notes its system there.
 system_of() { in_etcd get --print-value-only "/service/$(scope_of "$1")/initialize"; } # major
+
+note_system() { tr -d '\n' | in_etcd put "/service/$(scope_of "$1")/initialize" >/dev/null; } # major; reads the identifier
 
 # The control file of the converted data as the conversion has left it. PostgreSQL changes it when it starts, and again before it takes writes.
 converted=$data/converted

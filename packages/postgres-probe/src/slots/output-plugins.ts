@@ -20,10 +20,7 @@ export function listDeclaredPlugins(settings: ClusterSettings): readonly string[
 }
 
 /** The plugins that a value of the parameter rejects. `allowed` is undefined on a release without the parameter, which rejects none. Pure. */
-export function listRejectedPlugins(
-  allowed: string | undefined,
-  plugins: readonly string[],
-): readonly string[] {
+function listRejectedPlugins(allowed: string | undefined, plugins: readonly string[]): readonly string[] {
   const names = allowed?.split(',').map((name) => name.trim().replace(/^"(.*)"$/, '$1'));
   return [...new Set(plugins)].filter((plugin) => names?.includes(plugin) === false);
 }

@@ -10,7 +10,10 @@ export interface Receiver {
   readonly timeline: number | null;
   /** The sending member as `host:port`, from the standby's own settings. */
   readonly sender: string | null;
-  /** The WAL position that the standby has received and flushed, in bytes. */
+  /**
+   * The WAL position that the standby has received and flushed, in bytes. It is at least the replayed one: after a restart, PostgreSQL
+   * reports the start of the current WAL file until new WAL arrives.
+   */
   readonly received: number | null;
   /** Milliseconds since the sender's last message. An idle primary may send nothing for half a minute. */
   readonly silentMs: number | null;
@@ -128,7 +131,7 @@ select json_build_object(
   'delayMs', (select setting::int from pg_settings where name = 'recovery_min_apply_delay'),
   'receiver', (select json_build_object('status', status, 'timeline', received_tli,
       'sender', sender_host || ':' || sender_port,
-      'received', flushed_lsn - '0/0',
+      'received', greatest(flushed_lsn, pg_last_wal_replay_lsn()) - '0/0',
       'silentMs', round(extract(epoch from clock_timestamp() - last_msg_receipt_time) * 1000))
     from pg_stat_wal_receiver),
   'standbys', (select coalesce(json_agg(json_build_object(

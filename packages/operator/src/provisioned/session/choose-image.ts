@@ -41,14 +41,13 @@ export async function chooseImage(
   const convertsFrom = found.versions[`${release.service.name}-before`];
   if (serviceVersion !== undefined) {
     const { image, architecture, rootDevice, routesAllBlocks, convertsStandby } = found;
-    // Safety rule: such an image accepts commits while only the primary has the converted data.
-    const isUnsafe = release.service.provisioning?.convertsWithStandby === true && convertsStandby !== true;
-    const conversionBlocker = `image ${image.id} was built by an older Moult, and would keep new commits on one volume. Build it again (a definition's with --refresh)`;
     return {
       image,
       serviceVersion,
-      ...(convertsFrom === undefined ? {} : { convertsFrom }),
-      ...(convertsFrom !== undefined && isUnsafe && { conversionBlocker }),
+      ...(convertsFrom !== undefined && {
+        convertsFrom,
+        ...findConversionBlocker(release, image, convertsStandby),
+      }),
       ...(architecture === undefined ? {} : { architecture }),
       ...(rootDevice === undefined ? {} : { rootDevice }),
       ...(routesAllBlocks === undefined ? {} : { routesAllBlocks }),
@@ -59,6 +58,17 @@ export async function chooseImage(
     4,
     `Image ${found.image.id} has no tag with its version of ${release.service.name}: build it with @moult/image-builder.`,
   );
+}
+
+/** Safety rule: an image that converts no standby accepts commits while only the primary has the converted data. */
+function findConversionBlocker(
+  release: DesiredDeployment,
+  image: Image,
+  convertsStandby: boolean | undefined,
+): Pick<ChosenImage, 'conversionBlocker'> {
+  const isUnsafe = release.service.provisioning?.convertsWithStandby === true && convertsStandby !== true;
+  const conversionBlocker = `image ${image.id} was built by an older Moult, and would keep new commits on one volume. Build it again (a definition's with --refresh)`;
+  return isUnsafe ? { conversionBlocker } : {};
 }
 
 /** Warns if nodes are in a secondary CIDR block of the VPC and the image may route only to the primary one. Pure. */

@@ -64,6 +64,8 @@ const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
     'RootSource: wider "volume"',
     // The service chooses this value, and those of this commit do not use it.
     'ServiceClient.addresses: wider "leader"',
+    // The manual does not show this name.
+    'SimService.converted: removed',
   ],
   eb48edb5: [
     ...listSessionFields('beforeApply', 'renewal'),
@@ -80,6 +82,10 @@ const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
     'Program.run: wider undefined',
     // Programs of this commit supply a function, and those of 5c8f9523 a string. Both work.
     'RecoveryContext.finishRollback: wider string',
+    // The manual shows none of these names.
+    'Change.readBackupNeed: required',
+    'SeenAdopted.service: required',
+    'SimService.converted: removed',
   ],
   '5c8f9523': [
     ...listSessionFields('afterApply', 'beforeApply', 'beforeRollout', 'hasShownPlan'),
@@ -92,6 +98,13 @@ const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
     'Program.run: wider undefined',
     // The mode is only an argument of `renewCertificates`, so no program receives the new one.
     'RenewalMode: wider "reset-logins"',
+    // A definition has this value only if its author writes it.
+    'ClusterOptions.backup.maxAge: wider false',
+    // The manual shows none of these names.
+    'Change.readBackupNeed: required',
+    'Change.whyNoBackup: removed',
+    'SeenAdopted.service: required',
+    'SimService.converted: removed',
   ],
 };
 

@@ -44,14 +44,14 @@ export const dataRules: readonly Mutation[] = [
   {
     rule: 'a member without old data stays on the new version while no other can give it a copy',
     file: 'decide/steps/data-orders.ts',
-    find: ' && (index === 0 || mayOvertake(here, name))',
+    find: '&& (index === 0 || mayOvertake(here, name))',
     put: '',
     test: [rollbackTests, 'if the keeper is lost before its turn'],
   },
   {
     rule: 'an instance that is lost after its member has returned to the old data is replaced',
     file: 'decide/data-site.ts',
-    find: ' && !hasEveryMemberSwitched(situation)',
+    find: '&& !hasEveryMemberSwitched(situation)',
     put: '',
     test: [rollbackTests, 'gets a new instance'],
   },
@@ -60,7 +60,7 @@ export const dataRules: readonly Mutation[] = [
     file: 'decide/data-site.ts',
     find: "if (plan.conversion?.way === 'back' && !hasEveryMemberSwitched(situation)) return undefined;",
     put: '',
-    test: [rollbackTests, 'before its turn'],
+    test: [rollbackTests, 'leaves two members that serve'],
   },
   {
     rule: 'a lost successor does not delay the copy to another member',

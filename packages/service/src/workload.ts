@@ -83,10 +83,6 @@ export interface WorkloadConnection extends ClusterConnection {
 export interface Replicas {
   /** How many nodes hold each key. */
   readonly factor: number;
-  /** The longest time between a replica's acknowledgement of a write and its sync to disk (ms). Omit it if the sync comes first. */
-  readonly syncPeriodMs?: number;
-  /** Lists the rehearsal's keys of which this node is a replica, including those that it lacks. `syncPeriodMs` applies only to these. */
-  readonly listOwnedKeys?: (node: string, connection: WorkloadConnection) => Promise<ReadonlySet<string>>;
   /**
    * Reads the rehearsal's keys and values from this node's local data. It must not trigger a read repair, and rejects if the local data
    * cannot be determined.

@@ -59,7 +59,6 @@ function target(node: string, connection: WorkloadConnection): KvTarget {
 async function scanRanges(
   node: string,
   connection: WorkloadConnection,
-  level: keyof typeof levels,
 ): Promise<ReadonlyMap<string, string>> {
   const [member, nameOf] = [memberOf(connection, node, 'admin'), await namerOf(connection)];
   if ((await readSettings(member)).get('dynamic_snitch') !== 'false')
@@ -73,8 +72,7 @@ async function scanRanges(
     // The first range wraps around the end of the ring.
     for (const where of at === 0 ? bounds : [bounds.join(' AND ')]) {
       const cql = `SELECT key, value FROM ${table} WHERE ${where}`;
-      for (const { key, value } of await member.run({ name: 'scan', cql, row, level: levels[level] }))
-        copy.set(key, value);
+      for (const { key, value } of await member.run({ name: 'scan', cql, row })) copy.set(key, value);
     }
   }
   return copy;
@@ -87,10 +85,7 @@ export const workload: Workload = {
   bakes: { bakeMs: minBakeMs, canaryBakeMs: minBakeMs },
   replicas: {
     factor: 3,
-    // The image's `commitlog_sync_period`.
-    syncPeriodMs: 10_000,
-    copyOf: (node, connection) => scanRanges(node, connection, 'one'),
-    listOwnedKeys: async (node, connection) => new Set((await scanRanges(node, connection, 'quorum')).keys()),
+    copyOf: scanRanges,
   },
   prepare: async (connection) => {
     const login = { username: keyspace, password: newPassword() };

@@ -65,7 +65,7 @@ function writeChecks(evidence: Evidence): readonly Check[] {
   if (scripted !== undefined) return checkListedKeys(watched.record, held);
   return factor === undefined
     ? [...dataChecks(operations, held), loadedCheck(loaded)]
-    : replicaChecks({ operations, held, factor, loaded: loaded.values, unsynced: evidence.unsynced });
+    : replicaChecks({ operations, held, factor, loaded: loaded.values });
 }
 
 /** Whether clients wrote during the rehearsal. Those of a description without a workload did not. Pure. */

@@ -12,7 +12,6 @@ import type { AskedSpeed } from './speed.js';
 import type { ReadBack } from '../traffic/read-back.js';
 import type { ClientsResult } from '../clients/messages.js';
 import type { RunRead } from '../watch/journal.js';
-import type { UnsyncedSpan } from './replicas.js';
 
 /** A DetachVolume call, as the cloud recorded it. */
 export interface DetachSeen {
@@ -41,7 +40,6 @@ export interface Evidence {
   readonly scripted?: Pick<ScriptedWorkload, 'sampling' | 'scripts'> | undefined;
   /** For a leaderless service: how many nodes hold each key. If set, `readBack` lists all keys that each node stores. */
   readonly replicationFactor?: number;
-  readonly unsynced?: UnsyncedSpan | undefined;
   readonly loaded: { readonly values: ReadonlyMap<string, string>; readonly readBack: ReadBack };
   /** The DetachVolume calls made during the rehearsal; null if the cloud has no readable log of API calls. */
   readonly detaches: readonly DetachSeen[] | null;

@@ -3,15 +3,6 @@ import type { Check } from '@moult/report';
 import { clockText } from '@moult/rolling-upgrade';
 import type { ReadBack } from '../traffic/read-back.js';
 
-/** The time before a member was killed, in which it acknowledged writes that it may not have synced to disk. */
-export interface UnsyncedSpan {
-  readonly node: string;
-  readonly from: number;
-  readonly to: number;
-  /** The keys of which the member is a replica. While they are unknown, it may lack none. */
-  readonly ownedKeys?: ReadonlySet<string> | undefined;
-}
-
 /** The evidence for judging the rehearsal of a service without a leader. */
 export interface ReplicaEvidence {
   readonly operations: readonly Operation[];
@@ -19,14 +10,6 @@ export interface ReplicaEvidence {
   readonly loaded: ReadonlyMap<string, string>;
   readonly held: ReadBack;
   readonly factor: number;
-  readonly unsynced?: UnsyncedSpan | undefined;
-}
-
-const unsyncedRemark = 'that the killed member had not synced and that need a repair';
-
-/** The check that passed although a killed member lacks some keys, if any. Pure. */
-export function findUnsyncedCheck(checks: readonly Check[]): Check | undefined {
-  return checks.find(({ evidence }) => evidence.endsWith(unsyncedRemark));
 }
 
 /** The values that the cluster has acknowledged, by key. Every key is written once. Pure. */
@@ -54,20 +37,6 @@ export function findUnderReplicatedKeys(
   );
 }
 
-/** The keys that only a killed member lacks, and that it may have acknowledged without a sync. No hint exists for such a write. */
-function findUnsyncedKeys({ operations, held, factor, unsynced }: ReplicaEvidence): ReadonlySet<string> {
-  if (unsynced === undefined || held.kind === 'unreadable') return new Set();
-  const recent = operations.filter(({ start, end = start }) => start <= unsynced.to && end >= unsynced.from);
-  const values = acknowledgedValues({ operations: recent, loaded: new Map() });
-  const others = new Map([...held.members].filter(([node]) => node !== unsynced.node));
-  const missingElsewhere = new Set(findUnderReplicatedKeys(values, others, factor - 1));
-  return new Set(
-    findUnderReplicatedKeys(values, held.members, factor).filter(
-      (key) => unsynced.ownedKeys?.has(key) === true && !missingElsewhere.has(key),
-    ),
-  );
-}
-
 /**
  * Builds the durability and availability checks for a leaderless service. The report's headline looks up the first two checks by name.
  * Pure.
@@ -75,18 +44,15 @@ function findUnsyncedKeys({ operations, held, factor, unsynced }: ReplicaEvidenc
 export function replicaChecks(evidence: ReplicaEvidence): readonly Check[] {
   const { held, factor, operations } = evidence;
   const values = acknowledgedValues(evidence);
-  const onAtLeast = (name: string, copies: number, exempt: ReadonlySet<string> = new Set()): Check => {
+  const onAtLeast = (name: string, copies: number): Check => {
     if (held.kind === 'unreadable')
       return { name, held: 'undecided', evidence: `${held.member} could not be read: ${held.because}` };
-    const [first, ...others] = findUnderReplicatedKeys(values, held.members, copies).filter(
-      (key) => !exempt.has(key),
-    );
-    const exception = exempt.size === 0 ? '' : `, except ${exempt.size} ${unsyncedRemark}`;
+    const [first, ...others] = findUnderReplicatedKeys(values, held.members, copies);
     if (first === undefined)
       return {
         name,
         held: 'yes',
-        evidence: `${values.size} keys, each on at least ${copies} of ${held.members.size} nodes${exception}`,
+        evidence: `${values.size} keys, each on at least ${copies} of ${held.members.size} nodes`,
       };
     return {
       name,
@@ -96,11 +62,7 @@ export function replicaChecks(evidence: ReplicaEvidence): readonly Check[] {
   };
   return [
     onAtLeast('no acknowledged write was lost', 1),
-    onAtLeast(
-      'every key is on each of its replicas, without read repair',
-      factor,
-      findUnsyncedKeys(evidence),
-    ),
+    onAtLeast('every key is on each of its replicas, without read repair', factor),
     availabilityCheck(operations),
   ];
 }

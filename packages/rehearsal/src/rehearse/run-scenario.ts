@@ -118,7 +118,6 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
     scripted: service.scripted,
     ...(replicas && {
       replicationFactor: replicas.factor,
-      unsynced: await addOwnedKeys(played.unsynced, last, query),
     }),
     loaded: { values, readBack: held.loaded },
     detaches: detachesIn(place),
@@ -128,20 +127,6 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
     maxOutageMs: maxOutageMsOf(parts),
     asked: { outage: request.maxOutage !== undefined, rest: request.speedDecides },
     environment: await describeEnvironment(request, session, place),
-  };
-}
-
-/** Adds the keys of which the killed member is a replica, if they can be read. */
-async function addOwnedKeys(
-  span: Evidence['unsynced'],
-  { service, reach }: NodeQuery,
-  query: ReturnType<typeof wrapOptionalQueries>,
-): Promise<Evidence['unsynced']> {
-  const list = service.replicas?.listOwnedKeys;
-  if (span === undefined || list === undefined) return span;
-  return {
-    ...span,
-    ownedKeys: (await query(`the keys of ${span.node}`, () => list(span.node, reach))) ?? undefined,
   };
 }
 

@@ -1,5 +1,4 @@
 import { beforeAll, expect, test } from 'vitest';
-import { replicaChecks } from '../checks/replicas.js';
 import { buildJudgedResult } from '../test-support/judged-result.js';
 import type { JudgedResult } from '../report/result.js';
 import { verdictLines } from './verdict-lines.js';
@@ -34,23 +33,6 @@ test('a pass has at most 12 lines, with a log and with several remarks', () => {
     'log:    /r/rehearsal.log',
     'PASSED; one; 2 more not judged, see the report',
   ]);
-});
-
-test('the summary counts the keys that a killed replica had not synced', () => {
-  const members = new Map([
-    ['a', new Map()],
-    ['b', new Map([['k', { value: 'v' }]])],
-  ]);
-  const checks = replicaChecks({
-    operations: [{ client: 'c', kind: 'write', key: 'k', value: 'v', outcome: 'ok', start: 1, end: 2 }],
-    loaded: new Map(),
-    held: { kind: 'read', members },
-    factor: 2,
-    unsynced: { node: 'a', from: 0, to: 5, ownedKeys: new Set('k') },
-  });
-  expect(verdictLines({ ...passed, report: { ...passed.report, checks } })[3]).toMatch(
-    /^replicas: .* except 1 that the killed member had not synced/,
-  );
 });
 
 test('verbose adds the phase times and the memory', () => {

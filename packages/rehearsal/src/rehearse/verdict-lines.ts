@@ -8,7 +8,6 @@ import {
   splitAbsences,
 } from '@moult/report';
 import { secondsText, spanText } from '@moult/rolling-upgrade';
-import { findUnsyncedCheck } from '../checks/replicas.js';
 import type { JudgedOutcome } from '../report/outcome-schema.js';
 import type { JudgedResult } from '../report/result.js';
 
@@ -28,7 +27,6 @@ export function verdictLines(
   { verbose = false, log }: SummaryOptions = {},
 ): readonly string[] {
   const { versions, lostWrites, writePause, nodeOut } = headlineOf(report);
-  const unsynced = findUnsyncedCheck(report.checks);
   return [
     ...copyDurations(report).flatMap(({ caption, rows }) => [
       '',
@@ -38,7 +36,6 @@ export function verdictLines(
     '',
     versions,
     lostWrites.sentence,
-    ...(unsynced === undefined ? [] : [`replicas: ${unsynced.evidence}`]),
     ...figureLine('longest write pause', writePause),
     ...figureLine('longest time a node was out', nodeOut),
     ...quorumLine(report),

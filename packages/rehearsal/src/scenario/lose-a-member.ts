@@ -54,7 +54,6 @@ async function play(stage: ScenarioContext): Promise<ScenarioResult> {
   return {
     run,
     faults: faultsSince(cloud, began),
-    ...(away.status === 'fulfilled' && { unsynced: away.value.unsynced }),
     checks: [
       provedCheck(end.value),
       away.status === 'fulfilled'
@@ -102,7 +101,7 @@ async function loseOne(
   { watch, voters, description, session, say, service }: ScenarioContext,
   cloud: LocalCloud,
   over: AbortSignal,
-): Promise<MemberAbsence & Pick<ScenarioResult, 'unsynced'>> {
+): Promise<MemberAbsence> {
   const names = description.nodes.map(({ name }) => name);
   await poll(
     () => {
@@ -132,14 +131,11 @@ async function loseOne(
   const from = Date.now();
   say(`killing the instance ${instanceId} of ${victim}`);
   await cloud.machineFaults.inject({ kind: 'kill', name: 'lost-member', instanceId });
-  const syncPeriodMs = service.replicas?.syncPeriodMs;
-  const unsynced =
-    syncPeriodMs === undefined ? undefined : { node: victim, from: from - syncPeriodMs, to: Date.now() };
   await sleep(awayMs);
   const to = Date.now();
   await session.clients.ec2.send(new StartInstancesCommand({ InstanceIds: [instanceId] }));
   say(`restarted the instance of ${victim}`);
-  return { node: victim, from, to, unsynced };
+  return { node: victim, from, to };
 }
 
 /** Checks that the run took no node down while the killed member was down. Pure. */

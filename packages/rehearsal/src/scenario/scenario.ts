@@ -7,7 +7,6 @@ import type { RehearsedCommands } from './commands.js';
 import type { RehearsedService } from '../rehearsed-service.js';
 import type { RunWatch } from '../watch/run-watch.js';
 import { readRun, type RunRead } from '../watch/journal.js';
-import type { UnsyncedSpan } from '../checks/replicas.js';
 
 /** The current voters and leader, according to the members' latest responses. */
 export interface Voters {
@@ -41,8 +40,6 @@ export interface ScenarioResult {
   /** A second run that the scenario started afterwards, such as a rollback. */
   readonly followed?: RunRead;
   readonly faults: ReportParts['faults'];
-  /** Set if the scenario killed a member of a service that acknowledges writes before it syncs them. */
-  readonly unsynced?: UnsyncedSpan | undefined;
   /** The scenario's own checks. */
   readonly checks: readonly Check[];
 }

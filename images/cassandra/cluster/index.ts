@@ -91,6 +91,12 @@ function warnings(request: ServiceImageRequest): readonly string[] {
   ];
 }
 
+/** Safety rule: a node acknowledges only writes that are on its disk, unless the definition configures the commit log itself. */
+function listSyncFiles({ settings }: ServiceImageRequest): readonly { from: string; to: string }[] {
+  if (Object.keys(settings).some((key) => key.startsWith('commitlog_sync'))) return [];
+  return [{ from: 'service/files/synced-writes.json', to: '/usr/lib/moult/synced-writes.json' }];
+}
+
 function recipeOf(request: ServiceImageRequest): ImageDefinitionInput {
   const { debian, java } = platformOf(request);
   const base = baseName(request, debian);
@@ -116,6 +122,7 @@ function recipeOf(request: ServiceImageRequest): ImageDefinitionInput {
         mode: 0o755,
       })),
       { from: 'service/files/service.sh', to: '/usr/lib/moult/service.sh' },
+      ...listSyncFiles(request),
       { from: 'service/files/nodetool', to: '/usr/local/bin/nodetool', mode: 0o755 },
       { from: 'service/files/logback.xml', to: '/etc/cassandra/logback.xml' },
       { from: 'service/files/cassandra.service', to: '/etc/systemd/system/cassandra.service' },

@@ -34,3 +34,13 @@ test('other series, and the settings that Moult manages, are refused', () => {
     'service.settings.storage_compatibility_mode',
   ]);
 });
+
+test.each([
+  [{}, true],
+  [{ concurrent_reads: 16 }, true],
+  [{ commitlog_sync_period: '500ms' }, false],
+  [{ commitlog_sync: 'periodic' }, false],
+])('with the settings %j, the image syncs every write: %s', (settings, isSynced) => {
+  const { files = [] } = images.image({ ...request, settings });
+  expect(files.some(({ to }) => to === '/usr/lib/moult/synced-writes.json')).toBe(isSynced);
+});

@@ -58,6 +58,21 @@ function run(script: string, files: Readonly<Record<string, string>>, env: Recor
 
 const newCluster = { 'tags/initialise': 'vol-1' };
 const data = { 'data/cassandra/data/system/file': '' };
+
+test.each([
+  [
+    { 'synced-writes.json': readFileSync(join(recipe, 'files/synced-writes.json'), 'utf8') },
+    ['batch', undefined],
+  ],
+  [{}, ['periodic', '10000ms']],
+])('the commit log is synced before a write is acknowledged only with its file (%#)', (files, expected) => {
+  const { folder } = run('cassandra-configure', { ...data, ...files });
+  const config = JSON.parse(readFileSync(join(folder, 'cassandra/cassandra.yaml'), 'utf8')) as Record<
+    string,
+    string
+  >;
+  expect([config['commitlog_sync'], config['commitlog_sync_period']]).toEqual(expected);
+});
 const step = (from: string, to: string) => ({ ...data, 'data/version': from, version: to });
 
 test.each([

@@ -22,7 +22,7 @@ export {
 } from '@moult/aws';
 export type { BuildResult } from './build/result.js';
 export type { BuildMode, BuildSettings } from './build/settings.js';
-export { conversionTag, tagKeys, tagRecord, tags as tagList } from './build/tags.js';
+export { buildFeatureTags, tagKeys, tagRecord, tags as tagList } from './build/tags.js';
 export { stepsAsWaits, Waits, type Wait } from './build/waits.js';
 export { changeStatus, listImages, type CatalogueImage, type ImageQuery } from './catalogue/images.js';
 export { imagesInUse } from './catalogue/images-in-use.js';

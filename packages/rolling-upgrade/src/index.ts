@@ -38,6 +38,9 @@ export type { UnsafeSetting } from './model/unsafe-setting.js';
 export { describeDowntime, type Downtime } from './model/downtime.js';
 export { listDowntime } from './plan/downtime.js';
 export type { StateAtRisk } from './model/state-at-risk.js';
+export type { AbsenceLimit, DataRepair, DataRepairSchedule } from './model/data-repair.js';
+export { listOutlasted } from './plan/catch-up.js';
+export { isShort, toRebuildGroup, weakestGroup } from './model/groups.js';
 export type { ImageCheck, ImageRequirement } from './model/image-check.js';
 export type { AttachedRoot, KnownRoot, RootsAsked, RootsSeen, RootTaskSeen } from './model/roots.js';
 export {

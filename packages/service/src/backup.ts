@@ -33,6 +33,8 @@ export interface LoadInput {
   readonly origin?: string;
   /** In a recovery: the node whose own data is the source. It loads last, so another node should prove that the data is usable. */
   readonly survivor?: string | undefined;
+  /** The parts of this node's data whose digests fail. The script must drop them, and `admission.open` copy them from the other nodes. */
+  readonly damaged?: readonly string[] | undefined;
   /** Whether this cluster has point-in-time recovery, and so an archive of its own. */
   readonly hasArchive?: boolean;
   /** Whether the data comes from another environment. The script must then disable everything that would act on other systems. */
@@ -101,6 +103,14 @@ interface SnapshotMethod {
   readonly loader: OfflineLoader | OnlineLoader;
   /** Needed for a recovery from a survivor. */
   readonly fromVolume?: VolumeSource;
+}
+
+/** Finds damaged files by the service's own checksums. A part is the unit that other replicas can supply, such as a table. */
+export interface DataDigests {
+  /** Reads all data of a running member, and returns the names of its damaged parts. `status` reports them from then on. */
+  checkMember(connection: ClusterConnection, node: string, deadlineMs: number): Promise<readonly string[]>;
+  /** A shell script for root that prints the damaged parts of the snapshot that is mounted at `source`, one per line. */
+  buildSourceScript(source: string): string;
 }
 
 /** A backup is an EBS snapshot of the leader's data volume, or of every node's, from which the service recovers as after a power failure. */
@@ -192,6 +202,8 @@ export type BackupSupport = (SnapshotMethod | VolumeMethod) & {
     /** Makes a cluster whose secrets have not been created begin as if it had grown from this size. */
     preset(secrets: SecretStore, size: number): Promise<void>;
   };
+  /** For such a service: lets a backup name a damaged replica, and a restore rebuild it. */
+  readonly digests?: DataDigests;
   readonly archive?: ArchiveSupport;
   /**
    * For a service whose members find each other in a store that the backup includes, and which may name another cluster's members. Both parts

@@ -35,6 +35,8 @@ export interface MemberEndpoint {
 /** The endpoints and credentials of an adopted cluster, which its owner has chosen. */
 export interface AdoptedConnection {
   endpoint(node: string): Promise<MemberEndpoint>;
+  /** The systemd unit of each node's member, without `.service`. */
+  readonly units?: ReadonlyMap<string, string>;
   /** The private IP address of each node's instance. */
   readonly addresses?: ReadonlyMap<string, string>;
   /** The operator's token, or user and password. Never log or store it. */

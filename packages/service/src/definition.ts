@@ -20,6 +20,8 @@ export interface DriverInput {
   readonly snapshots: string;
   /** Whether a leadership transfer may lose the state of this name, once the driver has tried to keep it. Default: it may lose none. */
   readonly acceptsLoss?: ((name: string) => boolean) | undefined;
+  /** The names of the data whose deleted records may return when a member starts. */
+  readonly acceptedRevivals?: readonly string[] | undefined;
 }
 
 /**
@@ -50,7 +52,10 @@ export interface ServiceDefinition {
    */
   findDataDamage?(version: string): { readonly because: string; readonly instead: string } | undefined;
   /** Observes members outside a run. Omit to use the driver's `look`. */
-  observer?(connection: ClusterConnection): Pick<ServiceDriver, 'look'>;
+  observer?(
+    connection: ClusterConnection,
+    acceptedRevivals?: DriverInput['acceptedRevivals'],
+  ): Pick<ServiceDriver, 'look'>;
   /** Lets Moult create clusters of the service. */
   readonly provisioning?: Provisioning;
   /** Lets Moult adopt clusters that it did not create. */

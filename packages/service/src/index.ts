@@ -21,6 +21,7 @@ export type {
   ArchiveSupport,
   BackupStores,
   BackupSupport,
+  DataDigests,
   LoadInput,
   LogPosition,
   OfflineLoader,

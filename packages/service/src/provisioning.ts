@@ -1,3 +1,4 @@
+import type { ServiceSeen } from '@moult/rolling-upgrade';
 import type { ClusterSettingsSupport } from './cluster-settings.js';
 import type { ClusterLayout, SecretStore } from './cluster.js';
 import type { ClusterConnection } from './connection.js';
@@ -101,6 +102,8 @@ export interface Provisioning {
   readonly clusterSettings?: ClusterSettingsSupport;
   /** Set if only an image with the tag `moult:conversion=with-standby` may begin a data conversion. */
   readonly convertsWithStandby?: true;
+  /** The warnings of a plan for an image with the tag `moult:writes=synced`, if that is a change for these members. Pure. */
+  describeSyncedWrites?(seen: ServiceSeen): readonly string[];
   /** Lets `renew-certificates` replace expired certificates. */
   readonly certificates?: CertificateSupport;
   /** For `renew-certificates --passwords`. Omit if `access.renewPasswords` rotates them. */

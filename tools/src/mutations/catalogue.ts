@@ -7,6 +7,7 @@ import { initScriptInvariants } from './data/init-scripts.js';
 import { stagedCopyInvariants } from './data/staged-copies.js';
 import { survivorInvariants } from './data/survivors.js';
 import { clusterNameInvariants } from './data/cluster-names.js';
+import { cassandraDataRepairInvariants } from './data/cassandra-data-repairs.js';
 import { cassandraInvariants } from './data/cassandra.js';
 import { definitionInvariants } from './data/definitions.js';
 import { carriedFileInvariants } from './data/carried-files.js';
@@ -110,6 +111,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...mongodbInvariants,
   ...membershipInvariants,
   ...cassandraInvariants,
+  ...cassandraDataRepairInvariants,
   ...clusterNameInvariants,
   ...remedyInvariants,
   ...restoreCheckInvariants,

@@ -41,7 +41,9 @@ version_problem() {
 write_config() {
   ring=$cassandra_run/secrets/ring-$1
   jq -r '"dc=dc1", "rack=" + .rack' "$ring" >"$cassandra_run/cassandra-rackdc.properties"
-  jq --arg node "$1" --arg address "$2" --arg data "$3" --arg secrets "$cassandra_run/secrets" --arg version "$(cat /opt/cassandra/version)" '
+  # The image lacks this file if the definition has its own settings for the commit log.
+  sync=$(cat /usr/lib/moult/synced-writes.json 2>/dev/null || echo '{"commitlog_sync": "periodic", "commitlog_sync_period": "10000ms"}')
+  jq --argjson sync "$sync" --arg node "$1" --arg address "$2" --arg data "$3" --arg secrets "$cassandra_run/secrets" --arg version "$(cat /opt/cassandra/version)" '
     {
       ssl_context_factory: { class_name: "org.apache.cassandra.security.PEMBasedSslContextFactory", parameters: {} },
       keystore: ($secrets + "/server-" + $node),
@@ -67,15 +69,13 @@ write_config() {
       hints_directory: ($data + "/hints"),
       saved_caches_directory: ($data + "/saved_caches"),
       cdc_raw_directory: ($data + "/cdc_raw"),
-      commitlog_sync: "periodic",
-      commitlog_sync_period: "10000ms",
       disk_failure_policy: "stop",
       authenticator: "PasswordAuthenticator",
       authorizer: "CassandraAuthorizer",
       role_manager: "CassandraRoleManager",
       client_encryption_options: ($tls + { enabled: true }),
       server_encryption_options: ($tls + { internode_encryption: "all", require_client_auth: true })
-    } + if $version | startswith("4.") then {} else
+    } + $sync + if $version | startswith("4.") then {} else
       { storage_compatibility_mode: ({ "cassandra-4": "CASSANDRA_4", upgrading: "UPGRADING" }[$version | split("+")[1] // ""] // "NONE") }
     end' "$ring" >"$cassandra_run/cassandra.yaml"
   chgrp cassandra "$cassandra_run/cassandra.yaml" "$cassandra_run/cassandra-rackdc.properties"

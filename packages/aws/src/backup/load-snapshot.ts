@@ -98,7 +98,8 @@ sync -f ${dataPath}`;
   if (typeof data === 'string') {
     const directory = loader.selectData?.(input);
     const fill = directory === undefined ? '' : `[ -e ${copy} ] || cp -a ${directory} ${copy}`;
-    return withSource(target, data, () => `${clear}\n${fill}\n${script}`);
+    await withSource(target, data, () => `${clear}\n${fill}\n${script}`);
+    return;
   }
   if ((await runAsRoot(target, clear)) !== 'staged') {
     const refusal = await uploadSnapshot(target, data, file, `${guard}\ncat >>${file}`);
@@ -138,13 +139,13 @@ async function* readChunks(data: SnapshotData): AsyncIterable<Uint8Array> {
       yield part.subarray(start, start + chunkBytes);
 }
 
-/** Runs a script with an attached volume mounted read-only. The mount is private, and ends with the script. */
-export async function withSource(
+/** Runs a script with an attached volume mounted read-only. The mount is private, and ends with the script. Returns its output. */
+export function withSource(
   target: ScriptTarget,
   volume: string,
   script: (mountPoint: string) => string,
-): Promise<void> {
-  await runAsRoot(target, wrapInMount(volume, script(sourcePath)));
+): Promise<string> {
+  return runAsRoot(target, wrapInMount(volume, script(sourcePath)));
 }
 
 function wrapInMount(volume: string, script: string): string {

@@ -28,6 +28,8 @@ export type ImageFound =
       readonly routesAllBlocks?: true;
       /** Set if the image converts a standby's data together with the primary's. */
       readonly convertsStandby?: true;
+      /** Set if the image has the tag `moult:writes=synced`. */
+      readonly syncsWrites?: true;
     }
   | { readonly kind: 'none'; readonly because: string };
 
@@ -78,6 +80,7 @@ function listed(raw: unknown, { name, version }: Pick<Image, 'name' | 'version'>
     ...(RootDeviceName === undefined ? {} : { rootDevice: RootDeviceName }),
     ...(tagOf(Tags, tagKeys.vpcBlocks) === 'all' ? { routesAllBlocks: true } : {}),
     ...(tagOf(Tags, tagKeys.conversion) === 'with-standby' ? { convertsStandby: true } : {}),
+    ...(tagOf(Tags, tagKeys.writes) === 'synced' && { syncsWrites: true }),
   };
   return [{ found, since: tagOf(Tags, tagKeys.found) ?? created }];
 }

@@ -29,6 +29,8 @@ export const tagKeys = {
   sources: 'moult:sources',
   vpcBlocks: 'moult:vpc-blocks',
   conversion: 'moult:conversion',
+  /** `synced` on an image whose service syncs a write before it acknowledges it. */
+  writes: 'moult:writes',
   /** On an image: when a build last reused it (ISO 8601), which ranks it as new. */
   found: 'moult:found',
   /** On an instance: the id of the volume that its image must mount. */

@@ -13,6 +13,8 @@ export interface Identity {
   readonly rack: string;
   readonly tokens: readonly string[];
   readonly schema: string;
+  /** When the member started, in seconds since the epoch. It rises with every start. */
+  readonly generation: number;
 }
 
 /** One member's view of itself and its peers. */
@@ -28,7 +30,9 @@ export interface MemberFacts extends Identity {
    * is being sent.
    */
   readonly isSendingHints: boolean;
+  /** Whether it streams data for anything but a data repair. */
   readonly isStreaming: boolean;
+  readonly isStreamingRepair: boolean;
   readonly isRepairing: boolean;
   readonly settings: ReadonlyMap<string, string>;
 }
@@ -42,6 +46,7 @@ const localRow = z.object({
   rack: z.string(),
   tokens: z.array(z.string()),
   schema_version: asText,
+  gossip_generation: z.number(),
 });
 
 const settingNames = [
@@ -50,6 +55,7 @@ const settingNames = [
   'cdc_enabled',
   'cdc_raw_directory',
   'commitlog_directory',
+  'commitlog_sync',
   'data_file_directories',
   'dynamic_snitch',
   'hinted_handoff_disabled_datacenters',
@@ -89,6 +95,7 @@ export async function readIdentity(
     rack: local.rack,
     tokens: local.tokens,
     schema: local.schema_version,
+    generation: local.gossip_generation,
   };
 }
 
@@ -101,6 +108,12 @@ export async function readSettings(
   const where = `WHERE name IN (${settingNames.map(literal).join(', ')})`;
   const rows = await member.run(select('system_views.settings', row, where), limits);
   return new Map(rows.flatMap(({ name, value }) => (value === null ? [] : [[name, value] as const])));
+}
+
+/** The data directories in a member's settings. The server prints a list as `[a, b]` or as JSON. */
+export function dataDirectories(settings: ReadonlyMap<string, string>): readonly string[] {
+  const listed = (settings.get('data_file_directories') ?? '').replaceAll(/^\[|"|]$/g, '').split(/, ?/);
+  return [...[settings.get('local_system_data_file_directory') ?? []].flat(), ...listed];
 }
 
 /** Whether authentication is disabled, in which case `system_auth` is never read. */
@@ -138,11 +151,12 @@ export async function readFacts(
     view('gossip_info', { address: asText, status_with_port: optionalText }),
     view('pending_hints', { address: asText.nullable(), files: z.number() }),
     view('thread_pools', { active_tasks: z.number() }, "WHERE name = 'HintsDispatcher'"),
-    view('streaming', { status: optionalText }),
+    view('streaming', { status: optionalText, operation: optionalText }),
     // Read running repairs from the coordinator's table. The participants' tables are unreliable, because their rows stay incomplete for
     // days after a failed repair.
     view('repairs', { completed: z.boolean().nullable() }),
   ]);
+  const open = streams.filter(({ status }) => status === 'init' || status === 'start');
   return {
     ...identity,
     version: versionOf(identity.release, settings),
@@ -151,7 +165,8 @@ export async function readFacts(
     ),
     hints: hints.flatMap(({ address, files }) => (address === null ? [] : { node: nameOf(address), files })),
     isSendingHints: pools.some((pool) => pool.active_tasks > 0),
-    isStreaming: streams.some(({ status }) => status === 'init' || status === 'start'),
+    isStreaming: open.some(({ operation }) => operation !== 'Repair'),
+    isStreamingRepair: open.some(({ operation }) => operation === 'Repair'),
     isRepairing: repairs.some(({ completed }) => completed === false),
     settings,
   };

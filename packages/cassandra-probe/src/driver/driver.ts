@@ -1,43 +1,39 @@
-import {
-  type CallOptions,
-  leaseEnded,
-  memberDeadlineMs,
-  outcomeOfError,
-  silenceOf,
-} from '@moult/member-probe';
-import {
-  done,
-  type MemberAnswer,
-  type MemberSeen,
-  type ServiceDriver,
-  type ServiceSeen,
-} from '@moult/rolling-upgrade';
+import { leaseEnded, outcomeOfError } from '@moult/member-probe';
+import { done, type ServiceDriver, type ServiceSeen } from '@moult/rolling-upgrade';
 import type { ClusterConnection, DriverInput } from '@moult/service';
 import { memberOf, namerOf } from '../client/connect.js';
-import { allowsAnonymous, type MemberFacts, readFacts, readIdentity } from '../client/facts.js';
+import { readIdentity } from '../client/facts.js';
 import { isTransient } from '../client/refusal.js';
-import { isInRing, readRing, type Ring } from '../client/ring.js';
+import { readRing } from '../client/ring.js';
 import { ensureOwnSchema, mixedVersions } from '../client/schema.js';
-import { absenceCaution, answerOf, clusterFindings } from './health.js';
-import { probesOf, seenUpBy } from './liveness.js';
-import { replicaGroups } from './placement.js';
+import { RepairAttendant } from '../data-repair/attendant.js';
+import { addDataRepairs } from '../data-repair/findings.js';
+import { listAdvancing } from '../data-repair/owed.js';
+import { StartGuard } from '../data-repair/start-guard.js';
+import { limitsOf, listSilent, observe, type Reading } from './observe.js';
 import { Sentinels } from './sentinels.js';
 import { readWork } from './work.js';
 
-/** The deadline of one query. An observation has up to four rounds of queries; a member that hangs delays only the first. */
-function limitsOf(connection: ClusterConnection): CallOptions {
-  return { deadlineMs: memberDeadlineMs(connection) };
-}
-
-/** The driver of a Cassandra cluster. It uses CQL only, and changes nothing but Moult's own keyspaces. */
+/** The driver of a Cassandra cluster. It changes nothing but Moult's own keyspaces, and starts the data repairs that nodes owe. */
 export function cassandraDriver({
   connection,
   rules,
-}: Pick<DriverInput, 'connection' | 'rules'>): ServiceDriver {
+  acceptedRevivals,
+}: Pick<DriverInput, 'acceptedRevivals' | 'connection' | 'rules'>): ServiceDriver {
   const sentinels = new Sentinels();
+  const attendant = new RepairAttendant(connection);
+  const startGuard = new StartGuard(connection, acceptedRevivals);
   return {
     rules,
-    look: (nodes) => observe(connection, sentinels, nodes),
+    look: async (nodes, focus) => {
+      const reading = await observe(connection, sentinels, nodes);
+      startGuard.record(reading);
+      if (focus === undefined || connection.run === undefined) return addWork(connection, reading, []);
+      const records = attendant.follow(reading.reports, focus.returning);
+      const seen = await addWork(connection, reading, listAdvancing(records.ledgers));
+      return addDataRepairs({ ...reading, seen }, records);
+    },
+    checkStart: (node) => startGuard.check(node),
     transferLeadership: () => Promise.resolve({ kind: 'refused', because: 'Cassandra has no leader' }),
     saveSnapshot: async (plan, node, { notAfter }) => {
       const beforeSend = (): void => {
@@ -65,75 +61,15 @@ export function cassandraDriver({
   };
 }
 
-/** Queries every member for its health, the ring and its sentinel. */
-export async function observe(
+/** A rebuilt node accepts no query, so every unreachable node may be repairing; the engine counts that only for one that it rebuilds. */
+async function addWork(
   connection: ClusterConnection,
-  sentinels: Sentinels,
-  nodes: readonly string[],
+  { seen, reports }: Reading,
+  repairing: readonly string[],
 ): Promise<ServiceSeen> {
-  const at = connection.now();
-  const replies = await Promise.allSettled(nodes.map((node) => queryNode(connection, node)));
-  const all = replies.flatMap((reply) => (reply.status === 'fulfilled' ? reply.value : []));
-  const limits = limitsOf(connection);
-  const ring = await anyRing(connection, all);
-  const probes = ring === null ? [] : probesOf(ring);
-  const answer = async (reply: PromiseSettledResult<MemberFacts>): Promise<MemberAnswer> => {
-    if (reply.status === 'rejected') throw reply.reason;
-    if (ring === null) throw new Error('its ring could not be read');
-    const facts = reply.value;
-    const member = memberOf(connection, facts.node);
-    const candidates = all.map(({ node }) => node).filter((node) => facts.statuses.get(node) === 'NORMAL');
-    const [up, plan] = await Promise.all([
-      seenUpBy(member, { probes, candidates }, limits),
-      sentinels.read(member, ring, limits).catch(() => undefined),
-    ]);
-    const sentinel = plan === undefined ? 'unread' : plan === null ? 'missing' : 'readable';
-    // A joining node is in gossip before it owns any range.
-    const statuses = new Map(
-      [...facts.statuses].filter(([name, status]) => status === 'NORMAL' || isInRing(ring, name)),
-    );
-    return {
-      ...answerOf({ ...facts, statuses }, up, all),
-      sentinel,
-      ...(plan == null ? {} : { sentinelOf: plan }),
-    };
-  };
-  const members = replies.map(async (reply, index): Promise<MemberSeen> => ({
-    node: nodes[index] ?? '',
-    at,
-    answer: await answer(reply).catch(silenceOf),
-  }));
-  const silent = nodes.filter((_, index) => replies[index]?.status === 'rejected');
-  const work = all.map((facts) => readWork(memberOf(connection, facts.node), facts, silent, limits));
-  return {
-    members: await Promise.all(members),
-    work: (await Promise.all(work)).flat(),
-    guard: { kind: 'not-needed' },
-    ...clusterFindings(all),
-    // Warn about unreachable members only if some member responded. If none did, the cluster is new or unreachable as a whole.
-    ...(all.length === 0 || silent.length === 0 ? {} : { cautions: silent.map(absenceCaution) }),
-    ...(ring === null ? {} : { groups: replicaGroups(ring, { needsLogin: !all.every(allowsAnonymous) }) }),
-  };
-}
-
-async function queryNode(connection: ClusterConnection, node: string): Promise<MemberFacts> {
-  const member = await memberOf(connection, node).locate();
-  const facts = await readFacts(member, await namerOf(connection), limitsOf(connection));
-  // The tunnel leads to the wrong instance, so nothing is known about this node.
-  if (facts.node !== node) throw new Error(`${facts.node} answers at its address`);
-  return facts;
-}
-
-/** Reads the ring from the member that knows the most peers. The health checks detect members that disagree on peers or schema. */
-async function anyRing(connection: ClusterConnection, all: readonly MemberFacts[]): Promise<Ring | null> {
-  for (const facts of all.toSorted((one, other) => other.statuses.size - one.statuses.size).slice(0, 2)) {
-    const ring = await readRing(
-      memberOf(connection, facts.node),
-      facts,
-      await namerOf(connection),
-      limitsOf(connection),
-    ).catch(() => null);
-    if (ring !== null) return ring;
-  }
-  return null;
+  const nodes = [...listSilent(seen), ...repairing];
+  const work = reports.map((facts) =>
+    readWork(memberOf(connection, facts.node), facts, nodes, limitsOf(connection)),
+  );
+  return { ...seen, work: (await Promise.all(work)).flat() };
 }

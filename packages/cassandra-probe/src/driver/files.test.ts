@@ -4,7 +4,8 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { dataDirectories, layoutScript, oldFile } from './files.js';
+import { dataDirectories } from '../client/facts.js';
+import { layoutScript, oldFile } from './files.js';
 
 /** A folder with these empty files. */
 function folderWith(...files: string[]): string {

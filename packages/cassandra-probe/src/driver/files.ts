@@ -1,10 +1,8 @@
 import { reasonOf } from '@moult/member-probe';
-import type { ServiceDriver, UnsafeSetting } from '@moult/rolling-upgrade';
+import type { ServiceSeen, UnsafeSetting } from '@moult/rolling-upgrade';
 import type { ClusterConnection, ScriptResult } from '@moult/service';
 import { memberOf } from '../client/connect.js';
-import { readSettings } from '../client/facts.js';
-import { observe } from './driver.js';
-import { Sentinels } from './sentinels.js';
+import { dataDirectories, readSettings } from '../client/facts.js';
 
 type Settings = ReadonlyMap<string, string>;
 
@@ -20,12 +18,6 @@ function isLastStage(version: string): boolean {
 export const oldFile: string = String.raw`old_file() {
   find -H "$@" -ignore_readdir_race -mindepth 3 \( -name snapshots -o -name backups \) -prune -o -name '[mn][a-z]-*-Data.db' -print -quit
 }`;
-
-/** The data directories in a member's settings. The server prints a list as `[a, b]` or as JSON. */
-export function dataDirectories(settings: Settings): readonly string[] {
-  const listed = (settings.get('data_file_directories') ?? '').replaceAll(/^\[|"|]$/g, '').split(/, ?/);
-  return [...[settings.get('local_system_data_file_directory') ?? []].flat(), ...listed];
-}
 
 /** Runs a script on a node, with directories from its member's settings as the arguments. */
 export async function runOnDirectories(
@@ -98,27 +90,20 @@ function hasOldFiles(connection: ClusterConnection, node: string): Promise<boole
   );
 }
 
-/** Creates an observer that also inspects the members' files on disk. That is too slow for the frequent health polling during an upgrade. */
-export function observer(connection: ClusterConnection): Pick<ServiceDriver, 'look'> {
-  const sentinels = new Sentinels();
+/** Adds the findings on the members' disks. They are too slow for the frequent health polling during an upgrade. */
+export async function inspectFiles(connection: ClusterConnection, seen: ServiceSeen): Promise<ServiceSeen> {
+  const answered = seen.members.flatMap(({ node, answer }) =>
+    answer.kind === 'answered' ? { node, version: answer.version } : [],
+  );
+  const inspections = answered.map(async ({ node, version }) => ({
+    unsafe: connection.adopted === undefined ? [] : await layoutProblems(connection, node),
+    old: isLastStage(version) && (await hasOldFiles(connection, node)) ? [node] : [],
+  }));
+  const found = await Promise.all(inspections);
+  const old = found.flatMap((one) => one.old);
   return {
-    look: async (nodes) => {
-      const seen = await observe(connection, sentinels, nodes);
-      if (connection.run === undefined) return seen;
-      const answered = seen.members.flatMap(({ node, answer }) =>
-        answer.kind === 'answered' ? { node, version: answer.version } : [],
-      );
-      const inspections = answered.map(async ({ node, version }) => ({
-        unsafe: connection.adopted === undefined ? [] : await layoutProblems(connection, node),
-        old: isLastStage(version) && (await hasOldFiles(connection, node)) ? [node] : [],
-      }));
-      const found = await Promise.all(inspections);
-      const old = found.flatMap((one) => one.old);
-      return {
-        ...seen,
-        unsafe: [...seen.unsafe, ...found.flatMap((one) => one.unsafe)],
-        ...(old.length === 0 ? {} : { facts: { [oldFilesFact]: old.join(', ') } }),
-      };
-    },
+    ...seen,
+    unsafe: [...seen.unsafe, ...found.flatMap((one) => one.unsafe)],
+    ...(old.length === 0 ? {} : { facts: { ...seen.facts, [oldFilesFact]: old.join(', ') } }),
   };
 }

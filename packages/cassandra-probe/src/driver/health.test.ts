@@ -18,7 +18,9 @@ function facts(node: string, changes: Partial<MemberFacts> = {}): MemberFacts {
     statuses: new Map(nodes.map((name) => [name, 'NORMAL'])),
     hints: [],
     isSendingHints: false,
+    generation: 1,
     isStreaming: false,
+    isStreamingRepair: false,
     isRepairing: false,
     settings: new Map([['max_hint_window', '3h']]),
     ...changes,
@@ -60,6 +62,13 @@ test.each<[string, Partial<MemberFacts>, number]>([
   ['a drained node', { statuses: new Map([['c', 'shutdown']]) }, 0],
 ])('the reasons to wait for %s', (_, changes, count) => {
   expect(clusterFindings([facts('a'), facts('b', changes)]).waitsFor).toHaveLength(count);
+});
+
+test("a data repair of Moult's own is no reason to wait, unlike a team's", () => {
+  const all = [facts('a', { isStreamingRepair: true }), facts('b', { isRepairing: true })];
+  expect(clusterFindings(all, ['b']).waitsFor).toEqual([]);
+  expect(clusterFindings(all, ['a']).waitsFor).toEqual(['a data repair runs on b']);
+  expect(clusterFindings(all).waitsFor).toHaveLength(2);
 });
 
 test('the shortest hint window counts, and disabled hints are unsafe', () => {

@@ -65,24 +65,31 @@ function findProblems(status: string | undefined, sees: readonly string[]): read
   return sees.length > 1 ? [] : [{ kind: 'no-quorum', message: 'it sees none of its peers as up' }];
 }
 
-/** The cluster-wide findings: the hint window, unsafe settings and reasons to wait. */
+/**
+ * The cluster-wide findings: the hint window, unsafe settings and reasons to wait. The nodes in `ownRepairs` are running a data repair of
+ * Moult's. That is no reason to wait, because it is repeated if a node stops.
+ */
 export function clusterFindings(
   all: readonly MemberFacts[],
+  ownRepairs: readonly string[] = [],
 ): Pick<ServiceSeen, 'catchUp' | 'unsafe' | 'waitsFor'> {
   const windows = all.flatMap(({ node, settings }) => {
-    const windowMs = durationMs(settings.get('max_hint_window') ?? '');
+    const windowMs = readHintWindowMs(settings);
     return windowMs === null ? [] : [{ node, setting: 'max_hint_window', windowMs, remedy: 'Raise it' }];
   });
   const [catchUp] = windows.toSorted((one, other) => one.windowMs - other.windowMs);
   return {
     unsafe: all.flatMap(unsafeOf),
-    waitsFor: [...new Set([...schemaDisagreements(all), ...all.flatMap(activityOf)])],
+    waitsFor: [
+      ...new Set([...schemaDisagreements(all), ...all.flatMap((facts) => activityOf(facts, ownRepairs))]),
+    ],
     ...(catchUp === undefined ? {} : { catchUp }),
   };
 }
 
-/** Parses a duration setting: one number and one unit, which may be days. */
-function durationMs(text: string): number | null {
+/** Parses `max_hint_window`: one number and one unit, which may be days. Pure. */
+export function readHintWindowMs(settings: MemberFacts['settings']): number | null {
+  const text = settings.get('max_hint_window') ?? '';
   const [, days] = /^(\d+)d$/.exec(text) ?? [];
   return days === undefined ? goDurationMs(text) : Number(days) * 86_400_000;
 }
@@ -101,15 +108,11 @@ function unsafeOf({ node, settings }: MemberFacts): readonly UnsafeSetting[] {
   );
 }
 
-/** The warning about an unreachable member. It is phrased as a possibility, because no system table shows how long a member has been down. */
-export function absenceCaution(node: string): string {
-  return `${node} does not answer. If it has been down for longer than max_hint_window, run a repair once it is back. After gc_grace_seconds (10 days by default), starting it can bring deleted data back.`;
-}
-
-function activityOf({ node, isStreaming, isRepairing, statuses }: MemberFacts): readonly string[] {
+function activityOf(facts: MemberFacts, ownRepairs: readonly string[]): readonly string[] {
+  const { node, isStreaming, isStreamingRepair, isRepairing, statuses } = facts;
   return [
-    ...(isStreaming ? [`${node} is streaming data`] : []),
-    ...(isRepairing ? [`a repair runs on ${node}`] : []),
+    ...(isStreaming || (isStreamingRepair && ownRepairs.length === 0) ? [`${node} is streaming data`] : []),
+    ...(isRepairing && !ownRepairs.includes(node) ? [`a data repair runs on ${node}`] : []),
     ...[...statuses].flatMap(([name, status]) =>
       stationary.has(status) ? [] : `${name} is in the state ${status}`,
     ),

@@ -19,7 +19,7 @@ const suffixes = ['', '+cassandra-4', '+upgrading', ''];
 const oldestMixed = { major: 4, minor: 1, patch: 8 };
 
 const closesRollback: Readonly<Record<number, string>> = {
-  1: 'A rollback to 4.1 is possible only until the last node runs 5.0. Change no schema and run no repair until then.',
+  1: 'A rollback to 4.1 is possible only until the last node runs 5.0. Change no schema and run no data repair until then.',
   2: 'A node cannot be rolled back once it has started in the mode UPGRADING, because it writes the file format of 5.0 at once.',
 };
 
@@ -31,7 +31,7 @@ export const cassandraRules: ServiceRules = {
     minBakeMs,
     snapshot: 'volume',
     longAbsence:
-      'After max_hint_window (3 hours by default), peers stop storing hints for a node that is out. Run a repair once it is back.',
+      'After max_hint_window (3 hours by default), peers stop storing hints for a node that is out. It then needs a data repair, which the run waits for.',
   },
   versionPath: (from, to) => ruling(from, to, upgrade),
   wayBack: ({ from, to, spread }) => ruling(from, to, spread === 'mixed' ? downgradeWhileMixed : downgrade),
@@ -94,7 +94,6 @@ function downgrade(from: Staged, to: Staged): Ruling {
  */
 function downgradeWhileMixed(from: Staged, to: Staged): Ruling {
   if (from.stage !== 1 || to.stage !== 0) return downgrade(from, to);
-  const caution =
-    'Back on 4.1, a node logs errors for the compaction history that 5.0 wrote, and skips it. If 5.0 did not drain, run a repair afterwards.';
+  const caution = 'Back on 4.1, a node logs errors for the compaction history that 5.0 wrote, and skips it.';
   return { kind: 'allowed', caution };
 }

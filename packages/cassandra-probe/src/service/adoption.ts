@@ -4,7 +4,7 @@ import { memberOf, namerOf, port } from '../client/connect.js';
 import { readIdentity } from '../client/facts.js';
 import { anyRow } from '../client/member.js';
 import { CqlRefused } from '../client/refusal.js';
-import { observe } from '../driver/driver.js';
+import { observe } from '../driver/observe.js';
 import { Sentinels } from '../driver/sentinels.js';
 
 const anyQuery = { name: 'system.local', cql: 'SELECT key FROM system.local', row: anyRow };
@@ -68,7 +68,7 @@ export const adoption: AdoptionSupport = {
     (await readIdentity(memberOf(connection, node), await namerOf(connection))).node,
   read: (connection, node) => memberOf(connection, node).run(anyQuery),
   health: async (connection) => {
-    const seen = await observe(connection, new Sentinels(), connection.nodes);
+    const { seen } = await observe(connection, new Sentinels(), connection.nodes);
     return {
       members: seen.members.map(({ node: name, answer }) =>
         answer.kind === 'silent'

@@ -1,7 +1,11 @@
 import { runOnNode } from '@moult/member-probe';
-import type { BackupSupport, ClusterConnection, LoadInput } from '@moult/service';
+import { errorMessage } from '@moult/rolling-upgrade';
+import { type BackupSupport, type ClusterConnection, CommandFailed, type LoadInput } from '@moult/service';
+import { attendNode } from '../data-repair/attend.js';
+import { buildNewLedgerScript } from '../data-repair/install.js';
 import { grantPrefix } from './access.js';
-import { asCassandra, buildTaskScript, dropIns, volumePath } from './node-scripts.js';
+import { buildDropScript, digests } from './digests.js';
+import { asCassandra, buildTaskScript, dropIns, givenUp, volumePath } from './node-scripts.js';
 import { rebuildDropIn, streamDirectory } from './rebuild.js';
 import { adminPassword, passwordHistory, resetPasswords } from './rotation.js';
 import { listNeighbours, listReplicaSets } from './ring-place.js';
@@ -12,7 +16,7 @@ const flushMs = 600_000;
 
 const closedDropIn = `${dropIns}/zz-restore.conf`;
 
-/** Marker files in the data directory: the node has only the schema, or it may lack writes that only other replicas had at the backup. */
+/** Marker files in the data directory: the node lacks whole tables, or it may lack writes that only other replicas had at the backup. */
 type Marker = 'empty' | 'unrepaired';
 
 /** In a recovery, the source holds another node's ranges, unless the survivor itself has lost its volume since. */
@@ -25,17 +29,22 @@ function needsOnlySchema({ node, survivor = node }: LoadInput): boolean {
  * would bring them back, and holds no write from before the flush.
  */
 function buildLoadScript(input: LoadInput): string {
-  const marker: Marker = needsOnlySchema(input) ? 'empty' : 'unrepaired';
+  const { damaged = [] } = input;
+  const markers: readonly Marker[] = needsOnlySchema(input)
+    ? ['empty']
+    : ['unrepaired', ...(damaged.length > 0 ? (['empty'] as const) : [])];
   return `cd ${input.volume}
 rm -rf ${streamDirectory} ${rebuildDropIn} version log-of-5.0
 [ ! -L cassandra.restored ] || { echo 'the data directory in the snapshot is a link' >&2; exit 1; }
 chown -R cassandra: cassandra.restored
 ${asCassandra} sh -euc 'rm -rf "$1"/local-* "$1"/peer* "$1"/repairs-*' sh "$PWD/cassandra.restored/system"
+${buildDropScript('$PWD/cassandra.restored', damaged)}
 mkdir -p cassandra/data
-: >cassandra/${marker}
-mv -T cassandra.restored cassandra/data${marker === 'empty' ? '/system_schema' : ''}
+touch ${markers.map((marker) => `cassandra/${marker}`).join(' ')}
+mv -T cassandra.restored cassandra/data${needsOnlySchema(input) ? '/system_schema' : ''}
 chown -R cassandra: cassandra
-${asCassandra} mkdir -p "$PWD/cassandra/data/system"`;
+${asCassandra} mkdir -p "$PWD/cassandra/data/system"
+${buildNewLedgerScript('$PWD/cassandra')}`;
 }
 
 /**
@@ -100,8 +109,13 @@ function buildRepairScript(marker: Marker): string {
 ${buildTaskScript('repair', repair)}`;
 }
 
+/** Rejects with `CommandFailed`, which halts the restore, if a node's task keeps failing. Any other error is retried. */
 async function runInTurn(connection: ClusterConnection, script: string): Promise<void> {
-  for (const node of connection.nodes) await runOnNode(connection, node, script);
+  for (const node of connection.nodes)
+    await runOnNode(connection, node, script).catch((error: unknown) => {
+      const message = errorMessage(error);
+      throw message.includes(givenUp) ? CommandFailed.of('restore-unfinished', 3, message) : error;
+    });
 }
 
 async function hasEmptyNode(connection: ClusterConnection): Promise<boolean> {
@@ -136,6 +150,7 @@ export const backup: BackupSupport = {
   verify: (source) =>
     `[ ! -L ${source}/cassandra/data ] || { echo 'the data directory in the snapshot is a link' >&2; exit 1; }
 ls ${source}/cassandra/data/system_schema/tables-*/*-Data.db >/dev/null || { echo 'the snapshot has no schema' >&2; exit 1; }`,
+  digests,
   requiresLogin: () => Promise.resolve(true),
   secrets: async ({ operators, secrets }) => {
     const names = (await operators.list()).filter(
@@ -167,6 +182,8 @@ ls ${source}/cassandra/data/system_schema/tables-*/*-Data.db >/dev/null || { ech
   },
   repairLogins: async ({ reach, operators, saved }) => {
     await runInTurn(reach, buildRepairScript('unrepaired'));
+    // A new instance lacks the timers.
+    for (const node of reach.nodes) await attendNode(reach, node, { wasServing: true });
     for (const [name, keyspace] of saved)
       if (name.startsWith(grantPrefix)) await operators.ensure(name, () => keyspace);
   },

@@ -8,7 +8,7 @@ const folder = '/var/lib/moult/data/cassandra';
 const moveBlankSegments = String.raw`cd / && sudo -u cassandra find ${folder}/commitlog -name "CommitLog-*.log" -readable ! -exec grep -qaP "[^\x00]" {} ";" -exec mv -t ${folder} {} +`;
 
 const discardSegment =
-  'move the segment that the error names out of its folder, restart Cassandra, and run nodetool repair --full, which copies its writes from other replicas.';
+  'move the segment that the error names out of its folder, and restart Cassandra. Its data repair then copies the writes from other replicas.';
 
 /** The causes that Cassandra's log shows. */
 export const diagnostics: UnitDiagnostics = {

@@ -1,6 +1,7 @@
 import { done } from '@moult/rolling-upgrade';
 import type { Finalization } from '@moult/service';
-import { dataDirectories, oldFile, oldFilesFact, runOnDirectories } from '../driver/files.js';
+import { dataDirectories } from '../client/facts.js';
+import { oldFile, oldFilesFact, runOnDirectories } from '../driver/files.js';
 
 /**
  * Starts `nodetool upgradesstables` as a unit, which outlives the SSH session, or reports on it. Prints `done` or `running`. After an error,

@@ -1,8 +1,10 @@
 import type { ServiceDefinition } from '@moult/service';
 import { port } from '../client/connect.js';
 import { keyValueOf } from '../client/keys.js';
+import { clusterSettings } from '../data-repair/schedule.js';
+import { describeSyncedWrites } from '../driver/commit-log.js';
 import { cassandraDriver } from '../driver/driver.js';
-import { observer } from '../driver/files.js';
+import { observer } from '../driver/observer.js';
 import { cassandraRules } from '../driver/rules.js';
 import { access } from './access.js';
 import { adoption } from './adoption.js';
@@ -34,6 +36,8 @@ export const cassandra: ServiceDefinition = {
     ensureSecrets,
     initialize,
     operatorSecrets,
+    clusterSettings,
+    describeSyncedWrites,
     certificates,
     passwords,
     logins,

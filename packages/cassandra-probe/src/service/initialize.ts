@@ -6,6 +6,7 @@ import { type CqlMember, literal } from '../client/member.js';
 import { codes, hasCode } from '../client/refusal.js';
 import { readRing } from '../client/ring.js';
 import { ownSchema, probeKeyspace, replication, runAll, sentinelKeyspace } from '../client/schema.js';
+import { setSchedule } from '../data-repair/schedule.js';
 
 /** The privileges of the role `moult`. They do not include reading the applications' data. */
 const privileges = [
@@ -17,7 +18,10 @@ const privileges = [
   ]),
 ];
 
-/** Replaces the default superuser with Moult's roles. Safe to repeat after an interruption; changes nothing once `moult` can log in. */
+/**
+ * Replaces the default superuser with Moult's roles, and switches scheduled data repairs on. Safe to repeat after an interruption; changes
+ * nothing once `moult` can log in.
+ */
 export async function initialize(connection: ClusterConnection): Promise<void> {
   const [node = ''] = connection.nodes;
   if (await canLogIn(memberOf(connection, node))) return;
@@ -37,6 +41,7 @@ export async function initialize(connection: ClusterConnection): Promise<void> {
     "ALTER KEYSPACE system_traces WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 2}",
     ...ownSchema,
   ]);
+  await setSchedule(connection, connection.nodes, true);
   await createOwnRole(connection, admin);
 }
 

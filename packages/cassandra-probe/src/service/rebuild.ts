@@ -3,6 +3,7 @@ import type { OnlyCopy, Rebuild, RebuildContext } from '@moult/service';
 import { memberOf, namerOf } from '../client/connect.js';
 import { readFacts, readIdentity } from '../client/facts.js';
 import { isInRing, readRing } from '../client/ring.js';
+import { buildLostHintsScript, buildNewLedgerScript, scheduleMarker } from '../data-repair/install.js';
 import { listUnreplicatedKeyspaces } from '../driver/placement.js';
 import { buildOnceScript, dropIns, scriptMs, volumePath } from './node-scripts.js';
 
@@ -77,6 +78,8 @@ if ! has_data; then
   nodetool drain
   kill $server
   wait $server || :
+  ${buildNewLedgerScript('$streamed')}
+  [ "$2" = bootstrap ] || ${buildLostHintsScript('$streamed')}
   mv -T "$streamed" "$cassandra_volume/cassandra"
   sync -f "$cassandra_volume"
 fi
@@ -103,6 +106,7 @@ export const rebuild: Rebuild = {
   remove: () => Promise.resolve(),
   clear: ['cassandra', streamDirectory],
   create: ['founded', 'version'],
+  copy: [scheduleMarker],
   add: addNode,
 };
 

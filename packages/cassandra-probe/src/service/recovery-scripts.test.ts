@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { CommandFailed } from '@moult/service';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { backup } from './backup.js';
 import { rebuildProgram } from './rebuild.js';
@@ -41,7 +42,7 @@ function rebuild(failing: string, mode?: string) {
   put('metadata.sh', 'await_imds() { :; }; required() { :; }; die() { kill $server; exit 1; }');
   put(
     'service.sh',
-    'cassandra_volume=. cassandra_run=.; has_data() { false; }; write_config() { echo {} >cassandra.yaml; }',
+    'cassandra_volume=$PWD cassandra_run=.; has_data() { false; }; write_config() { echo {} >cassandra.yaml; }',
   );
   put('ahead.sh', 'take_secrets() { :; }');
   put('service-address', '10.0.0.1');
@@ -50,20 +51,25 @@ function rebuild(failing: string, mode?: string) {
   mkdirSync(join(folder, 'cassandra'));
   put(
     'setpriv',
-    `case $_JAVA_OPTIONS in *write_survey=true*) ;; *) echo join >>calls ;; esac
+    `case $1 in --reuid=*) shift 4; exec "$@" ;; esac
+case $_JAVA_OPTIONS in *write_survey=true*) ;; *) echo join >>calls ;; esac
 echo 'but write survey mode is active' >rebuild.log
 exec /bin/sleep 60`,
   );
   put('nodetool', `echo $1 >>calls; [ $1 != ${failing} ]`);
-  return [run(rebuildProgram, mode).code, readCalls(), readdirSync(join(folder, 'cassandra'))];
+  return [run(rebuildProgram, mode).code, readCalls(), readdirSync(join(folder, 'cassandra')).toSorted()];
 }
 
 test('a rebuilt node joins after its repair', () => {
-  expect(rebuild('none')).toEqual([0, ['repair', 'join', 'repair', 'drain'], ['rows']]);
+  expect(rebuild('none')).toEqual([0, ['repair', 'join', 'repair', 'drain'], ['moult-data-repair', 'rows']]);
 });
 
 test('a new node is repaired once it owns ranges', () => {
-  expect(rebuild('none', 'bootstrap')).toEqual([0, ['join', 'repair', 'drain'], ['rows']]);
+  expect(rebuild('none', 'bootstrap')).toEqual([
+    0,
+    ['join', 'repair', 'drain'],
+    ['moult-data-repair', 'rows'],
+  ]);
 });
 
 test('a node whose repair fails stays out, with an empty data directory', () => {
@@ -76,6 +82,34 @@ test('a restored node keeps neither the identity nor the peers of its source', (
   put('setpriv', 'shift 4; exec "$@"');
   run(backup.loader.kind === 'offline' ? backup.loader.script({ volume: folder } as never) : '');
   expect(readdirSync(join(folder, 'cassandra/data/system'))).toEqual(['batches-1']);
+});
+
+test('a restored node drops only its damaged tables, and admits no client before it has copied them', () => {
+  for (const table of ['system/batches-1', 'shop/items-1', 'shop/items_old-2'])
+    put(`cassandra.restored/${table}/rows`, '');
+  put('setpriv', 'shift 4; exec "$@"');
+  const input = { volume: folder, damaged: ['shop.items'] };
+  run(backup.loader.kind === 'offline' ? backup.loader.script(input as never) : '');
+  expect(readdirSync(join(folder, 'cassandra/data/shop'))).toEqual(['items_old-2']);
+  expect(readdirSync(join(folder, 'cassandra'))).toContain('empty');
+});
+
+test('a data repair that keeps failing halts the restore with its cause', async () => {
+  put('systemctl', '');
+  put('journalctl', "echo 'error: Validation failed in /10.0.0.3:7000'");
+  put('cassandra/unrepaired', '');
+  put('systemd-run', '');
+  const reach = {
+    nodes: ['a'],
+    run: (_: string, { text }: { text: string }) =>
+      Promise.resolve(run(text.replace('/run/moult-', 'moult-'))),
+  };
+  const attempt = () => backup.repairLogins({ reach } as never).catch((error: unknown) => error);
+  const errors = [await attempt(), await attempt(), await attempt()];
+  expect(errors.map((error) => error instanceof CommandFailed)).toEqual([false, false, true]);
+  expect(String(errors[2])).toContain(
+    'a: its data repair keeps failing: error: Validation failed in /10.0.0.3',
+  );
 });
 
 test.each([

@@ -97,7 +97,7 @@ const commands: readonly NamedCommand<DefinedCommandName>[] = [
   {
     name: 'repair',
     says: 'replace failed nodes, using the last applied definition',
-    options: [acceptDowntimeOption, unusedYesOption, noWrites, ...resultAndEvents],
+    options: [acceptLossOption, acceptDowntimeOption, unusedYesOption, noWrites, ...resultAndEvents],
   },
   switchoverCommand,
   ...nodeCommands,

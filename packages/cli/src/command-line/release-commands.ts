@@ -29,7 +29,7 @@ export const noBackupOption: Option = new Option('--no-backup', 'skip the backup
 /** Lets a planned change lose the named state. */
 export const acceptLossOption: Option = new Option(
   '--accept-loss <names>',
-  'replication slots, or data without another copy, that may be lost, separated by commas; recorded in the journal',
+  'slots or data that may be lost, or tables whose deleted rows may return, separated by commas; recorded in the journal',
 ).argParser(addNames);
 
 /** Lets a run stop a node although the named data is unavailable meanwhile. */
@@ -80,6 +80,7 @@ const rolls: readonly ReleaseCommand[] = [
     options: [
       new Option('--previous-release', 'roll back to the previous release instead'),
       new Option('--yes', 'do not ask for confirmation, even if writes would be lost'),
+      acceptLossOption,
       acceptDowntimeOption,
       noWrites,
       ...resultAndEvents,

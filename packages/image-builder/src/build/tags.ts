@@ -16,6 +16,8 @@ export const tagKeys = {
   vpcBlocks: 'moult:vpc-blocks',
   /** Has the value `with-standby` if the image's scripts convert a standby's data together with the primary's. */
   conversion: 'moult:conversion',
+  /** Has the value `synced` if the image makes its service sync a write before it acknowledges it, which older images did not. */
+  writes: 'moult:writes',
   /**
    * The time (ISO 8601) at which a build reused this image although newer ones had the same name and version. Upgrades use it instead of
    * the creation date to find the newest image.
@@ -53,9 +55,12 @@ export function markTags(mark: BuildMark): Tag[] {
   });
 }
 
-/** The tag that says how an image with these files converts data; empty if it lacks the program for a standby. */
-export function conversionTag(paths: readonly string[]): Readonly<Record<string, string>> {
-  return paths.includes('/usr/lib/moult/link-data') ? { [tagKeys.conversion]: 'with-standby' } : {};
+/** The tags for the features of an image with these files. */
+export function buildFeatureTags(paths: readonly string[]): Readonly<Record<string, string>> {
+  return {
+    ...(paths.includes('/usr/lib/moult/link-data') && { [tagKeys.conversion]: 'with-standby' }),
+    ...(paths.includes('/usr/lib/moult/synced-writes.json') && { [tagKeys.writes]: 'synced' }),
+  };
 }
 
 /** Converts a record to an EC2 tag list. */

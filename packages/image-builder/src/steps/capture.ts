@@ -8,7 +8,7 @@ import { isFatalAwsError, poll } from '@moult/aws';
 import { BuildRefused } from '../build-refused.js';
 import type { BuildRun } from '../build/run.js';
 import { stamp } from '../build/stamp.js';
-import { conversionTag, markTags, tagKeys, tags } from '../build/tags.js';
+import { buildFeatureTags, markTags, tagKeys, tags } from '../build/tags.js';
 import { removeImage } from '../catalogue/remove-image.js';
 import { sourcesTag } from './sources-tag.js';
 import { stateOfInstance } from './terminate.js';
@@ -100,6 +100,6 @@ function imageTags({ loaded, digest, base, sources }: BuildRun): Tag[] {
     [tagKeys.base]: base.imageId,
     [tagKeys.sources]: sourcesTag(loaded.definition, sources),
     ...(readsAllBlocks ? { [tagKeys.vpcBlocks]: 'all' } : {}),
-    ...conversionTag(loaded.definition.files.map(({ to }) => to)),
+    ...buildFeatureTags(loaded.definition.files.map(({ to }) => to)),
   });
 }

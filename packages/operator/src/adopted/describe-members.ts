@@ -7,6 +7,7 @@ import {
   type Progress,
   warningsOf,
 } from '@moult/rolling-upgrade';
+import { formatDataRepairs, summariseDataRepairs } from '../render/data-repair-lines.js';
 import { leadershipLine, leadershipOf } from '../render/leadership.js';
 import { cautionLine } from '../render/plan-lines.js';
 import { renameRoles, type RoleNames } from '../render/role-names.js';
@@ -32,9 +33,16 @@ export async function describeMembers(
   }
   const leadership = leadershipLine(null, leadershipOf(seen.service));
   if (leadership !== null) account.say(renameRoles(leadership, roles));
-  for (const caution of [...warningsOf(seen), ...cautions]) account.say(cautionLine(caution));
+  const dataRepairs = summariseDataRepairs(seen, account.typed);
+  const warnings = [...warningsOf(seen), ...cautions].map((caution) => cautionLine(caution));
+  for (const line of [...warnings, ...formatDataRepairs(dataRepairs)]) account.say(line);
   account.say(formatNodeHints(account.typed));
-  const described: object = { cluster, members, certificates: await listCertificates(session, seen.at) };
+  const described: object = {
+    cluster,
+    members,
+    ...dataRepairs,
+    certificates: await listCertificates(session, seen.at),
+  };
   if (plan === null || phase.kind !== 'finished' || phase.left.length === 0) return described;
   const { out, unreachable } = diagnose(plan, seen);
   if (unreachable === undefined) return described;

@@ -90,6 +90,7 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
   const deadlines = new DeadlineExtension();
   const reach: MemberReach = {
     nodes,
+    units: new Map(nodes.map((node) => [node.name, node.unit ?? unit])),
     access,
     now,
     memberMs: settingsSchema.safeParse(account.settings).data?.memberMs,

@@ -1,5 +1,5 @@
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { guardFound, guardLeft, type LookPorts } from '@moult/rolling-upgrade';
+import { guardFound, guardLeft, type LookPorts, type MemberAnswer } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import { nodesOf } from '../provisioned/engine/release-of.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
@@ -15,6 +15,7 @@ export { openSsh } from '../provisioned/rollout/open-ssh.js';
 export interface RespondingMember {
   readonly node: string;
   readonly healthy: boolean;
+  readonly problems?: MemberAnswer['problems'];
   readonly version: string;
   readonly leader: string | null;
 }
@@ -51,7 +52,7 @@ export async function observeMembers(
 
 /**
  * The member whose version and image a backup records. For a partitioned service that is the newest one, which reads the others' data.
- * Safety rule: all its members must be healthy then, because only a running member flushes its writes.
+ * Safety rule: all its members must serve then, because only a running member flushes its writes. A damaged file does not prevent that.
  * @throws {CommandFailed} (4)
  */
 export async function chooseBackupSource(
@@ -61,7 +62,9 @@ export async function chooseBackupSource(
 ): Promise<RespondingMember> {
   const { service } = session.release;
   if (service.backup?.listReplicaSets === undefined) return leaderOf(session, ports, stack);
-  const members = (await observeMembers(ports, stack)).filter(({ healthy }) => healthy);
+  const members = (await observeMembers(ports, stack)).filter(
+    ({ healthy, problems }) => healthy || problems?.every(({ kind }) => kind === 'damaged-data') === true,
+  );
   const newest = members.find(({ version: to }) =>
     members.every(
       ({ version }) =>

@@ -16,6 +16,7 @@ import {
   requireCapability,
   type VolumeSource,
 } from '@moult/service';
+import { type Damage, describeDamage, selectRebuilt } from './damaged-replicas.js';
 import { type Member, removeSourceVolumes, sourceVolumesOf } from './members.js';
 import type { RestoreNodes } from './restore-nodes.js';
 import { discardCopies } from './staged-copies.js';
@@ -49,6 +50,7 @@ export class RestoreData {
   readonly #job: RestoreJob;
   readonly #support: BackupSupport;
   readonly #sources: SourceVolumes;
+  #damage: Damage | undefined;
 
   constructor(nodes: RestoreNodes, job: RestoreJob) {
     this.#nodes = nodes;
@@ -65,6 +67,7 @@ export class RestoreData {
     if (loader.kind !== 'offline') return;
     try {
       await this.#verify();
+      await this.#findDamage();
       // In a recovery the members are stopped already, so copying early gains nothing.
       if (survivor === undefined) await runOnEach(members, (member) => this.#stage(member, loader));
     } catch (error) {
@@ -85,9 +88,14 @@ export class RestoreData {
     // Stops all members again, because one may have been started by hand while the restore was interrupted.
     await runOnEach(nodes.members, (member) => nodes.stop(member));
     const ageMs = this.#measureAge();
+    const damage = await this.#findDamage().catch((error: unknown) => {
+      signals.leave.throwIfAborted();
+      throw nodes.createHalt(errorMessage(error));
+    });
     const load = async (member: Member): Promise<void> => {
       await nodes.mount(member);
-      await loadSnapshot(nodes.scripts(member), await this.#openSource(member, loader, ageMs));
+      const source = await this.#openSource(member, loader, ageMs);
+      await loadSnapshot(nodes.scripts(member), { ...source, damaged: selectRebuilt(damage, member.name) });
       session.say(`${member.name} has loaded the backup`);
     };
     // Safety rule: the survivor's own data is replaced only after all other nodes have loaded its snapshot.
@@ -124,6 +132,24 @@ export class RestoreData {
     nodes.leased.session.say(
       `every node has verified ${volumes === undefined ? data.snapshot : 'its snapshot'}`,
     );
+  }
+
+  /** Checks every node's snapshot against its digests, once in each process. A recovery has no backup with a snapshot per node. */
+  async #findDamage(): Promise<Damage> {
+    const [nodes, { digests }, { manifest, survivor }] = [this.#nodes, this.#support, this.#job];
+    if (this.#damage !== undefined) return this.#damage;
+    const damage = new Map<string, readonly string[]>();
+    await runOnEach(nodes.members, async (member) => {
+      const snapshot = manifest.volumes?.[member.name];
+      if (digests === undefined || snapshot === undefined || survivor !== undefined) return;
+      const volume = await this.#sources.attach(snapshot, member.instance, initializationMiBps);
+      const output = await withSource(nodes.scripts(member), volume, (path) =>
+        digests.buildSourceScript(path),
+      );
+      damage.set(member.name, output.split('\n').filter(Boolean));
+    });
+    for (const line of describeDamage(damage)) nodes.leased.session.say(line);
+    return (this.#damage = damage);
   }
 
   /** Loads a node's temporary volume, and copies the backup beside its data. */

@@ -17,6 +17,7 @@ import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-
 import { takeSnapshot } from './backup-content.js';
 import { whenLeaseIsFree, withBackupLease } from './backup-leases.js';
 import { chooseBackupSource, readOriginalSettings, readRunningStack } from './cluster-state.js';
+import { checkReplicas } from './damaged-replicas.js';
 import { runningMembers } from './members.js';
 import { backupsOf, deleteBackups } from './stored-backups.js';
 import { readBackupPosition } from './survivor-choice.js';
@@ -71,13 +72,19 @@ async function backUpVolumes(
   support: Extract<BackupSupport, { readonly method: 'volume' }>,
   job: BackupJob,
 ): Promise<BackupManifest> {
-  const { fields, saved, started } = await withClusterLease(session, async (leased) => {
+  const {
+    fields,
+    saved,
+    started,
+    stack: source,
+  } = await withClusterLease(session, async (leased) => {
     const stack = await job.readStack(leased.session);
     await using opened = await openObservedCluster(leased.session, stack);
     const facts = await readFacts(leased, stack, opened, job.keepDays);
     const snapshots = await startSnapshots(leased, stack, support, { id: facts.fields.id, node: facts.node });
-    return { ...facts, started: snapshots };
+    return { ...facts, started: snapshots, stack };
   });
+  for (const warning of await checkReplicas(session, source)) session.say(`warning: ${warning}`);
   await waitForSnapshots(session, started);
   return whenLeaseIsFree(session, async () => {
     await job.reopenSsh?.();

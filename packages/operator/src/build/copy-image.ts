@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { CopyImageCommand, type EC2Client, type Image } from '@aws-sdk/client-ec2';
 import { isFatalAwsError, poll } from '@moult/aws';
-import { conversionTag, describeImage, tagKeys, tagList } from '@moult/image-builder';
+import { buildFeatureTags, describeImage, tagKeys, tagList } from '@moult/image-builder';
 import { CommandFailed } from '@moult/service';
 import type { DefinedCluster } from '../defined/context.js';
 import { copiesOf, copyOfTag } from '../defined/pinned-image.js';
@@ -70,7 +70,7 @@ function copyCommand({ cluster, pinned, tags }: CopyRequest, now: Date): CopyIma
     [copyOfTag]: imageId,
     ...(sources === undefined ? {} : { [tagKeys.sources]: sources }),
     ...(vpcBlocks === undefined ? {} : { [tagKeys.vpcBlocks]: vpcBlocks }),
-    ...conversionTag(Object.keys(guestScripts)),
+    ...buildFeatureTags(Object.keys(guestScripts)),
   });
   return new CopyImageCommand({
     SourceImageId: imageId,

@@ -184,9 +184,9 @@ export interface Cluster extends AsyncDisposable {
   plan(options?: PlanOptions): Promise<ClusterPlan>;
   /** Creates or upgrades the cluster, or resumes. A plan, or the path of a saved one, counts as confirmation. */
   apply(plan?: ClusterPlan | string, options?: ApplyOptions): Promise<ChangeResult>;
-  rollback(options?: RolloutOptions): Promise<ChangeResult>;
+  rollback(options?: LossOptions & RolloutOptions): Promise<ChangeResult>;
   finalize(options?: FinalizeOptions): Promise<void>;
-  repair(options?: RolloutOptions): Promise<ChangeResult>;
+  repair(options?: LossOptions & RolloutOptions): Promise<ChangeResult>;
   replace(
     nodes: readonly string[],
     options?: LossOptions & RolloutOptions & { readonly rebuild?: boolean | undefined },

@@ -9,10 +9,11 @@ export const noMembersSeen: ServiceSeen = { members: [], guard: { kind: 'unread'
 export function observerOf(
   service: ServiceDefinition,
   connection: ClusterConnection,
+  acceptedRevivals?: readonly string[],
 ): Pick<ServiceDriver, 'look'> {
   // A driver that only observes gets placeholder rules and a placeholder snapshot folder, because observing uses neither.
   return (
-    service.observer?.(connection) ??
+    service.observer?.(connection, acceptedRevivals) ??
     service.driver({ connection, rules: service.rules(noMembersSeen, ''), snapshots: tmpdir() })
   );
 }

@@ -3,6 +3,7 @@ import {
   describeRefusal,
   guardLeft,
   listDowntime,
+  listOutlasted,
   minBakeMsOf,
   type Observation,
   type PlanRequest,
@@ -22,7 +23,7 @@ import type {
   RolloutRequest,
   Target,
 } from './managed-cluster.js';
-import { describeAcceptedLoss, refuseLoss, selectLost } from './state-at-risk.js';
+import { describeAcceptedLoss, listAcceptedRevivals, refuseLoss, selectLost } from './state-at-risk.js';
 
 /**
  * Observes the nodes and plans their move to a target. Changes nothing.
@@ -31,7 +32,7 @@ import { describeAcceptedLoss, refuseLoss, selectLost } from './state-at-risk.js
 export async function planRollout(target: Target, request: RolloutRequest): Promise<PlannedRollout> {
   const { intent, last } = request;
   const input = await target.observe(request);
-  const { atRisk = [] } = input.observation.service;
+  const atRisk = [...(input.observation.service.atRisk ?? []), ...listOutlasted(input)];
   const accepted = describeAcceptedLoss(atRisk, request.acceptedLosses);
   const seen = withCautions(input.observation, [...(request.cautions ?? []), ...accepted]);
   const acceptedDowntime = listAcceptedDowntime(request);
@@ -46,6 +47,7 @@ export async function planRollout(target: Target, request: RolloutRequest): Prom
     guardLeft: guardLeft(last.progress),
     undosLeft: last.progress.undos,
     acceptedDowntime,
+    acceptedRevivals: listAcceptedRevivals(atRisk, request.acceptedLosses),
   });
   if (result.kind === 'refused') {
     const { refusals } = result;
@@ -65,15 +67,18 @@ export async function planRollout(target: Target, request: RolloutRequest): Prom
           refusals: result.refusals ?? [],
           seen,
         };
-  refuseLoss(listLost(planned, request), request.acceptedLosses);
+  refuseLoss(listLost(atRisk, planned, request), request.acceptedLosses);
   refuseUnknownDowntime(seen.service, listStopped(planned, request), intent);
   refuseDowntime(listDowntime(seen.service, listStopped(planned, request)), acceptedDowntime);
   await target.checkPlan(planned);
   return planned;
 }
 
-function listLost(planned: PlannedRollout, { replacesLater }: RolloutRequest): readonly StateAtRisk[] {
-  const { atRisk = [] } = planned.seen.service;
+function listLost(
+  atRisk: readonly StateAtRisk[],
+  planned: PlannedRollout,
+  { replacesLater }: RolloutRequest,
+): readonly StateAtRisk[] {
   if (planned.kind === 'planned') return selectLost(atRisk, planned.plan);
   return replacesLater === true ? selectLost(atRisk, null) : [];
 }

@@ -36,7 +36,8 @@ export async function rollBackCluster(
 }
 
 function createRequest({ runner }: AdmittedCluster, last: RolloutRequest['last']): RolloutRequest {
-  return { intent: 'rollback', last, acceptedDowntime: runner.acceptedDowntime };
+  const { acceptedLosses, acceptedDowntime } = runner;
+  return { intent: 'rollback', last, acceptedLosses, acceptedDowntime };
 }
 
 /** Refusals that an abort can remove: it brings the current node back and restores the service's settings. */

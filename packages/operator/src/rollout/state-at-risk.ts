@@ -6,9 +6,39 @@ const maxShown = 20;
 
 /**
  * The state that a plan would lose. Without a plan, it is what a later replacement of nodes would lose. A repair or a rollback must not be
- * delayed, so only the data that it discards counts. Pure.
+ * delayed, so only the data that it discards or revives counts. Pure.
  */
 export function selectLost(atRisk: readonly StateAtRisk[], plan: Plan | null): readonly StateAtRisk[] {
+  const others = atRisk.filter((one) => !isRevival(one));
+  return [
+    ...selectDropped(others, plan),
+    ...atRisk.filter((one) => isRevival(one) && isRevivedBy(one, plan)),
+  ];
+}
+
+/** The names of the data whose deleted records may return, because the operator has accepted that. Pure. */
+export function listAcceptedRevivals(
+  atRisk: readonly StateAtRisk[],
+  accepted: readonly string[] = [],
+): readonly string[] {
+  return listNames(atRisk.filter((one) => isRevival(one) && isAccepted(one, accepted)));
+}
+
+function isRevival({ lostBy }: StateAtRisk): boolean {
+  return lostBy === 'absence' || lostBy === 'start';
+}
+
+/** A rebuilt member returns without its old data, so it revives nothing. */
+function isRevivedBy({ lostBy, onlyOn }: StateAtRisk, plan: Plan | null): boolean {
+  if (plan === null) return true;
+  const returning = plan.moves.filter(({ change, rebuild }) => change !== 'join' && rebuild !== true);
+  if (lostBy === 'start') return returning.some(({ node }) => node === onlyOn);
+  return (
+    plan.intent !== 'rollback' && returning.some(({ place }) => place !== 'unhealthy' && place !== 'absent')
+  );
+}
+
+function selectDropped(atRisk: readonly StateAtRisk[], plan: Plan | null): readonly StateAtRisk[] {
   const rebuilt = (plan?.moves ?? []).flatMap(({ node, rebuild }) => (rebuild === true ? node : []));
   const discarded = atRisk.filter(({ onlyOn }) => onlyOn !== undefined && rebuilt.includes(onlyOn));
   if (plan !== null && !isPlannedChange(plan)) return discarded;

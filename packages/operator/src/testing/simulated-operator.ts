@@ -66,7 +66,7 @@ const methods: Readonly<Record<string, (cluster: ClusterCommands, args: string[]
       backup: args.includes('--backup') || parseDecline(args).backup,
     }),
   rollback: (cluster, args) => cluster.rollback({ ...quiet, ...parseLosses(args) }),
-  repair: (cluster) => cluster.repair(quiet),
+  repair: (cluster, args) => cluster.repair({ ...quiet, ...parseLosses(args) }),
   replace: (cluster, args) =>
     cluster.replace(
       args.filter((one) => !one.startsWith('--')),

@@ -11,6 +11,7 @@ export const gateNames = [
   'data-checked',
   'data-converted',
   'data-in-place',
+  'data-repaired',
   'data-restored',
   'data-snapshot',
   'data-volume-here',

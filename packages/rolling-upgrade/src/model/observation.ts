@@ -1,3 +1,4 @@
+import type { AbsenceLimit, DataRepair, DataRepairSchedule } from './data-repair.js';
 import type { MemberProblem } from './problem.js';
 import type { RootsSeen } from './roots.js';
 import type { Downtime } from './downtime.js';
@@ -175,6 +176,12 @@ export interface ServiceSeen {
   readonly waitsFor?: readonly string[];
   /** Running work that grows with the data. While it advances, the deadlines of a run restart. */
   readonly work?: readonly MemberWork[];
+  /** The data repairs that nodes owe. Omitted if a returning member always catches up by itself. */
+  readonly dataRepairs?: readonly DataRepair[];
+  /** Omitted unless the nodes repair their data regularly. */
+  readonly dataRepairSchedule?: DataRepairSchedule;
+  /** The limits on a member's absence, beyond which deleted data returns. */
+  readonly absenceLimits?: readonly AbsenceLimit[];
   /** Warnings about settings that do not block a rolling upgrade, one sentence each. */
   readonly cautions?: readonly string[];
   /** State outside the replicated data that replacing a node or moving leadership would lose. The planner ignores it; its caller decides. */

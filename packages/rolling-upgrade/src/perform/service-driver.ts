@@ -18,7 +18,8 @@ export interface ServiceDriver {
 
   /**
    * Queries every named member directly, in parallel. An unreachable member must be reported as `silent`, never omitted or filled in from
-   * other members' answers. Each report has the time of its query. Only a run passes `focus`.
+   * other members' answers. Each report has the time of its query. Only a run passes `focus`. The driver may then start
+   * owed data repairs and pause scheduled ones, in the background.
    */
   look(nodes: readonly string[], focus?: LookFocus): Promise<ServiceSeen>;
 
@@ -33,6 +34,9 @@ export interface ServiceDriver {
    * may outlast `settings.callMs`. Rejects if the result is unknown. Omit if a healthy member has everything that it needs.
    */
   readonly checkImage?: (node: string) => Promise<ImageCheck>;
+
+  /** `refused` if the stopped member of a node must not start on its data, and otherwise `done` or `again`. Omit if it always may. */
+  readonly checkStart?: (node: string) => Promise<Outcome>;
 
   /** Transfers leadership from `from` to `to`. Done if `from` is not the leader; refused if the service cannot transfer leadership. */
   transferLeadership(from: string, to: string, call: Call): Promise<Outcome>;

@@ -1,6 +1,7 @@
 import type { Observation } from '../model/observation.js';
 import type { Release, StrategyName } from '../model/release.js';
 import { deadlinesOf } from '../model/settings.js';
+import type { StateAtRisk } from '../model/state-at-risk.js';
 import type { StepName } from '../model/step-name.js';
 import { spanText } from '../model/time-text.js';
 import type { Intent } from './plan.js';
@@ -45,10 +46,26 @@ export function findShortWindow(request: Request): readonly Refusal[] {
   const { intent, release, observation } = request;
   const { catchUp } = observation.service;
   if (catchUp === undefined || intent !== 'upgrade') return [];
-  const deadlines = deadlinesOf(release.settings);
-  const outMs = stepsWhileOut[release.strategy].reduce((sum, step) => sum + deadlines[step], 0);
+  const outMs = sumDeadlinesWhileOut(release);
   const { node, setting, windowMs, remedy } = catchUp;
   if (windowMs >= outMs) return [];
   const because = `the run's deadlines let a member be out for ${spanText(outMs)}, and it could not catch up then. ${remedy}, or lower deadlinesMs`;
   return [{ kind: 'unsafe-setting', setting: { node, setting, value: spanText(windowMs), because } }];
+}
+
+/** The data whose deleted records could return, because the deadlines of a run let a member be out for longer than its limit. Pure. */
+export function listOutlasted({ release, observation }: Omit<Request, 'intent'>): readonly StateAtRisk[] {
+  const outMs = sumDeadlinesWhileOut(release);
+  return (observation.service.absenceLimits ?? [])
+    .filter(({ limitMs }) => limitMs < outMs)
+    .map(({ name, setting, limitMs }) => ({
+      name,
+      says: `Deleted data of ${name} could return: its ${setting} is ${spanText(limitMs)}, and a node may be out for ${spanText(outMs)}. Raise it for this change.`,
+      lostBy: 'absence',
+    }));
+}
+
+function sumDeadlinesWhileOut({ settings, strategy }: Request['release']): number {
+  const deadlines = deadlinesOf(settings);
+  return stepsWhileOut[strategy].reduce((sum, step) => sum + deadlines[step], 0);
 }

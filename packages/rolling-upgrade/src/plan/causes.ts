@@ -36,6 +36,8 @@ export function isDamaged(state: NodeState, states: readonly NodeState[], observ
   const kinds = listKinds(state, observation);
   if (!kinds.some(isDamage)) return false;
   if (kinds.some((kind) => resembleDamage.includes(kind))) return false;
+  // Only its peers can have reported on a member without an instance, so no image is in doubt.
+  if (state.instance === null) return true;
   // Without a quorum, a running member may be unable to answer, or to finish its start.
   const hasNoFault = (one: NodeState): boolean =>
     listKinds(one, observation).every((kind) => kind === 'catching-up');

@@ -34,6 +34,8 @@ export interface PlanRequest {
   readonly undosLeft?: Plan['undosLeft'];
   /** The names of the data that may be unavailable while a member is stopped. The run waits at any other. */
   readonly acceptedDowntime?: readonly string[];
+  /** The names of the data whose deleted records may return when a member starts. */
+  readonly acceptedRevivals?: readonly string[];
   /** The root volumes that the previous run recorded (`knownRoots` of its progress), if any. */
   readonly roots?: readonly KnownRoot[];
   /** In a rollback of root volumes: the nodes with a target of their own. */
@@ -194,8 +196,11 @@ function optionalFields(
   };
 }
 
-function acceptanceOf({ acceptedDowntime = [] }: PlanRequest): Pick<Plan, 'acceptedDowntime'> {
-  return acceptedDowntime.length === 0 ? {} : { acceptedDowntime };
+function acceptanceOf({ acceptedDowntime = [], acceptedRevivals = [] }: PlanRequest): Partial<PlanContent> {
+  return {
+    ...(acceptedDowntime.length > 0 && { acceptedDowntime }),
+    ...(acceptedRevivals.length > 0 && { acceptedRevivals }),
+  };
 }
 
 /** Safety rule: checks never delay a repair or a rollback. An upgrade that only replaces failed nodes of a running cluster is a repair. */

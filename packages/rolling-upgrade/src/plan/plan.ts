@@ -136,6 +136,8 @@ export interface Plan {
   readonly undosLeft?: readonly PendingUndo[];
   /** The names of the data that may be unavailable while a member is stopped. */
   readonly acceptedDowntime?: readonly string[];
+  /** The names of the data whose deleted records may return when a member starts. */
+  readonly acceptedRevivals?: readonly string[];
   /** The root volumes that earlier runs have recorded, if any. */
   readonly roots?: readonly KnownRoot[];
   /** In a rollback of root volumes: the nodes with a target of their own. */
@@ -209,6 +211,7 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
   guardLeft: z.record(z.string(), z.string()).exactOptional(),
   undosLeft: z.array(pendingUndoSchema).exactOptional(),
   acceptedDowntime: z.array(z.string()).exactOptional(),
+  acceptedRevivals: z.array(z.string()).exactOptional(),
   nodeTargets: z.array(nodeTargetSchema).exactOptional(),
   roots: z
     .array(

@@ -163,7 +163,7 @@ export const logicalSlotInvariants: readonly DataInvariant[] = [
       ),
       inOperator('rollout/plan-rollout')(
         'a rollout is refused',
-        'refuseLoss(listLost(planned, request), request.acceptedLosses);',
+        'refuseLoss(listLost(atRisk, planned, request), request.acceptedLosses);',
         '',
         'until every loss',
       ),

@@ -89,8 +89,8 @@ export const groupRules: readonly Mutation[] = [
   {
     rule: 'no node stops during a cluster-wide operation',
     file: 'decide/steps/move-state.ts',
-    find: 'clusterSettled, ];',
-    put: '];',
+    find: 'clusterSettled, dataRepaired,',
+    put: 'dataRepaired,',
     test: ['proof/group-rules.test.ts', 'a running repair must end'],
   },
   {
@@ -110,8 +110,8 @@ export const groupRules: readonly Mutation[] = [
   {
     rule: 'no cluster-wide operation runs when a node is verified',
     file: 'decide/steps/after.ts',
-    find: 'clusterSettled, ];',
-    put: '];',
+    find: 'clusterSettled, dataRepaired,',
+    put: 'dataRepaired,',
     test: ['proof/group-rules.test.ts', 'while the schemas differ'],
   },
   {

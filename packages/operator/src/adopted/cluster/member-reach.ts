@@ -8,6 +8,7 @@ export interface MemberReach extends MemberTiming {
   /** Tunnels to an address as seen from the node's own machine. */
   forward(node: string, to: { readonly host: string; readonly port: number }): Promise<Dial>;
   readonly run?: NonNullable<ClusterConnection['run']>;
+  readonly units?: ReadonlyMap<string, string>;
   readonly access: MemberAccess;
   readonly now: () => number;
 }
@@ -29,6 +30,7 @@ export function connectionOf(reach: MemberReach): ClusterConnection {
     secrets: () => Promise.resolve(secrets),
     adopted: {
       ...(login === undefined ? {} : { login }),
+      ...(reach.units === undefined ? {} : { units: reach.units }),
       addresses: new Map(
         reach.nodes.flatMap(({ name, address }) => (address === undefined ? [] : [[name, address]])),
       ),

@@ -43,6 +43,7 @@ export async function create(
     intent: action.intent,
     last: cluster.last,
     cautions,
+    acceptedLosses: given.acceptedLosses,
     acceptedDowntime: given.acceptedDowntime,
   };
   if (action.intent === 'heal') await checkRollout(cluster, request);

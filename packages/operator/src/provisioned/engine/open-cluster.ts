@@ -45,6 +45,8 @@ export interface ClusterTarget {
   readonly sshPools?: SshPools;
   /** The engine setting `memberMs`. A run uses that of its plan instead, or a raised one. */
   readonly memberMs?: number | undefined;
+  /** The names that `--accept-loss` gives. */
+  readonly acceptedLosses?: readonly string[] | undefined;
 }
 
 /** A cluster target plus the rules, journal and snapshot folder that a run needs. */
@@ -130,11 +132,12 @@ export function openCluster(access: RunTarget): OpenCluster {
     requireMark: true,
     readSecrets: () => readKnownSecrets(reach),
   });
+  const acceptedRevivals = [...(access.plan?.acceptedRevivals ?? []), ...(access.acceptedLosses ?? [])];
   const basic: Ports = {
     machines: new Ec2Machines(parts),
     belongings: new Ec2Attachments(parts, { keepSnapshotsMs }),
     guests,
-    driver: service.driver({ connection: reach, rules, snapshots, acceptsLoss }),
+    driver: service.driver({ connection: reach, rules, snapshots, acceptsLoss, acceptedRevivals }),
     eyes: observer,
     addProblems: new MemberInspector(service, reach).addKnownProblems,
     setMemberMs: (ms) => void (memberMs = ms),
@@ -163,7 +166,13 @@ export function openForObservation(way: ClusterTarget): ObservedCluster {
   const { observer, reach, clock, deadlines, close } = connectCluster(way);
   const { inspect } = new MemberInspector(way.service, reach);
   return {
-    eyes: { eyes: observer, clock, deadlines, inspect, driver: observerOf(way.service, reach) },
+    eyes: {
+      eyes: observer,
+      clock,
+      deadlines,
+      inspect,
+      driver: observerOf(way.service, reach, way.acceptedLosses),
+    },
     reach,
     [Symbol.asyncDispose]: close,
   };

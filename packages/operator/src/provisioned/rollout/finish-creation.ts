@@ -20,6 +20,7 @@ import { addInitialSize } from './lost-replicas.js';
 import { observeCluster } from './observe-cluster.js';
 import { repairAdvice } from './repair-advice.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';
+import { summariseDataRepairs } from '../../render/data-repair-lines.js';
 import { type ClusterSummary, saySummary, summarise } from './summary.js';
 import { type ClusterValues, clusterValues } from '../../rollout/members.js';
 import { type Patience, readWithRetry, writeWithRetry } from './trial-value.js';
@@ -135,7 +136,10 @@ export async function describeCluster(
   const cautions = [...ofSecrets, ...(await readImageCautions(session, instances))];
   const user = requireProvisioning(release).loginUser;
   const route = sshRoute({ ...config, cloud, user, auth: await session.login() });
-  const summary = summarise(description, { seen, instances, cautions }, route, config);
+  const summary = {
+    ...summarise(description, { seen, instances, cautions }, route, config),
+    ...summariseDataRepairs(seen, session.typed),
+  };
   const repair = repairAdvice(session, await addInitialSize(session, omitNewNodes(description)), seen);
   // A cluster without instances may not have its secrets yet.
   const isUnobserved = instances.length > 0 && repair.out.length === seen.service.members.length;

@@ -1,7 +1,9 @@
 import type { ClusterInstance } from '@moult/aws';
 import { listImages } from '@moult/image-builder';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage, type ServiceSeen } from '@moult/rolling-upgrade';
+import type { ServiceDefinition } from '@moult/service';
 import { isDefined } from '../release/desired-deployment.js';
+import type { ChosenImage } from '../session/choose-image.js';
 import type { ClusterSession } from '../session/cluster-session.js';
 
 /** Warns about each image that nodes run and a repair can no longer launch. */
@@ -24,4 +26,17 @@ export async function readImageCautions(
     }
   });
   return (await Promise.all(cautions)).flat();
+}
+
+/** Adds a target's warnings to an observation, and those about what its image changes for the members. Pure. */
+export function addCautions(
+  seen: ServiceSeen,
+  { provisioning }: Pick<ServiceDefinition, 'provisioning'>,
+  {
+    image,
+    cautions = [],
+  }: { readonly image: Pick<ChosenImage, 'syncsWrites'>; readonly cautions?: readonly string[] },
+): ServiceSeen {
+  const changes = image.syncsWrites === true ? provisioning?.describeSyncedWrites?.(seen) : undefined;
+  return { ...seen, cautions: [...(seen.cautions ?? []), ...cautions, ...(changes ?? [])] };
 }

@@ -61,5 +61,6 @@ export async function buildConnectionTarget(
     tags: { ...release.stack?.tags, [tagKeys.release]: description.release, ...expires },
     ...(sshPools === undefined ? {} : { sshPools }),
     memberMs: settingsSchema.safeParse(config.settings).data?.memberMs,
+    acceptedLosses: session.acceptedLosses,
   };
 }

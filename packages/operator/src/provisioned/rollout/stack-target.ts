@@ -38,6 +38,7 @@ import { observeCluster } from './observe-cluster.js';
 import { openObservedCluster, openRun } from './open-run.js';
 import { pickTemplate } from './pick-template.js';
 import { publishMembers, publishStoppedResize } from './publish-resize.js';
+import { addCautions } from './image-cautions.js';
 import { refuseFutileReplacement } from './refuse-futile.js';
 import { refuseHiddenRoll } from './refuse-hidden-roll.js';
 import { refuseUnreachable } from './refuse-unreachable.js';
@@ -75,7 +76,7 @@ interface TargetStack extends RunStack {
 /** The rollout target of a provisioned cluster. */
 export function stackTarget(session: ClusterSession, stack: TargetStack): Target {
   const { clients, config, release, typed } = session;
-  const { description, image, strategy, cautions = [], request: { resize } = {} } = stack;
+  const { description, image, strategy, request: { resize } = {} } = stack;
   const instances = (): ReturnType<typeof clusterInstances> =>
     clusterInstances(clients.ec2Reads, clusterId(session));
   return {
@@ -97,14 +98,13 @@ export function stackTarget(session: ClusterSession, stack: TargetStack): Target
       const seen =
         stack.observed ?? (await observeStack(session, omitNewNodes(description), maxObservations));
       await refuseFutileReplacement(session, omitNewNodes(description), request, seen);
-      const service = { ...seen.service, cautions: [...(seen.service.cautions ?? []), ...cautions] };
-      const observation = { ...seen, service };
+      const observation = { ...seen, service: addCautions(seen.service, release.service, stack) };
       session.onSeen?.({ kind: 'nodes', seen: observation });
       return {
         release: wanted,
         ...(resize && { resize: { from: resize.from, to: resize.to } }),
         observation: await checkDataLimits(session, description, { intent, seen: observation }),
-        rules: release.service.rules(service, image.serviceVersion),
+        rules: release.service.rules(observation.service, image.serviceVersion),
       };
     },
     checkPlan: async (planned) => {

@@ -12,6 +12,7 @@ import type { Provisioning } from '@moult/service';
 import { leadershipLine, leadershipOf } from '../../render/leadership.js';
 import { hostOf } from '../../account/host-of.js';
 import { columnLines } from '../../render/column-lines.js';
+import { type DataRepairStatus, formatDataRepairs } from '../../render/data-repair-lines.js';
 import { sayDetails } from '../../program/say.js';
 import { renameRoles, type RoleNames } from '../../render/role-names.js';
 import { sshCommand } from '../../render/ssh-command.js';
@@ -48,7 +49,7 @@ interface NodeLine {
 }
 
 /** The cluster as it is now. */
-export interface ClusterSummary {
+export interface ClusterSummary extends DataRepairStatus {
   readonly environment: string;
   readonly cluster: string;
   readonly release: string;
@@ -257,5 +258,6 @@ export function summaryLines(summary: ClusterSummary, roles?: RoleNames): readon
     ...columnLines([head, ...rows]),
     ...summary.nodes.flatMap(describeNode),
     ...(summary.warnings ?? []).map((warning) => `warning: ${warning}`),
+    ...formatDataRepairs(summary),
   ];
 }

@@ -21,6 +21,8 @@ export interface ChosenImage {
   readonly rootDevice?: string;
   /** Set if the image routes its service address to every CIDR block of the VPC. */
   readonly routesAllBlocks?: true;
+  /** Set if the image makes its service sync a write before it acknowledges it, which older images did not. */
+  readonly syncsWrites?: true;
 }
 
 /**
@@ -40,17 +42,14 @@ export async function chooseImage(
   const serviceVersion = found.versions[release.service.name];
   const convertsFrom = found.versions[`${release.service.name}-before`];
   if (serviceVersion !== undefined) {
-    const { image, architecture, rootDevice, routesAllBlocks, convertsStandby } = found;
+    const { kind: _kind, versions: _versions, convertsStandby, ...features } = found;
     return {
-      image,
+      ...features,
       serviceVersion,
       ...(convertsFrom !== undefined && {
         convertsFrom,
-        ...findConversionBlocker(release, image, convertsStandby),
+        ...findConversionBlocker(release, found.image, convertsStandby),
       }),
-      ...(architecture === undefined ? {} : { architecture }),
-      ...(rootDevice === undefined ? {} : { rootDevice }),
-      ...(routesAllBlocks === undefined ? {} : { routesAllBlocks }),
     };
   }
   throw CommandFailed.of(

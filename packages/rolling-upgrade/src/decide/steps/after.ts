@@ -1,3 +1,4 @@
+import { dataRepaired } from '../gates/data-repaired.js';
 import { fenced } from '../gates/fenced.js';
 import { imageFitsData } from '../gates/image-fits-data.js';
 import { addressArrived, identityMatches, serviceRuns } from '../gates/replacement.js';
@@ -25,6 +26,7 @@ export const healthGates: readonly Gate<NodeSite>[] = [
   sentinelReadable,
   (here) => seenByAll(here, { isBack: true }),
   clusterSettled,
+  dataRepaired,
 ];
 
 /** The health gates of a node on a new instance. Root volume replacement checks the member's id separately. */

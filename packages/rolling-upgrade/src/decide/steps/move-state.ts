@@ -3,6 +3,7 @@ import { byInstance } from '../../model/index-of.js';
 import type { Effect } from '../../journal/effect.js';
 import { hasPassed } from '../../journal/progress.js';
 import { holds } from '../../journal/verdict.js';
+import { dataRepaired } from '../gates/data-repaired.js';
 import { fenced, unfenced } from '../gates/fenced.js';
 import { othersWhole } from '../gates/others-whole.js';
 import { quorumWithoutNode } from '../gates/quorum-without-node.js';
@@ -35,6 +36,7 @@ export const beforeTakeDown: readonly Gate<NodeSite>[] = [
   credentialsLast,
   (here) => seenByAll(here, { isBack: false }),
   clusterSettled,
+  dataRepaired,
 ];
 
 /** The preconditions for stopping a node, which a repair skips while the member is still down. The DeleteOnTermination check always applies. */

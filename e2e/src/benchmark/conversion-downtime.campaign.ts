@@ -13,7 +13,7 @@ import { secondsText } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
 import { measureDowntime } from './write-downtime.js';
 
-const env = { MOULT_SETTINGS: postgresSettings };
+const env = { MOULT_SETTINGS: postgresSettings, MOULT_DATA_VOLUME_GIB: '6' };
 
 /** The sizes of the table, in multiples of 100 MiB. */
 const sizes = (process.env['MOULT_SIZES'] ?? '1,10').split(',').map(Number);

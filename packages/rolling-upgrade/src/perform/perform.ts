@@ -18,11 +18,6 @@ const noConversion = refuse('convert data');
 const noRebuild = refuse('rebuild a member');
 const noResize = refuse('resize a cluster');
 
-const startService: Send<'start-service'> = async ({ driver, guests }, effect, call) => {
-  const check = driver.checkStart === undefined ? null : await driver.checkStart(effect.node);
-  return check === null || check.kind === 'done' ? guests.startService(effect, call) : check;
-};
-
 /** The port method that performs each kind of effect. */
 const senders: { readonly [Kind in Effect['kind']]: Send<Kind> } = {
   launch: ({ machines }, effect, call) => machines.launch(effect, call),
@@ -34,7 +29,7 @@ const senders: { readonly [Kind in Effect['kind']]: Send<Kind> } = {
   'move-address': ({ belongings }, effect, call) => belongings.moveAddress(effect, call),
   'stop-service': ({ guests }, effect, call) => guests.stopService(effect, call),
   'mount-volume': ({ guests }, effect, call) => guests.mount(effect, call),
-  'start-service': startService,
+  'start-service': ({ guests }, effect, call) => guests.startService(effect, call),
   'convert-data': ({ guests }, effect, call) => guests.convertData?.(effect, call) ?? noConversion,
   'rebuild-member': ({ rebuildMember }, effect, call) => rebuildMember?.(effect, call) ?? noRebuild,
   'change-member': ({ changeMember }, effect, call) => changeMember?.(effect, call) ?? noResize,

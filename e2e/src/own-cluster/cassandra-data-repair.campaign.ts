@@ -107,13 +107,18 @@ test(
   'a node that was out for longer than gc_grace_seconds is rebuilt on advice',
   { timeout: stepMs },
   async () => {
-    await shop.createTable('carts', 'AND gc_grace_seconds = 40');
-    await terminate(second);
+    await shop.createTable('carts');
+    const instance = await lab.instanceOf(second);
+    await team.killMoult(`replace dev ${second} --yes`, /cassandra-2 +take-down +✓/);
+    await shop.execute('ALTER TABLE shop.carts WITH gc_grace_seconds = 40');
     await shop.change('carts', { inserts: 0, deletes: 300 }, 0);
     await sleep(45_000);
     for (const node of [first, third])
       await lab.root(node, 'nodetool flush shop\nnodetool compact shop carts');
 
+    expect(await moult('resume dev --because died', 3)).toContain(`${second} is not started`);
+    await moult('abort dev --because stale', 3);
+    await removeResource(lab.clients.ec2, { kind: 'instance', id: instance });
     expect(await moult('repair dev', 4)).toContain('shop.carts');
     expectReason({ said: await moult(`replace dev ${second} --yes`, 4) }, 'state-at-risk');
     expect(await moult('status dev')).toMatch(/^next: .*moult replace dev .*cassandra-2 --rebuild$/m);
@@ -143,7 +148,7 @@ test('resume repairs a node that was out for longer than the hint window', { tim
   const setWindow = (ms: number) =>
     Promise.all([second, third].map((node) => lab.root(node, `nodetool setmaxhintwindow ${String(ms)}`)));
   await shop.keepWriting('orders', async () => {
-    await team.killMoult('apply dev --yes', /cassandra-1 +stopped/);
+    await team.killMoult('apply dev --yes', /cassandra-1 +take-down +✓/);
     await setWindow(5_000);
     await sleep(15_000);
     await shop.change('orders', { inserts: 100, deletes: 100 }, 1);
@@ -167,7 +172,7 @@ test('the schedule heals a planted gap', { timeout: stepMs }, async () => {
   await expect.poll(() => shop.compareReplicas('orders'), slowly).toEqual(complete);
   await expect
     .poll(() => moult('status dev'), slowly)
-    .toMatch(/scheduled data repair: the last complete pass is \d+ (s|min)/);
+    .toMatch(/scheduled data repair: every table .* within the last [\d.]+ (s|min)/);
 });
 
 /** Stands in for days passing: every table is overdue, no run has paused the schedule, and a turn lasts half a minute. */
@@ -184,6 +189,7 @@ test(
   { timeout: stepMs },
   async () => {
     await team.edit('"version":"5.0.9"', `"version":"5.0.9"${periodic}`);
+    await moult(`build --subnet ${await bakerySubnet(lab.clients.ec2)}`);
     const readRepaired = () => runEverywhere(`stat -c %Y ${ledger}/repaired 2>/dev/null || :`);
     const before = await readRepaired();
     // Validating a third of 150 MB at 1 MiB/s takes most of a minute, so the data repair outlasts the planning.

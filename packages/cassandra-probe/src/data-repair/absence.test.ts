@@ -58,7 +58,7 @@ test('a node whose absence is unknown may start, and all tables with tombstones 
 test.each([
   ['has seen the node go down', { code: 0, stdout: '140000\n2000\n' }, { atLeastMs: 140_000, isKnown: true }],
   ['has started since', { code: 0, stdout: '995000\n2000\n' }, { atLeastMs: 995_000, isKnown: false }],
-  ['fails', { code: 1, stdout: '' }, { atLeastMs: 0, isKnown: false }],
+  ['has no nodetool', { code: 0, stdout: '2000\n' }, { atLeastMs: 0, isKnown: false }],
 ])('the absence according to a peer that %s', async (_, result, absence) => {
   const connection = {
     serviceAddresses: new Map([['b', '10.0.0.2']]),

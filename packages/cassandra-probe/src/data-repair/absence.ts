@@ -29,7 +29,13 @@ const remindMs = 3_600_000;
 /** A message names at most this many tables. */
 const maxNamed = 20;
 
-/** Queries the failure detector of the peer that has run longest. No system table shows how long a node has been down. */
+/** An absence of which nothing is known. */
+export const unknownAbsence: Absence = { atLeastMs: 0, isKnown: false };
+
+/**
+ * Queries the failure detector of the peer that has run longest. No system table shows how long a node has been down. Rejects if that peer
+ * does not answer within 15 s, which is less than a run allows for a call.
+ */
 export async function readAbsence(
   connection: ClusterConnection,
   node: string,
@@ -37,11 +43,11 @@ export async function readAbsence(
 ): Promise<Absence> {
   const [peer] = peers.toSorted((one, other) => one.generation - other.generation);
   const address = connection.serviceAddresses?.get(node) ?? connection.adopted?.addresses?.get(node);
-  if (peer === undefined || address === undefined) return { atLeastMs: 0, isKnown: false };
+  if (peer === undefined || address === undefined) return unknownAbsence;
   const call = `nodetool sjk mx -b org.apache.cassandra.net:type=Gossiper -mc -op getEndpointDowntime -a ${quoteForShell(address)}`;
-  const output = await runOnNode(connection, peer.node, `${call} | tail -n 1\ndate +%s`).catch(() => '');
+  const output = await runOnNode(connection, peer.node, `${call} | tail -n 1\ndate +%s`, 15_000);
   const [, downMs, now] = /^(\d+)\n(\d+)$/.exec(output) ?? [];
-  if (downMs === undefined) return { atLeastMs: 0, isKnown: false };
+  if (downMs === undefined) return unknownAbsence;
   const upMs = 1_000 * (Number(now) - peer.generation);
   return { atLeastMs: Number(downMs), isKnown: Number(downMs) < upMs - startMs };
 }

@@ -32,17 +32,25 @@ export async function readLedger(
   return parseLedger(await runOnNode(connection, node, buildReadScript(site), 20_000));
 }
 
-/** Makes a node whose member is running keep its ledger, and pauses its schedule. `wasServing`: it counts as complete without a ledger. */
+/** The options of {@link attendNode}. */
+export interface AttendOptions {
+  /** Whether the node counts as complete without a ledger. */
+  readonly wasServing: boolean;
+  /** The shortest `max_hint_window` of its peers. Default: its own. */
+  readonly hintWindowMs?: number | undefined;
+}
+
+/** Makes a node whose member is running keep its ledger, and pauses its schedule. */
 export async function attendNode(
   connection: ClusterConnection,
   node: string,
-  { wasServing }: { readonly wasServing: boolean },
+  { wasServing, hintWindowMs }: AttendOptions,
 ): Promise<MemberSite> {
   const member = memberOf(connection, node);
   const [settings, tables] = await Promise.all([readSettings(member), readGracePeriods(member)]);
   // A hint also expires after its table's gc_grace_seconds.
   const graces = tables.flatMap(({ limitMs }) => (limitMs > 0 ? limitMs : []));
-  const windowMs = Math.min(readHintWindowMs(settings) ?? defaultWindowMs, ...graces);
+  const windowMs = Math.min(hintWindowMs ?? readHintWindowMs(settings) ?? defaultWindowMs, ...graces);
   const site = locateMember(connection, node, settings);
   const script = buildAttendScript({
     ...site,

@@ -2,7 +2,8 @@ import { reasonOf, runOnNode } from '@moult/member-probe';
 import type { DataRepair } from '@moult/rolling-upgrade';
 import type { ClusterConnection } from '@moult/service';
 import type { MemberFacts } from '../client/facts.js';
-import { attendNode, readLedger } from './attend.js';
+import { clusterFindings } from '../driver/health.js';
+import { attendNode, type AttendOptions, readLedger } from './attend.js';
 import { type MemberSite, unitTemplate } from './install.js';
 import type { Ledger } from './ledger.js';
 import { type Ledgers, listCauses, peerCrash } from './owed.js';
@@ -51,9 +52,10 @@ export class RepairAttendant {
     const ledgers = new Map(
       visits.flatMap(([node, { ledger }]) => (ledger ? [[node, ledger] as const] : [])),
     );
+    const hintWindowMs = clusterFindings(members).catchUp?.windowMs;
     for (const [node, visit] of visits) {
       const wasServing = !returning.includes(node) && 1_000 * visit.generation < this.#createdAt;
-      void this.#refresh(node, visit, { wasServing, causes: listCauses(node, ledgers) });
+      void this.#refresh(node, visit, { wasServing, hintWindowMs }, listCauses(node, ledgers));
     }
     return {
       ledgers,
@@ -77,7 +79,8 @@ export class RepairAttendant {
   async #refresh(
     node: string,
     visit: Visit,
-    { wasServing, causes }: { readonly wasServing: boolean; readonly causes: readonly string[] },
+    options: AttendOptions,
+    causes: readonly string[],
   ): Promise<void> {
     const connection = this.#connection;
     const isActive = causes.length > 0 || visit.ledger?.isRepairing !== false;
@@ -85,7 +88,7 @@ export class RepairAttendant {
     visit.isBusy = true;
     try {
       if (visit.attended === undefined || connection.now() - visit.attended.at >= attendMs)
-        visit.attended = { at: connection.now(), site: await attendNode(connection, node, { wasServing }) };
+        visit.attended = { at: connection.now(), site: await attendNode(connection, node, options) };
       if (causes.length > 0) await this.#startRepair(node, visit, causes);
       visit.ledger = await readLedger(connection, node, visit.attended.site);
     } catch (error) {
@@ -102,10 +105,12 @@ export class RepairAttendant {
       await run(`systemctl start ${unitTemplate}${peerCrash}.service`);
     if (visit.nodetoolError !== undefined) return;
     await run(`systemctl start --no-block ${unitTemplate}repair.service`);
-    const error = await run(
-      'output=$(nodetool statusbinary 2>&1) || echo "nodetool fails: $output" | head -n 1',
+    const probe = `${unitTemplate}probe`;
+    const result = await run(
+      `systemctl -q start ${probe} 2>/dev/null || { systemctl reset-failed ${probe}; echo failed; }`,
     );
-    visit.nodetoolError = error === '' ? null : error;
+    visit.nodetoolError =
+      result === '' ? null : `nodetool fails for the service's user: see journalctl -u ${probe}`;
   }
 }
 

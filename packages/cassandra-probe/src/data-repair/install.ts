@@ -126,9 +126,9 @@ fi`;
 
 /**
  * Creates a missing ledger. The node counts as complete if its data is as new as its process. One that was serving does too, unless it has
- * crashed or run out of space.
+ * crashed or run out of space. The same holds for an adopted node whose timers a reboot has removed.
  */
-function buildLedgerScript({ wasServing }: Attendance): string {
+function buildLedgerScript({ wasServing, adopted }: Attendance): string {
   return String.raw`is_new() { [ "$(as_owner stat -c %W "$data/system")" -ge "$(date -d "$(show ActiveEnterTimestamp)" +%s)" ]; }
 has_no_fault() {
   [ "$(show NRestarts)" = 0 ] &&
@@ -139,6 +139,8 @@ if ! as_owner test -d "$ledger"; then
   chown -h "$owner:$group" "$ledger.new"
   if is_new || { ${String(wasServing)} && has_no_fault; }; then as_owner touch "$ledger.new/alive"; fi
   mv -T "$ledger.new" "$ledger"
+elif ${String(wasServing && adopted !== undefined)} && ! systemctl -q is-active ${unitTemplate}observe.timer && has_no_fault; then
+  as_owner touch "$ledger/alive"
 fi`;
 }
 

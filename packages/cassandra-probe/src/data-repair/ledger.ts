@@ -22,6 +22,8 @@ export interface Ledger {
   /** The errors of the attempts since then, oldest first. */
   readonly failures: readonly string[];
   readonly isRepairing: boolean;
+  /** Whether the node lacks the timers, as an adopted one does after a reboot. Only a run starts its data repair then. */
+  readonly isUnattended: boolean;
   /** Absent if its schedule is off. Null before its first pass. */
   readonly passedAt?: number | null;
 }
@@ -29,8 +31,10 @@ export interface Ledger {
 /** A script that prints a node's ledger, and changes nothing. Pure. */
 export function buildReadScript(site: MemberSite): string {
   return String.raw`${buildPrelude(site)}
+systemctl -q is-active ${unitTemplate}repair.timer || echo 'unattended 1'
 [ "$(systemctl is-active ${unitTemplate}repair.service)" != activating ] || echo 'repairing 1'
 ${site.adopted !== undefined ? '' : `[ ! -e ${volumePath}/${scheduleMarker} ] || echo 'schedule 1'`}
+echo "invocation-$(show InvocationID) 1"
 as_owner find "$ledger" -maxdepth 1 -type f -printf '%f %T@\n' 2>/dev/null || :
 as_owner tail -n 20 "$ledger/failures" 2>/dev/null | sed 's/^/! /'`;
 }
@@ -49,13 +53,23 @@ export function parseLedger(output: string): Ledger {
   };
   const passedAt = times.get('passed') ?? 0;
   return {
-    owed: [...times.keys()].flatMap((name) => /^owed-(.+)/.exec(name)?.[1] ?? []).toSorted(),
+    owed: listOwed([...times.keys()]),
     absence: readSpan('left', 'returned'),
     crash: readSpan('crashed', 'recovered'),
     repairedAt: times.get('repaired') ?? 0,
     advancedAt: times.get('advanced') ?? 0,
     failures: lines.flatMap((line) => (line.startsWith('! ') ? line.slice(2) : [])),
     isRepairing: times.has('repairing'),
+    isUnattended: times.has('unattended'),
     ...(times.has('schedule') && { passedAt: passedAt > 0 ? passedAt : null }),
   };
+}
+
+/** An earlier start that is still on record has had no drain, even if the node has not marked that yet. */
+function listOwed(names: readonly string[]): readonly string[] {
+  const marked = names.flatMap((name) => /^owed-(.+)/.exec(name)?.[1] ?? []);
+  const hasCrashed = names.some(
+    (name) => name.startsWith('running-') && !names.includes(name.replace('running-', 'invocation-')),
+  );
+  return [...new Set([...marked, ...(hasCrashed ? ['undrained'] : [])])].toSorted();
 }

@@ -74,3 +74,11 @@ test('a pass is complete once every node has had its turn', () => {
   expect(describeSchedule(ledgers({ passedAt: 5 }, { passedAt: null }))).toEqual({ lastPassAt: null });
   expect(describeSchedule(ledgers({ passedAt: 5 }, { passedAt: 3 }))).toEqual({ lastPassAt: 3 });
 });
+
+test('a crash is reported also if the timers are gone', () => {
+  const read = (output: string) => listDataRepairs(ledgers(parseLedger(output)), () => null);
+  expect(read('unattended 1\ninvocation-2 1\nrunning-2 5')).toEqual([]);
+  expect(read('unattended 1\ninvocation-2 1\nrunning-1 5')).toMatchObject([
+    { state: 'deferred', because: 'it stopped without a drain; the next run starts it' },
+  ]);
+});

@@ -51,13 +51,15 @@ export function listDataRepairs(
   ledgers: Ledgers,
   findNodeObstacle: (node: string) => string | null,
 ): readonly DataRepair[] {
-  return [...ledgers].flatMap(([node, { isRepairing, failures }]): readonly DataRepair[] => {
+  return [...ledgers].flatMap(([node, { isRepairing, isUnattended, failures }]): readonly DataRepair[] => {
     const owed = listCauses(node, ledgers).map((cause) => causes[cause] ?? cause);
     if (owed.length === 0) return [];
-    const obstacle = findNodeObstacle(node);
+    const obstacle = isUnattended ? 'the next run starts it' : findNodeObstacle(node);
     const state = obstacle === null ? (isRepairing ? 'running' : 'due') : 'deferred';
     const because = [...owed, obstacle ?? failures.at(-1) ?? []].flat().join('; ');
-    const words = ['sudo', 'systemctl', 'start', `${unitTemplate}requested`];
+    const words = isUnattended
+      ? ['sudo', 'nodetool', 'repair', '--full']
+      : ['sudo', 'systemctl', 'start', `${unitTemplate}requested`];
     return [{ node, state, because, command: { via: 'ssh', words } }];
   });
 }

@@ -21,6 +21,7 @@ let folder: string;
 const nodetool = String.raw`cd "$(dirname "$0")"
 case $1 in
 statusbinary) echo running ;;
+statusgossip) cat gossip ;;
 describecluster) cat ring ;;
 snapshot) while read -r table grace; do
   mkdir -p data/$table-1a/snapshots/$6
@@ -29,8 +30,9 @@ done <tables ;;
 repair) echo "$*" >>calls; ! echo "$*" | grep -qwf failing || { echo 'error: Validation failed'; exit 2; } ;;
 esac`;
 
+/** Gossip still has a node that has left the ring. */
 const describeRing = (unreachable: number, versions: readonly string[]) =>
-  `\tLive: ${String(3 - unreachable)}\n\tJoining: 0\n\tUnreachable: ${String(unreachable)}\n${versions.map((one) => `\t${one}: [10.0.0.1:7000]\n`).join('')}`;
+  `\tLive: ${String(3 - unreachable)}\n\tJoining: 0\n\tUnreachable: 1\n\tdc1 #Nodes: 3 #Down: ${String(unreachable)}\n${versions.map((one) => `\t${one}: [10.0.0.1:7000]\n`).join('')}`;
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'cassandra-data-repair-'));
@@ -39,6 +41,8 @@ beforeEach(() => {
   put('nodetool', nodetool);
   put('free', '50');
   put('SubState', 'running');
+  put('NRestarts', '0');
+  put('gossip', 'running');
   put('ring', describeRing(0, ['5.0.9']));
   put('tables', 'shop/orders 864000\nshop/sessions 0\n');
   for (const name of ['calls', 'failing']) put(name, '');
@@ -97,6 +101,14 @@ test.each<[string, () => void, string]>([
       mark('alive', 4_000);
     },
     'owed-absence',
+  ],
+  [
+    'a crash that no timer has seen',
+    () => {
+      stop('success', '143');
+      put('NRestarts', '1');
+    },
+    'owed-undrained',
   ],
   ['a history that is unknown', () => rmSync(join(folder, ledgerName, 'alive')), 'owed-unknown'],
 ])('a start after %s owes a data repair', (_, happen, marker) => {
@@ -169,4 +181,34 @@ test.each<[string, () => void, number, readonly string[]]>([
   // The third turn since the epoch has just begun, and is the first node's.
   run('repair', { MOULT_TURN_SECONDS: String(Math.floor(Date.now() / 2_000) - 1) }, place);
   expect(readCalls()).toEqual(calls);
+});
+
+test('the schedule begins with the table that has waited longest', () => {
+  put('schedule', '');
+  put('tables', 'a/young 864000\nb/old 864000\n');
+  mark('scheduled/a.young', 3 * day);
+  mark('scheduled/b.old', 9 * day);
+  run('repair', { MOULT_TURN_SECONDS: String(Math.floor(Date.now() / 2_000) - 1) });
+  expect(readCalls()).toEqual(['repair --full -pr -- b old', 'repair --full -pr -- a young']);
+});
+
+test.each([
+  ['its gossip is off', 'gossip', 'not running'],
+  ['it sees no peer', 'ring', describeRing(2, ['5.0.9'])],
+])('a running node is absent while %s', (_, file, text) => {
+  const before = readFileSync(join(folder, file), 'utf8');
+  put(file, text);
+  run('repair');
+  run('observe');
+  expect(listOwed()).toEqual([]);
+  utimesSync(join(folder, ledgerName, 'cut-off'), 1, 1);
+  run('observe');
+  expect(listOwed()).toEqual(['owed-absence']);
+
+  put(file, before);
+  mark('checked', 60);
+  mark('owed-absence', 10);
+  run('repair');
+  run('observe');
+  expect([listOwed(), readCalls().length]).toEqual([[], 2]);
 });

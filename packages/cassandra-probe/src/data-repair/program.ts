@@ -12,6 +12,7 @@ const ledgerFunctions = String.raw`read_time() { stat -c %Y "$ledger/$1" 2>/dev/
 mark() { touch -d "@$2" "$ledger/$1"; }
 show() { systemctl show --value -p "$1" "$unit"; }
 has_entry() { [ -n "$(find "$ledger" -maxdepth 1 -name "$1")" ]; }
+is_paused() { [ $(($(date +%s) - $(read_time paused))) -le ${String(pauseSeconds)} ]; }
 is_full() { df --output=size,avail "$ledger" | awk 'NR == 2 { exit !($2 < 0.02 * $1) }'; }
 
 owe() {
@@ -26,12 +27,12 @@ record_start() {
   alive=$(read_time alive)
   if [ "$alive" = 0 ]; then
     owe unknown
-  elif has_entry 'running-*'; then
+  elif has_entry 'running-*' || [ "$(show NRestarts)" != 0 ]; then
     owe undrained
   elif [ $((started - alive)) -gt "$window" ]; then
     owe absence
   fi
-  if [ "$alive" = 0 ] || has_entry 'running-*'; then
+  if [ "$alive" = 0 ] || has_entry 'running-*' || [ "$(show NRestarts)" != 0 ]; then
     mark crashed $((alive > 0 ? alive : started - window))
     mark recovered "$started"
   fi
@@ -50,6 +51,7 @@ observe() {
   [ -e "$ledger/$running" ] || record_start "$running"
   touch "$ledger/alive"
   ! is_full || owe full-disk
+  [ ! -e "$ledger/cut-off" ] || [ $(($(date +%s) - $(read_time cut-off))) -le "$window" ] || owe absence
 }
 
 # systemd sets the variables. On SIGTERM Cassandra drains, and Java then exits with 143.
@@ -66,9 +68,22 @@ is_ring_ready() {
   "$nodetool" statusbinary | grep -qx running || return 1
   "$nodetool" describecluster | awk '
     $1 == "Live:" { live = $2 }
-    $1 ~ /^(Joining|Moving|Leaving|Unreachable):$/ { others += $2 }
+    $1 ~ /^(Joining|Moving|Leaving):$/ || /#Down:/ { others += $NF }
     $1 ~ /^[0-9]+\.[0-9]+.*:$/ && !seen[int($1)]++ { majors++ }
     END { exit !(live > 0 && others == 0 && majors == 1) }'
+}
+
+# A process that runs is absent all the same while its gossip is off or it sees no peer. Each check starts two JVMs, so it is rare.
+check_membership() {
+  if [ -e "$ledger/cut-off" ]; then interval=30; elif is_paused; then return 0; else interval=300; fi
+  [ $(($(date +%s) - $(read_time checked))) -ge $interval ] || return 0
+  touch "$ledger/checked"
+  gossip=$("$nodetool" statusgossip) && ring=$("$nodetool" describecluster) || return 0
+  if [ "$gossip" = running ] && ! echo "$ring" | grep -qE 'Live: [01]$'; then
+    rm -f "$ledger/cut-off"
+  else
+    [ -e "$ledger/cut-off" ] || touch "$ledger/cut-off"
+  fi
 }
 
 # Prints each table's keyspace, name, gc_grace_seconds and time of creation. Without a login, only a snapshot shows the schema.
@@ -128,16 +143,16 @@ repair_owed() {
 # The nodes take turns by the clock. The last quarter of a turn is left for the current tables to finish.
 may_run_schedule() {
   now=$(date +%s)
-  [ -e "$schedule" ] && [ $((now / turn % nodes)) = "$place" ] && [ $((now % turn)) -lt $((turn * 3 / 4)) ] &&
-    [ $((now - $(read_time paused))) -gt ${String(pauseSeconds)} ]
+  [ -e "$schedule" ] && [ $((now / turn % nodes)) = "$place" ] && [ $((now % turn)) -lt $((turn * 3 / 4)) ] && ! is_paused
 }
 
-# A table is due after a quarter of its gc_grace_seconds, which leaves time for three failed attempts.
+# A table is due after a quarter of its gc_grace_seconds, which leaves time for three failed attempts. The oldest go first, so that none starves.
 list_scheduled() {
   echo "$tables" | while read -r keyspace name grace created; do
     [ -e "$ledger/scheduled/$keyspace.$name" ] || mark "scheduled/$keyspace.$name" "$created"
-    [ $((turn_began - $(read_time "scheduled/$keyspace.$name"))) -lt $((grace / 4)) ] || echo "$keyspace $name"
-  done
+    repaired=$(read_time "scheduled/$keyspace.$name")
+    [ $((turn_began - repaired)) -lt $((grace / 4)) ] || echo "$repaired $keyspace $name"
+  done | sort -n | cut -d ' ' -f 2-
 }
 
 repair_scheduled() {
@@ -153,6 +168,8 @@ repair_scheduled() {
 repair() {
   [ -e "$ledger/running-$(show InvocationID)" ] && ! is_full || return 0
   mkdir -p "$ledger/owed" "$ledger/scheduled"
+  check_membership
+  [ ! -e "$ledger/cut-off" ] || return 0
   if has_entry 'owed-*'; then repair_owed; elif may_run_schedule; then repair_scheduled; fi
 }`;
 
@@ -174,5 +191,6 @@ case $1 in
 observe) observe ;;
 stopped) record_stop ;;
 repair) repair ;;
+probe) "$nodetool" statusbinary >/dev/null ;;
 *) owe "$1" ;;
 esac`;

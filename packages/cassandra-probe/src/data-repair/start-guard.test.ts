@@ -17,9 +17,11 @@ function createReading(up: readonly string[]) {
 }
 
 /** The peers of `b` report that it has been down for 140 s. */
-function createGuard({ accepted = [] as string[], volume = '' } = {}) {
-  const run = vi.fn((_: string, { text }: { text: string }) =>
-    Promise.resolve({ code: 0, stdout: text.includes('sjk') ? '140000\n9000' : volume, stderr: '' }),
+function createGuard({ accepted = [] as string[], isSlow = false } = {}) {
+  const run = vi.fn(() =>
+    isSlow
+      ? Promise.reject(new Error('timeout'))
+      : Promise.resolve({ code: 0, stdout: '140000\n9000', stderr: '' }),
   );
   const connection = { run, now: () => 0, serviceAddresses: new Map([['b', '10.0.0.2']]) };
   return { run, guard: new StartGuard(connection as never, accepted) };
@@ -29,7 +31,7 @@ test.each([
   ['is refused for a node that can be rebuilt', {}, ['a', 'c'], 'refused'],
   ['is allowed if the loss is accepted', { accepted: ['shop.carts'] }, ['a', 'c'], 'done'],
   ['is allowed if a second node is down', {}, ['a'], 'done'],
-  ['is allowed on an empty volume', { volume: 'empty' }, ['a', 'c'], 'done'],
+  ['waits if the peer does not answer in time', { isSlow: true }, ['a', 'c'], 'again'],
 ])('after too long an absence, the start %s', async (_, options, up, kind) => {
   const { guard } = createGuard(options);
   guard.record(createReading(up));

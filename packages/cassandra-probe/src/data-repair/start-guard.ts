@@ -1,9 +1,8 @@
-import { reasonOf, runOnNode } from '@moult/member-probe';
-import { done, type MemberProblem, type Outcome } from '@moult/rolling-upgrade';
+import { reasonOf } from '@moult/member-probe';
+import { done, type Outcome } from '@moult/rolling-upgrade';
 import type { ClusterConnection } from '@moult/service';
 import { memberOf } from '../client/connect.js';
 import { limitsOf, type Reading } from '../driver/observe.js';
-import { volumePath } from '../service/node-scripts.js';
 import { canRebuild, judgeAbsence, listExpired, readAbsence } from './absence.js';
 import { readGracePeriods } from './tables.js';
 
@@ -11,8 +10,8 @@ import { readGracePeriods } from './tables.js';
 export class StartGuard {
   readonly #connection: ClusterConnection;
   readonly #accepted: readonly string[];
-  /** When each member last answered this process. */
-  readonly #answeredAt = new Map<string, number>();
+  /** The nodes that have passed the check, or have answered this process. The deadlines of the run limit their absence. */
+  readonly #cleared = new Set<string>();
   #last: Reading | undefined;
 
   constructor(connection: ClusterConnection, accepted: readonly string[] = []) {
@@ -22,45 +21,34 @@ export class StartGuard {
 
   record(reading: Reading): void {
     this.#last = reading;
-    for (const { node } of reading.reports) this.#answeredAt.set(node, this.#connection.now());
+    for (const { node } of reading.reports) this.#cleared.add(node);
   }
 
   /** Refuses only if the node can be rebuilt instead. */
   async check(node: string): Promise<Outcome> {
     const reading = this.#last;
-    if (reading === undefined || this.#connection.run === undefined) return done();
+    if (reading === undefined || this.#cleared.has(node)) return done();
     if (!canRebuild(this.#connection, reading.seen, node)) return done();
     try {
       const problem = await this.#findProblem(node, reading);
-      if (problem === undefined) return done();
-      const because = `${node} is not started: ${problem.message}. Abort the run, and rebuild the node`;
-      return { kind: 'refused', because };
+      const advice = 'Abort the run and rebuild the node, or resume with --accept-loss';
+      if (problem !== undefined)
+        return { kind: 'refused', because: `${node} is not started: ${problem}. ${advice}` };
+      this.#cleared.add(node);
+      return done();
     } catch (error) {
       return { kind: 'again', because: reasonOf(error) };
     }
   }
 
-  async #findProblem(node: string, { seen, reports }: Reading): Promise<MemberProblem | undefined> {
+  async #findProblem(node: string, { seen, reports }: Reading): Promise<string | undefined> {
     const connection = this.#connection;
     const [member, peer] = [seen.members.find((one) => one.node === node), reports[0]];
-    if (member?.answer.kind !== 'silent' || peer === undefined) return undefined;
+    if (member === undefined || peer === undefined) return undefined;
     const tables = await readGracePeriods(memberOf(connection, peer.node), limitsOf(connection));
-    // Querying a peer starts a JVM, which would prolong every node's absence.
-    const atMostMs = connection.now() - (this.#answeredAt.get(node) ?? -Infinity);
-    if (listExpired(tables, atMostMs).length === 0 || (await this.#hasNoData(node))) return undefined;
+    if (listExpired(tables, Infinity).length === 0) return undefined;
     const absence = await readAbsence(connection, node, reports);
     const evidence = { absence, tables, accepted: this.#accepted, isRebuildable: true };
-    return judgeAbsence(member, evidence).member.answer.problems?.[0];
-  }
-
-  /** A node that is rebuilt or added starts empty, and so revives nothing. */
-  async #hasNoData(node: string): Promise<boolean> {
-    return (
-      (await runOnNode(
-        this.#connection,
-        node,
-        `test -d ${volumePath}/cassandra/data/system || echo empty`,
-      )) === 'empty'
-    );
+    return judgeAbsence(member, evidence).member.answer.problems?.[0]?.message;
   }
 }

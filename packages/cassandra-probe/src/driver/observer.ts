@@ -2,7 +2,13 @@ import { reasonOf } from '@moult/member-probe';
 import type { AbsenceLimit, MemberSeen, ServiceDriver, ServiceSeen } from '@moult/rolling-upgrade';
 import type { ClusterConnection } from '@moult/service';
 import { memberOf } from '../client/connect.js';
-import { canRebuild, describeLateReturns, judgeAbsence, readAbsence } from '../data-repair/absence.js';
+import {
+  canRebuild,
+  describeLateReturns,
+  judgeAbsence,
+  readAbsence,
+  unknownAbsence,
+} from '../data-repair/absence.js';
 import { locateMember, readLedger } from '../data-repair/attend.js';
 import { describeUnread, type Records } from '../data-repair/attendant.js';
 import { addDataRepairs } from '../data-repair/findings.js';
@@ -92,7 +98,7 @@ async function addAbsences(
       const isInRing = reports.some(({ statuses }) => statuses.has(node));
       if (answer.kind === 'answered' || !isInRing || tables.length === 0)
         return { member, atRisk: [], cautions: [] };
-      const absence = await readAbsence(connection, node, reports);
+      const absence = await readAbsence(connection, node, reports).catch(() => unknownAbsence);
       return judgeAbsence(member, {
         absence,
         tables,

@@ -32,7 +32,8 @@ test('only the tables with an SSTable that differs from its digest are named', (
   expect(check()).toEqual({ status: 0, stdout: '' });
   addSstable('shop/items-2b', 'chanGed', 'changed');
   addSstable('shop/orders-1a/snapshots/old', 'chanGed', 'changed');
-  expect(check()).toEqual({ status: 0, stdout: 'shop.items\n' });
+  addSstable('shop/users-3c/.by_name', 'chanGed', 'changed');
+  expect(check()).toEqual({ status: 0, stdout: 'shop.items\nshop.users\n' });
 });
 
 test('an SSTable that cannot be read fails the check, and does not count as damaged', () => {

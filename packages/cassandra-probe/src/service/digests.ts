@@ -11,8 +11,8 @@ const findings = `${storage}/damaged-sstables`;
  * A script that prints the SSTables below `$1` whose content differs from their digest. gzip's trailer has the same CRC-32. Safety rule: a
  * file that cannot be read fails the script and does not count as damaged, unless a compaction has deleted it.
  */
-export const digestScript: string = String.raw`set -euo pipefail
-find "$1" -ignore_readdir_race -mindepth 3 -maxdepth 3 -name '*-Digest.crc32' | while read -r digest; do
+const digestScript = String.raw`set -euo pipefail
+find "$1" -ignore_readdir_race -mindepth 3 -maxdepth 4 \( -name snapshots -o -name backups \) -prune -o -name '*-Digest.crc32' -print | while read -r digest; do
   file=$(echo "$digest" | sed 's/Digest.crc32$/Data.db/')
   if expected=$(cat "$digest") && found=$(dd if="$file" bs=4M iflag=direct status=none | gzip -1 | tail -c 8 | od -An -tu4 -N4); then
     [ "$found" -eq "$expected" ] 2>/dev/null || [ -z "$expected" ] || echo "$file"
@@ -21,11 +21,18 @@ find "$1" -ignore_readdir_race -mindepth 3 -maxdepth 3 -name '*-Digest.crc32' | 
   fi
 done`;
 
-/** A filter that turns the paths of SSTables into the distinct names of their tables. */
-const nameTables = String.raw`awk -F / '{ sub(/-.*/, "", $(NF - 1)); print $(NF - 2) "." $(NF - 1) }' | sort -u`;
+/** A filter that turns the paths of SSTables into the distinct names of their tables. An index has a folder below its table's. */
+const nameTables = String.raw`sed 's|/\.[^/]*/\([^/]*\)$|/\1|' | awk -F / '{ sub(/-.*/, "", $(NF - 1)); print $(NF - 2) "." $(NF - 1) }' | sort -u`;
 
-const checkScript = `files=$(${asCassandra} nice ionice -c 3 bash -c ${quoteForShell(digestScript)} bash ${storage}/data)
-printf '%s' "$files" | ${asCassandra} tee ${findings} | ${nameTables}`;
+/** Safety rule: the check ends with the service, because its open files would keep a run from unmounting the volume. */
+const checkScript = `output=$(systemd-run -q --pipe --wait --collect -p BindsTo=cassandra.service -p After=cassandra.service -p User=cassandra \\
+  -p Nice=19 -p IOSchedulingClass=idle bash -s ${storage}/data <<'SCRIPT'
+${digestScript}
+echo complete
+SCRIPT
+)
+[ "$(echo "$output" | tail -n 1)" = complete ] || { echo 'Cassandra stopped during the check' >&2; exit 1; }
+echo "$output" | sed '$d' | ${asCassandra} tee ${findings} | ${nameTables}`;
 
 /**
  * Safety rule: a finding counts only while its file exists, and a log line only if the running process has written it. That exception names

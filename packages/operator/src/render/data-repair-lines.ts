@@ -44,6 +44,6 @@ export function formatDataRepairs({
   const pass =
     ageSeconds === null
       ? 'no pass is complete yet'
-      : `the last complete pass is ${spanText(1_000 * ageSeconds)} old`;
+      : `every table was repaired, or created, within the last ${spanText(1_000 * ageSeconds)}`;
   return [...owed, `scheduled data repair: ${pass}`];
 }

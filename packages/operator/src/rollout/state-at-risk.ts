@@ -28,9 +28,10 @@ function isRevival({ lostBy }: StateAtRisk): boolean {
   return lostBy === 'absence' || lostBy === 'start';
 }
 
-/** A rebuilt member returns without its old data, so it revives nothing. */
+/** A rebuilt member returns without its old data, so it revives nothing. Neither does a resize, in which no member returns. */
 function isRevivedBy({ lostBy, onlyOn }: StateAtRisk, plan: Plan | null): boolean {
   if (plan === null) return true;
+  if (plan.resize !== undefined) return false;
   const returning = plan.moves.filter(({ change, rebuild }) => change !== 'join' && rebuild !== true);
   if (lostBy === 'start') return returning.some(({ node }) => node === onlyOn);
   return (

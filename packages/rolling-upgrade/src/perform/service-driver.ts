@@ -35,7 +35,7 @@ export interface ServiceDriver {
    */
   readonly checkImage?: (node: string) => Promise<ImageCheck>;
 
-  /** `refused` if the stopped member of a node must not start on its data, and otherwise `done` or `again`. Omit if it always may. */
+  /** `refused` if a stopped member must not start on its data. A run of a created cluster calls it before the node gets its volume. */
   readonly checkStart?: (node: string) => Promise<Outcome>;
 
   /** Transfers leadership from `from` to `to`. Done if `from` is not the leader; refused if the service cannot transfer leadership. */

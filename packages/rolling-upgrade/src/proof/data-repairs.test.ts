@@ -6,7 +6,7 @@ import { ringOf } from '../test-support/ring.js';
 
 /** A ring whose second node owes a data repair that never ends, whenever `isOwed` says so. */
 function createRing(state: DataRepair['state'], isOwed: (scenario: Scenario) => boolean = () => true) {
-  const scenario = new Scenario({ seed: 5, nodes: 3, ...ringOf(3) });
+  const scenario = new Scenario(ringOf(3));
   const hands = scenario.hands();
   const { driver } = hands.ports;
   const look = driver.look.bind(driver);
@@ -69,15 +69,4 @@ test('a data repair does not delay the rebuild of a node, whose damage may be wh
   expect(await scenario.runOnce(planned.kind === 'planned' ? planned.plan : null, hands)).toMatchObject({
     outcome: 'done',
   });
-});
-
-test('a member whose driver refuses its start stays stopped, and the run can be aborted', async () => {
-  const { scenario, hands } = createRing('deferred');
-  Object.assign(hands.ports.driver, {
-    checkStart: () => Promise.resolve({ kind: 'refused', because: 'it is stale' }),
-  });
-  const end = await scenario.runOnce(await scenario.mustPlan('upgrade', '2'), hands);
-  expect([end, hasStarted(scenario)]).toMatchObject([{ halt: { step: 'start-service' } }, false]);
-  await scenario.ask('abort', 'it needs a rebuild');
-  expect(await scenario.runOnce(null, hands)).toMatchObject({ outcome: 'aborted', left: ['kv-1'] });
 });

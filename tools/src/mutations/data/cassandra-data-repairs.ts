@@ -19,15 +19,15 @@ export const cassandraDataRepairInvariants: readonly DataInvariant[] = [
       {
         rule: 'a start without a drain owes a data repair',
         file: program,
-        find: 'owe undrained',
-        put: ':',
+        find: "elif has_entry 'running-*' ||",
+        put: 'elif',
         test: [programTests, 'owes a data repair'],
       },
       {
         rule: 'a long absence owes a data repair',
         file: program,
-        find: 'owe absence',
-        put: ':',
+        find: '[ $((started - alive)) -gt "$window" ]',
+        put: 'false',
         test: [programTests, 'owes a data repair'],
       },
       {
@@ -125,10 +125,10 @@ export const cassandraDataRepairInvariants: readonly DataInvariant[] = [
       },
       {
         rule: "a run obeys the driver's refusal of a start",
-        file: `${engine}/perform/perform.ts`,
-        find: "check === null || check.kind === 'done'",
-        put: 'check === null || true',
-        test: [runTests, 'refuses its start'],
+        file: `${operator}/provisioned/engine/check-starts.ts`,
+        find: "guard('volume', effect.volume,",
+        put: "guard('volume', '',",
+        test: [`${operator}/provisioned/engine/check-starts.test.ts`, 'neither its volume'],
       },
       {
         rule: 'a plan is checked against gc_grace_seconds',

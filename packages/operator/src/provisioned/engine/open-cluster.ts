@@ -26,6 +26,7 @@ import { memoize } from '../../program/memoize.js';
 import { runnerClock } from '../../program/runner-clock.js';
 import { stableDials } from '../../program/stable-dials.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
+import { withStartChecks } from './check-starts.js';
 import { memberRebuilder } from './rebuild-member.js';
 import { withVolumeUse } from './record-volume-use.js';
 import { createResizePorts } from './resize-ports.js';
@@ -158,7 +159,7 @@ export function openCluster(access: RunTarget): OpenCluster {
   };
   const resizing = plan.resize && resize && createResizePorts({ ...members, resize, createMachines }, plan);
   const ports = withVolumeUse({ ...basic, ...rebuilding, ...resizing }, clients.ec2Reads, plan);
-  return { ports, reach, [Symbol.asyncDispose]: close };
+  return { ports: withStartChecks(ports, plan), reach, [Symbol.asyncDispose]: close };
 }
 
 /** Opens a cluster without a run, for observations and client requests. */

@@ -1,4 +1,4 @@
-import type { CallOptions } from '@moult/member-probe';
+import { type CallOptions, goDurationMs } from '@moult/member-probe';
 import { z } from 'zod';
 import type { NodeNamer } from './connect.js';
 import { asText, type CqlMember, literal, type Statement } from './member.js';
@@ -114,6 +114,13 @@ export async function readSettings(
 export function dataDirectories(settings: ReadonlyMap<string, string>): readonly string[] {
   const listed = (settings.get('data_file_directories') ?? '').replaceAll(/^\[|"|]$/g, '').split(/, ?/);
   return [...[settings.get('local_system_data_file_directory') ?? []].flat(), ...listed];
+}
+
+/** Parses `max_hint_window`: one number and one unit, which may be days. Pure. */
+export function readHintWindowMs(settings: MemberFacts['settings']): number | null {
+  const text = settings.get('max_hint_window') ?? '';
+  const [, days] = /^(\d+)d$/.exec(text) ?? [];
+  return days === undefined ? goDurationMs(text) : Number(days) * 86_400_000;
 }
 
 /** Whether authentication is disabled, in which case `system_auth` is never read. */

@@ -1,8 +1,7 @@
 import { runOnNode } from '@moult/member-probe';
 import type { ClusterConnection } from '@moult/service';
 import { memberOf } from '../client/connect.js';
-import { dataDirectories, readSettings } from '../client/facts.js';
-import { readHintWindowMs } from '../driver/health.js';
+import { dataDirectories, readHintWindowMs, readSettings } from '../client/facts.js';
 import { buildAttendScript, type MemberSite } from './install.js';
 import { buildReadScript, type Ledger, parseLedger } from './ledger.js';
 import { readGracePeriods } from './tables.js';

@@ -1,8 +1,7 @@
 import { reasonOf, runOnNode } from '@moult/member-probe';
 import type { DataRepair } from '@moult/rolling-upgrade';
 import type { ClusterConnection } from '@moult/service';
-import type { MemberFacts } from '../client/facts.js';
-import { clusterFindings } from '../driver/health.js';
+import { type MemberFacts, readHintWindowMs } from '../client/facts.js';
 import { attendNode, type AttendOptions, readLedger } from './attend.js';
 import { type MemberSite, unitTemplate } from './install.js';
 import type { Ledger } from './ledger.js';
@@ -52,7 +51,8 @@ export class RepairAttendant {
     const ledgers = new Map(
       visits.flatMap(([node, { ledger }]) => (ledger ? [[node, ledger] as const] : [])),
     );
-    const hintWindowMs = clusterFindings(members).catchUp?.windowMs;
+    const windows = members.flatMap(({ settings }) => readHintWindowMs(settings) ?? []);
+    const hintWindowMs = windows.length === 0 ? undefined : Math.min(...windows);
     for (const [node, visit] of visits) {
       const wasServing = !returning.includes(node) && 1_000 * visit.generation < this.#createdAt;
       void this.#refresh(node, visit, { wasServing, hintWindowMs }, listCauses(node, ledgers));

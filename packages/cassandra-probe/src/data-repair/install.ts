@@ -1,5 +1,5 @@
 import { quoteForShell } from '@moult/member-probe';
-import { asCassandra, volumePath } from '../service/node-scripts.js';
+import { asCassandra, volumePath } from '../node/scripts.js';
 import { ledgerName, programBody } from './program.js';
 
 /** The template of the units that run the program. An instance's name is the program's argument. */

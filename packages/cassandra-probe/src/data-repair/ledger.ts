@@ -1,8 +1,8 @@
-import { volumePath } from '../service/node-scripts.js';
+import { volumePath } from '../node/scripts.js';
 import { buildPrelude, type MemberSite, scheduleMarker, unitTemplate } from './install.js';
 
 /** A span of time, in milliseconds since the epoch. */
-export interface Span {
+interface Span {
   readonly from: number;
   readonly to: number;
 }

@@ -1,6 +1,6 @@
 import { runOnNode } from '@moult/member-probe';
 import type { ClusterConnection, ClusterSettingsSupport, ConfiguredSettings } from '@moult/service';
-import { volumePath } from '../service/node-scripts.js';
+import { volumePath } from '../node/scripts.js';
 import { attendNode } from './attend.js';
 import { scheduleMarker } from './install.js';
 

@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
-import { goDurationMs } from '@moult/member-probe';
 import type { MemberAnswer, MemberProblem, ServiceSeen, UnsafeSetting } from '@moult/rolling-upgrade';
-import type { Identity, MemberFacts } from '../client/facts.js';
+import { type Identity, type MemberFacts, readHintWindowMs } from '../client/facts.js';
 
 /** Gossip states of nodes that are no longer members. */
 const departed: ReadonlySet<string> = new Set(['LEFT', 'removed']);
@@ -85,13 +84,6 @@ export function clusterFindings(
     ],
     ...(catchUp === undefined ? {} : { catchUp }),
   };
-}
-
-/** Parses `max_hint_window`: one number and one unit, which may be days. Pure. */
-export function readHintWindowMs(settings: MemberFacts['settings']): number | null {
-  const text = settings.get('max_hint_window') ?? '';
-  const [, days] = /^(\d+)d$/.exec(text) ?? [];
-  return days === undefined ? goDurationMs(text) : Number(days) * 86_400_000;
 }
 
 /** The setting values under which a member stores every hint. */

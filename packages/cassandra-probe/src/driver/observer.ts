@@ -11,11 +11,11 @@ import {
 } from '../data-repair/absence.js';
 import { locateMember, readLedger } from '../data-repair/attend.js';
 import { describeUnread, type Records } from '../data-repair/attendant.js';
-import { addDataRepairs } from '../data-repair/findings.js';
+import { addDataRepairs } from './data-repairs.js';
 import type { Ledger } from '../data-repair/ledger.js';
 import { describeScheduleFailures } from '../data-repair/owed.js';
 import { readGracePeriods } from '../data-repair/tables.js';
-import { readDamagedTables } from '../service/digests.js';
+import { readDamagedTables } from '../node/digests.js';
 import { inspectFiles } from './files.js';
 import { limitsOf, observe, type Reading } from './observe.js';
 import { Sentinels } from './sentinels.js';

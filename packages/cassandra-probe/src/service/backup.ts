@@ -4,8 +4,8 @@ import { type BackupSupport, type ClusterConnection, CommandFailed, type LoadInp
 import { attendNode } from '../data-repair/attend.js';
 import { buildNewLedgerScript } from '../data-repair/install.js';
 import { grantPrefix } from './access.js';
-import { buildDropScript, digests } from './digests.js';
-import { asCassandra, buildTaskScript, dropIns, givenUp, volumePath } from './node-scripts.js';
+import { buildDropScript, digests } from '../node/digests.js';
+import { asCassandra, buildTaskScript, dropIns, givenUp, volumePath } from '../node/scripts.js';
 import { rebuildDropIn, streamDirectory } from './rebuild.js';
 import { adminPassword, passwordHistory, resetPasswords } from './rotation.js';
 import { listNeighbours, listReplicaSets } from './ring-place.js';

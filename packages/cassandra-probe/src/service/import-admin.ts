@@ -1,7 +1,7 @@
 import { quoteForShell, runOnNode, secretOf } from '@moult/member-probe';
 import type { ClusterConnection } from '@moult/service';
 import { secretNames } from '../client/connect.js';
-import { asCassandra } from './node-scripts.js';
+import { asCassandra } from '../node/scripts.js';
 
 /** A program that writes the row of `admin` into an SSTable. An SSTable does not name its table, so any with these columns will do. */
 const writerSource = `import org.apache.cassandra.io.sstable.CQLSSTableWriter;

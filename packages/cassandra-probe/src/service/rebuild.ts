@@ -5,7 +5,7 @@ import { readFacts, readIdentity } from '../client/facts.js';
 import { isInRing, readRing } from '../client/ring.js';
 import { buildLostHintsScript, buildNewLedgerScript, scheduleMarker } from '../data-repair/install.js';
 import { listUnreplicatedKeyspaces } from '../driver/placement.js';
-import { buildOnceScript, dropIns, scriptMs, volumePath } from './node-scripts.js';
+import { buildOnceScript, dropIns, scriptMs, volumePath } from '../node/scripts.js';
 
 /** The directory on the data volume that a node streams into. */
 export const streamDirectory = 'cassandra.streamed';

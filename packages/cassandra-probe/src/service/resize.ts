@@ -1,7 +1,7 @@
 import { runOnNode } from '@moult/member-probe';
 import { createCertificateResize, deleteOtherNodeSecrets } from '@moult/member-probe/certificates';
 import type { Resize } from '@moult/service';
-import { buildOnceScript, scriptMs } from './node-scripts.js';
+import { buildOnceScript, scriptMs } from '../node/scripts.js';
 import { addNode, readState, rebuild } from './rebuild.js';
 import { initialSize, storeRing } from './secrets.js';
 

@@ -2,6 +2,7 @@ import type { DataInvariant } from '../mutation.js';
 
 const repair = 'packages/cassandra-probe/src/data-repair';
 const service = 'packages/cassandra-probe/src/service';
+const scripts = 'packages/cassandra-probe/src/node';
 const engine = 'packages/rolling-upgrade/src';
 const operator = 'packages/operator/src';
 const program = `${repair}/program.ts`;
@@ -144,10 +145,10 @@ export const cassandraDataRepairInvariants: readonly DataInvariant[] = [
     rules: [
       {
         rule: 'a read error is no damage',
-        file: `${service}/digests.ts`,
+        file: `${scripts}/digests.ts`,
         find: '|| exit 1',
         put: '|| echo "$file"',
-        test: [`${service}/digests.test.ts`, 'cannot be read'],
+        test: [`${scripts}/digests.test.ts`, 'cannot be read'],
       },
       {
         rule: 'a table that is damaged twice is not dropped',

@@ -1,8 +1,8 @@
 import type { ServiceSeen } from '@moult/rolling-upgrade';
-import { clusterFindings } from '../driver/health.js';
-import type { Reading } from '../driver/observe.js';
-import type { Records } from './attendant.js';
-import { describeSchedule, findObstacle, listDataRepairs, listRepairWork } from './owed.js';
+import { clusterFindings } from './health.js';
+import type { Reading } from './observe.js';
+import type { Records } from '../data-repair/attendant.js';
+import { describeSchedule, findObstacle, listDataRepairs, listRepairWork } from '../data-repair/owed.js';
 
 /** Adds the owed data repairs and the state of the schedule to an observation. Pure. */
 export function addDataRepairs(

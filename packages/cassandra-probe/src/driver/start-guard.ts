@@ -2,9 +2,9 @@ import { reasonOf } from '@moult/member-probe';
 import { done, type Outcome } from '@moult/rolling-upgrade';
 import type { ClusterConnection } from '@moult/service';
 import { memberOf } from '../client/connect.js';
-import { limitsOf, type Reading } from '../driver/observe.js';
-import { canRebuild, judgeAbsence, listExpired, readAbsence } from './absence.js';
-import { readGracePeriods } from './tables.js';
+import { limitsOf, type Reading } from './observe.js';
+import { canRebuild, judgeAbsence, listExpired, readAbsence } from '../data-repair/absence.js';
+import { readGracePeriods } from '../data-repair/tables.js';
 
 /** Keeps a run from starting a node that has been out for longer than `gc_grace_seconds`, as after a halt that lasted for days. */
 export class StartGuard {

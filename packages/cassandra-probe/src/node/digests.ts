@@ -1,6 +1,6 @@
 import { quoteForShell, runOnNode } from '@moult/member-probe';
 import type { ClusterConnection, DataDigests } from '@moult/service';
-import { asCassandra, volumePath } from './node-scripts.js';
+import { asCassandra, volumePath } from './scripts.js';
 
 const storage = `${volumePath}/cassandra`;
 

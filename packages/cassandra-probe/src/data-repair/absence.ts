@@ -26,11 +26,14 @@ const startMs = 20_000;
 /** How long after a node's return (ms) its absence is still reported. */
 const remindMs = 3_600_000;
 
+/** How long an answer about an absence is reused (ms). A run checks again before the node starts. */
+const reuseMs = 30_000;
+
 /** A message names at most this many tables. */
 const maxNamed = 20;
 
 /** An absence of which nothing is known. */
-export const unknownAbsence: Absence = { atLeastMs: 0, isKnown: false };
+const unknownAbsence: Absence = { atLeastMs: 0, isKnown: false };
 
 /**
  * Queries the failure detector of the peer that has run longest. No system table shows how long a node has been down. Rejects if that peer
@@ -50,6 +53,21 @@ export async function readAbsence(
   if (downMs === undefined) return unknownAbsence;
   const upMs = 1_000 * (Number(now) - peer.generation);
   return { atLeastMs: Number(downMs), isKnown: Number(downMs) < upMs - startMs };
+}
+
+/** Reads a node's absence from its peers. It never rejects. */
+export type AbsenceReader = (node: string, peers: readonly MemberFacts[]) => Promise<Absence>;
+
+/** Reuses each answer for half a minute, because a plan observes an unhealthy cluster several times, and each query starts a JVM. */
+export function createAbsenceCache(connection: ClusterConnection): AbsenceReader {
+  const known = new Map<string, { readonly at: number; readonly absence: Absence }>();
+  return async (node, peers) => {
+    const [at, last] = [connection.now(), known.get(node)];
+    if (last !== undefined && at - last.at < reuseMs) return last.absence;
+    const absence = await readAbsence(connection, node, peers).catch(() => undefined);
+    if (absence !== undefined) known.set(node, { at, absence });
+    return absence ?? unknownAbsence;
+  };
 }
 
 /** The tables whose tombstones may be gone after an absence. A table at 0 never keeps any, so it does not count. Pure. */

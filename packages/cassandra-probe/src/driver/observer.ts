@@ -3,11 +3,11 @@ import type { AbsenceLimit, MemberSeen, ServiceDriver, ServiceSeen } from '@moul
 import type { ClusterConnection } from '@moult/service';
 import { memberOf } from '../client/connect.js';
 import {
+  type AbsenceReader,
   canRebuild,
+  createAbsenceCache,
   describeLateReturns,
   judgeAbsence,
-  readAbsence,
-  unknownAbsence,
 } from '../data-repair/absence.js';
 import { locateMember, readLedger } from '../data-repair/attend.js';
 import { describeUnread, type Records } from '../data-repair/attendant.js';
@@ -26,6 +26,7 @@ export function observer(
   accepted: readonly string[] = [],
 ): Pick<ServiceDriver, 'look'> {
   const sentinels = new Sentinels();
+  const findAbsence = createAbsenceCache(connection);
   return {
     look: async (nodes) => {
       const reading = await observe(connection, sentinels, nodes);
@@ -44,7 +45,7 @@ export function observer(
         { ...reading, seen: { ...inspected, members, cautions, absenceLimits: tables } },
         records,
       );
-      return addAbsences(connection, { ...reading, seen }, accepted);
+      return addAbsences(connection, { ...reading, seen }, { accepted, findAbsence });
     },
   };
 }
@@ -89,7 +90,7 @@ async function addDamage(connection: ClusterConnection, member: MemberSeen): Pro
 async function addAbsences(
   connection: ClusterConnection,
   { seen, reports }: Reading,
-  accepted: readonly string[],
+  { accepted, findAbsence }: { readonly accepted: readonly string[]; readonly findAbsence: AbsenceReader },
 ): Promise<ServiceSeen> {
   const { absenceLimits: tables = [], cautions = [] } = seen;
   const verdicts = await Promise.all(
@@ -98,7 +99,7 @@ async function addAbsences(
       const isInRing = reports.some(({ statuses }) => statuses.has(node));
       if (answer.kind === 'answered' || !isInRing || tables.length === 0)
         return { member, atRisk: [], cautions: [] };
-      const absence = await readAbsence(connection, node, reports).catch(() => unknownAbsence);
+      const absence = await findAbsence(node, reports);
       return judgeAbsence(member, {
         absence,
         tables,

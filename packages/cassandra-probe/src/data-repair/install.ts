@@ -150,7 +150,8 @@ export function buildAttendScript(attendance: Attendance): string {
 ${buildLedgerScript(attendance)}
 as_owner touch "$ledger/paused"
 ${buildInstallScript(attendance)}
-systemctl start ${unitTemplate}observe.service`;
+systemctl start ${unitTemplate}observe.service
+systemctl start ${unitTemplate}serving.service`;
 }
 
 /** A script that gives the new data in a storage directory its ledger. It then owes no data repair. */

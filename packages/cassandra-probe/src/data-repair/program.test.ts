@@ -1,11 +1,13 @@
 // @module-tag programs
 import { spawnSync } from 'node:child_process';
 import {
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs';
@@ -46,7 +48,7 @@ beforeEach(() => {
   put('ring', describeRing(0, ['5.0.9']));
   put('tables', 'shop/orders 864000\nshop/sessions 0\n');
   for (const name of ['calls', 'failing']) put(name, '');
-  mark('alive', 0);
+  mark('alive', -5);
   start('first');
 });
 afterEach(() => rmSync(folder, { recursive: true }));
@@ -115,6 +117,16 @@ test.each<[string, () => void, string]>([
   happen();
   start('second');
   expect(listOwed()).toEqual([marker]);
+});
+
+test('an absence lasts until the node serves', () => {
+  stop('success', '143');
+  mark('alive', 3_000);
+  start('second');
+  const cutOff = join(folder, ledgerName, 'cut-off');
+  expect(Date.now() - statSync(cutOff).mtimeMs).toBeGreaterThanOrEqual(3_000_000);
+  run('serving');
+  expect(existsSync(cutOff)).toBe(false);
 });
 
 test('a full disk owes a data repair, which waits for space', () => {

@@ -29,8 +29,6 @@ record_start() {
     owe unknown
   elif has_entry 'running-*' || [ "$(show NRestarts)" != 0 ]; then
     owe undrained
-  elif [ $((started - alive)) -gt "$window" ]; then
-    owe absence
   fi
   if [ "$alive" = 0 ] || has_entry 'running-*' || [ "$(show NRestarts)" != 0 ]; then
     mark crashed $((alive > 0 ? alive : started - window))
@@ -39,6 +37,9 @@ record_start() {
   if [ "$alive" != 0 ] && [ "$alive" -lt "$started" ]; then
     mark left "$alive"
     mark returned "$started"
+    # The absence lasts until the node serves, which can be long after its process has started.
+    [ -e "$ledger/cut-off" ] || mark cut-off "$alive"
+    touch "$ledger/starting"
   fi
   touch "$ledger/$1"
   find "$ledger" -maxdepth 1 -name 'running-*' ! -name "$1" -delete
@@ -54,11 +55,10 @@ observe() {
   [ ! -e "$ledger/cut-off" ] || [ $(($(date +%s) - $(read_time cut-off))) -le "$window" ] || owe absence
 }
 
-# systemd sets the variables. On SIGTERM Cassandra drains, and Java then exits with 143.
+# systemd sets the variables. On SIGTERM Cassandra drains, and Java then exits with 143. Its absence began with the drain.
 record_stop() {
   [ "$(printenv SERVICE_RESULT)" = success ] || [ "$(printenv EXIT_STATUS)" = 143 ] || return 0
   [ -e "$ledger/running-$INVOCATION_ID" ] || return 0
-  touch "$ledger/alive"
   rm "$ledger/running-$INVOCATION_ID"
 }`;
 
@@ -80,7 +80,7 @@ check_membership() {
   touch "$ledger/checked"
   gossip=$("$nodetool" statusgossip) && ring=$("$nodetool" describecluster) || return 0
   if [ "$gossip" = running ] && ! echo "$ring" | grep -qE 'Live: [01]$'; then
-    rm -f "$ledger/cut-off"
+    rm -f "$ledger/cut-off" "$ledger/starting"
   else
     [ -e "$ledger/cut-off" ] || touch "$ledger/cut-off"
   fi
@@ -189,6 +189,7 @@ ${repairFunctions}
 
 case $1 in
 observe) observe ;;
+serving) [ ! -e "$ledger/starting" ] || rm -f "$ledger/cut-off" "$ledger/starting" ;;
 stopped) record_stop ;;
 repair) repair ;;
 probe) "$nodetool" statusbinary >/dev/null ;;

@@ -27,8 +27,8 @@ export const cassandraDataRepairInvariants: readonly DataInvariant[] = [
       {
         rule: 'a long absence owes a data repair',
         file: program,
-        find: '[ $((started - alive)) -gt "$window" ]',
-        put: 'false',
+        find: 'mark cut-off "$alive"',
+        put: ':',
         test: [programTests, 'owes a data repair'],
       },
       {

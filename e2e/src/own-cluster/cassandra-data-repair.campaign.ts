@@ -125,22 +125,24 @@ test(
     await shop.keepWriting('orders', () => moult(`replace dev ${second} --rebuild --yes`));
     await expectHealthyAndComplete('carts');
     expect(await shop.compareReplicas('orders')).toEqual(complete);
+    await shop.dropTable('carts');
   },
 );
 
 test('an upgrade that would revive deleted rows is refused', { timeout: stepMs }, async () => {
+  await shop.createTable('baskets', 'AND gc_grace_seconds = 60');
   await shop.createTable('sessions', 'AND gc_grace_seconds = 0');
   await team.edit(periodic, '');
   await moult(`build --subnet ${await bakerySubnet(lab.clients.ec2)}`);
   const running = await lab.instances();
   const said = await moult('apply dev --yes', 4);
   expectReason({ said }, 'state-at-risk');
-  expect(said).toContain('--accept-loss shop.carts,shop.sessions');
+  expect(said).toContain('--accept-loss shop.baskets,shop.sessions');
   expect(await lab.instances()).toEqual(running);
 
-  const plan = await moult('plan dev --accept-loss shop.carts,shop.sessions', 2);
+  const plan = await moult('plan dev --accept-loss shop.baskets,shop.sessions', 2);
   expect(plan).toContain('commitlog_sync changes from periodic to batch');
-  await shop.dropTable('carts');
+  await shop.dropTable('baskets');
   await shop.dropTable('sessions');
 });
 

@@ -118,8 +118,8 @@ test(
       expect(await moult('status dev')).toMatch(/^next: .*moult replace dev .*cassandra-1$/m);
       await moult('replace dev cassandra-1 --yes');
     });
-    // The one remaining set is of the ranges that cassandra-1 does not hold.
-    expect(await findIncomplete()).toEqual(['cassandra-3 cassandra-4']);
+    // The hints of cassandra-1 are lost, so cassandra-2 gets a data repair too, also of the ranges that cassandra-1 does not hold.
+    expect(await findIncomplete()).toEqual([]);
   },
 );
 

@@ -56,14 +56,14 @@ test('a ring with authentication is adopted and upgraded', async () => {
     await client.execute(cql);
   const hints = '/var/lib/cassandra/hints';
   await owner.onNodes(`mv ${hints} /var/tmp/hints && ln -s /var/tmp/hints ${hints}`, ['cassandra-b']);
-  expectReason(await moult(adopt, 4), 'unsafe-setting');
+  expectReason(await moult(adopt, 4), 'data-on-root');
   await owner.onNodes(`rm ${hints} && mv /var/tmp/hints ${hints}`, ['cassandra-b']);
 
   await moult(adopt);
   const upgrade = `cluster upgrade ring --image ${owner.images.v2} --service-version 5.0.9`;
   // Cassandra 5.0 defaults to the storage compatibility mode CASSANDRA_4, so an upgrade whose target version omits that mode is refused.
   expectReason(await moult(upgrade, 4), 'version-path');
-  await moult(`${upgrade}+cassandra-4`);
+  expect((await moult(`${upgrade}+cassandra-4`)).said).not.toContain('needs a data repair:');
   const upgraded = { answer: { healthy: true, version: '5.0.9+cassandra-4' } };
   expect(JSON.parse((await moult('cluster status ring --json')).data)).toMatchObject({
     members: [upgraded, upgraded, upgraded],

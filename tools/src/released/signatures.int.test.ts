@@ -86,6 +86,7 @@ const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
     'Change.readBackupNeed: required',
     'SeenAdopted.service: required',
     'SimService.converted: removed',
+    'withSource(): wider string',
   ],
   '5c8f9523': [
     ...listSessionFields('afterApply', 'beforeApply', 'beforeRollout', 'hasShownPlan'),
@@ -103,8 +104,11 @@ const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
     // The manual shows none of these names.
     'Change.readBackupNeed: required',
     'Change.whyNoBackup: removed',
+    'Replicas.listOwnedKeys: removed',
+    'Replicas.syncPeriodMs: removed',
     'SeenAdopted.service: required',
     'SimService.converted: removed',
+    'withSource(): wider string',
   ],
 };
 

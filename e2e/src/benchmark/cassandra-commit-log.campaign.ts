@@ -1,8 +1,9 @@
 import { join } from 'node:path';
-import { asService, builtInServices } from '@moult/cli';
+import { asService } from '@moult/cli';
 import { imageStore, Laboratory } from '@moult/laboratory';
 import { expect, test } from 'vitest';
 import { CassandraApplication } from '../own-cluster/cassandra-application.js';
+import { loadService } from '../own-cluster/load-service.js';
 import { defineSmallCluster } from '../own-cluster/small-cluster.js';
 import { TeamFolder } from '../own-cluster/team-folder.js';
 
@@ -21,8 +22,7 @@ const findMedian = (values: readonly number[]) =>
 
 test('Cassandra takes writes at QUORUM in each mode of its commit log', async () => {
   await using team = await TeamFolder.withCheckout();
-  const service = await builtInServices.find(({ name }) => name === 'cassandra')?.load();
-  if (service === undefined) throw new Error('Cassandra is not built in');
+  const service = await loadService('cassandra');
   await using lab = await Laboratory.open(asService(service), 3, [], { imageStore });
   await defineSmallCluster(team, lab, 'cassandra');
   await team.edit('"volume":', '"clients":["10.0.0.0/8"],"volume":');

@@ -1,9 +1,10 @@
 import { resolve } from 'node:path';
 import { dataPath } from '@moult/aws';
-import { asService, builtInServices } from '@moult/cli';
+import { asService } from '@moult/cli';
 import { imageStore, Laboratory, phrases } from '@moult/laboratory';
 import { secondsText } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
+import { loadService } from '../own-cluster/load-service.js';
 import { defineSmallCluster } from '../own-cluster/small-cluster.js';
 import { TeamFolder } from '../own-cluster/team-folder.js';
 import { measureDowntime } from './write-downtime.js';
@@ -56,8 +57,7 @@ async function measureRestore(
 }
 
 test('PostgreSQL is restored from slowly loading snapshots, at one and ten times the size', async () => {
-  const service = await builtInServices.find(({ name }) => name === 'postgres')?.load();
-  if (service === undefined) throw new Error('PostgreSQL is not built in');
+  const service = await loadService('postgres');
   await using team = await TeamFolder.withCheckout();
   await using lab = await Laboratory.open(asService(service), 3, [], {
     imageStore,

@@ -1,10 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { asService, builtInServices } from '@moult/cli';
+import { asService } from '@moult/cli';
 import { imageStore, Laboratory } from '@moult/laboratory';
 import { execa } from 'execa';
 import { expect, vi } from 'vitest';
 import { z } from 'zod';
+import { loadService } from './load-service.js';
 import { defineSmallCluster } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
 
@@ -37,8 +38,7 @@ export class ArchivingCluster implements AsyncDisposable {
   }
 
   static async open(): Promise<ArchivingCluster> {
-    const service = await builtInServices.find(({ name }) => name === 'postgres')?.load();
-    if (service === undefined) throw new Error('PostgreSQL is not built in');
+    const service = await loadService('postgres');
     const lab = await Laboratory.open(asService(service), 3, [], { imageStore });
     return new ArchivingCluster(await TeamFolder.withCheckout(), lab);
   }

@@ -2,10 +2,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RebootInstancesCommand } from '@aws-sdk/client-ec2';
 import { removeResource } from '@moult/aws';
-import { asService, builtInServices } from '@moult/cli';
+import { asService } from '@moult/cli';
 import { bakerySubnet, expectReason, imageStore, Laboratory } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { CassandraApplication } from './cassandra-application.js';
+import { loadService } from './load-service.js';
 import { defineSmallCluster } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
 
@@ -27,8 +28,7 @@ const cleanUp: (() => PromiseLike<void>)[] = [];
 beforeAll(async () => {
   team = await TeamFolder.withCheckout();
   cleanUp.push(() => team[Symbol.asyncDispose]());
-  const service = await builtInServices.find(({ name }) => name === 'cassandra')?.load();
-  if (service === undefined) throw new Error('Cassandra is not built in');
+  const service = await loadService('cassandra');
   lab = await Laboratory.open(asService(service), 3, [], { imageStore });
   cleanUp.push(() => lab[Symbol.asyncDispose]());
   // The cluster begins with the commit log of older images, which can lose acknowledged writes.

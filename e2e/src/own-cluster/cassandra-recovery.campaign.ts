@@ -1,17 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DescribeVolumesCommand } from '@aws-sdk/client-ec2';
 import { removeResource } from '@moult/aws';
-import { asService, builtInServices } from '@moult/cli';
+import { asService } from '@moult/cli';
 import { imageStore, Laboratory } from '@moult/laboratory';
 import { type ClusterConnection, requireCapability } from '@moult/service';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { loadService } from './load-service.js';
 import { defineSmallCluster } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
 
 // The timeout of each test (ms). The tests in this file depend on each other, and run in order.
 const stepMs = 1_800_000;
-const service = await builtInServices.find(({ name }) => name === 'cassandra')?.load();
-if (service === undefined) throw new Error('Cassandra is not built in');
+const service = await loadService('cassandra');
 const workload = await requireCapability(service, 'workload')();
 const coordinator = 'cassandra-4';
 const slowly = { timeout: 600_000, interval: 3_000 };

@@ -1,9 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { DescribeVolumesCommand } from '@aws-sdk/client-ec2';
-import { asService, builtInServices } from '@moult/cli';
+import { asService } from '@moult/cli';
 import { bakerySubnet, expectReason, imageStore, Laboratory, takeBlock } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { loadService } from './load-service.js';
 import { terraformVariables } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
 
@@ -41,8 +42,7 @@ const orders: string[] = [];
 beforeAll(async () => {
   team = await TeamFolder.withCheckout();
   cleanUp.push(() => team[Symbol.asyncDispose]());
-  const service = await builtInServices.find(({ name }) => name === 'cassandra')?.load();
-  if (service === undefined) throw new Error('Cassandra is not built in');
+  const service = await loadService('cassandra');
   lab = await Laboratory.open(asService(service), 3, [], { imageStore });
   cleanUp.push(() => lab[Symbol.asyncDispose]());
   team.variables = { ...lab.env('dev'), ...terraformVariables(), MOULT_HOME: '' };

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { GetParameterCommand } from '@aws-sdk/client-ssm';
-import { asService, builtInServices } from '@moult/cli';
+import { asService } from '@moult/cli';
 import {
   askPostgres,
   ClientMachine,
@@ -10,6 +10,7 @@ import {
   leaderOfPostgres,
 } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { loadService } from './load-service.js';
 import { defineSmallCluster } from './small-cluster.js';
 import { builtMoult, TeamFolder } from './team-folder.js';
 
@@ -30,8 +31,7 @@ let lab: Laboratory;
 const cleanUp: (() => PromiseLike<void>)[] = [];
 
 beforeAll(async () => {
-  const service = await builtInServices.find(({ name }) => name === 'postgres')?.load();
-  if (service === undefined) throw new Error('PostgreSQL is not built in');
+  const service = await loadService('postgres');
   team = await TeamFolder.withCheckout();
   cleanUp.push(() => team[Symbol.asyncDispose]());
   lab = await Laboratory.open(asService(service), 3, [], { imageStore });

@@ -1,8 +1,9 @@
-import { asService, builtInServices } from '@moult/cli';
+import { asService } from '@moult/cli';
 import { imageStore, Laboratory } from '@moult/laboratory';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { AdvisedCluster, findNext } from './advised-cluster.js';
 import { outliveChangedLogin, outliveDeletedCertificate, outliveDeletedSecrets } from './changed-login.js';
+import { loadService } from './load-service.js';
 import { defineSmallCluster } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
 import { data, troubles } from './troubles.js';
@@ -80,8 +81,7 @@ describe.each(Object.entries(troubles))('%s', { timeout }, (name, trouble) => {
   const cleanUp: AsyncDisposable[] = [];
 
   beforeAll(async () => {
-    const service = await builtInServices.find((one) => one.name === name)?.load();
-    if (service === undefined) throw new Error(`${name} is not built in`);
+    const service = await loadService(name);
     const team = await TeamFolder.withCheckout();
     cleanUp.push(team);
     const lab = await Laboratory.open(asService(service), 3, [], { imageStore });

@@ -1,4 +1,4 @@
-import { asService, builtInServices } from '@moult/cli';
+import { asService } from '@moult/cli';
 import {
   Application,
   askPostgres,
@@ -9,6 +9,7 @@ import {
   writeToPostgres,
 } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { loadService } from './load-service.js';
 import { LogicalConsumer } from './logical-consumer.js';
 import { createSmallCluster } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
@@ -24,8 +25,7 @@ let consumer: LogicalConsumer;
 const cleanUp: (() => PromiseLike<void>)[] = [];
 
 beforeAll(async () => {
-  const service = await builtInServices.find(({ name }) => name === 'postgres')?.load();
-  if (service === undefined) throw new Error('PostgreSQL is not built in');
+  const service = await loadService('postgres');
   team = await TeamFolder.withCheckout();
   cleanUp.push(() => team[Symbol.asyncDispose]());
   lab = await Laboratory.open(asService(service), 3, [], { imageStore });

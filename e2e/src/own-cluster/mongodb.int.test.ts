@@ -1,9 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { clusterInstances, listResources } from '@moult/aws';
-import { asService, builtInServices } from '@moult/cli';
+import { asService } from '@moult/cli';
 import { bakerySubnet, expectReason, imageStore, Laboratory, takeBlock } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { loadService } from './load-service.js';
 import { terraformVariables } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
 
@@ -31,8 +32,7 @@ const cleanUp: (() => PromiseLike<void>)[] = [];
 beforeAll(async () => {
   team = await TeamFolder.withCheckout();
   cleanUp.push(() => team[Symbol.asyncDispose]());
-  const service = await builtInServices.find(({ name }) => name === 'mongodb')?.load();
-  if (service === undefined) throw new Error('MongoDB is not built in');
+  const service = await loadService('mongodb');
   lab = await Laboratory.open(asService(service), 3, [], { imageStore });
   cleanUp.push(() => lab[Symbol.asyncDispose]());
   team.variables = { ...lab.env('prod'), ...terraformVariables(), MOULT_HOME: '' };

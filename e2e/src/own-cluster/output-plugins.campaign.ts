@@ -1,6 +1,7 @@
-import { asService, builtInServices } from '@moult/cli';
+import { asService } from '@moult/cli';
 import { askPostgres, bakerySubnet, imageStore, Laboratory, leaderOfPostgres } from '@moult/laboratory';
 import { expect, test } from 'vitest';
+import { loadService } from './load-service.js';
 import { defineSmallCluster } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
 
@@ -12,8 +13,7 @@ for name in first_plugin second_plugin unused_plugin; do cp test_decoding.so "$n
 const declare = (name: string): string => `"${name}":{"database":"postgres","plugin":"${name}_plugin"}`;
 
 test('consumers with their own output plugins survive the release that restricts them', async () => {
-  const service = await builtInServices.find(({ name }) => name === 'postgres')?.load();
-  if (service === undefined) throw new Error('PostgreSQL is not built in');
+  const service = await loadService('postgres');
   await using team = await TeamFolder.withCheckout();
   await using lab = await Laboratory.open(asService(service), 3, [], { imageStore });
   const ask = async (statement: string) => askPostgres(lab, await leaderOfPostgres(lab), statement);

@@ -1,6 +1,7 @@
-import { asService, builtInServices } from '@moult/cli';
+import { asService } from '@moult/cli';
 import { bakerySubnet, imageStore, Laboratory } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { loadService } from './load-service.js';
 import { defineSmallCluster } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
 
@@ -15,8 +16,7 @@ let lab: Laboratory;
 const cleanUp: (() => PromiseLike<void>)[] = [];
 
 beforeAll(async () => {
-  const service = await builtInServices.find(({ name }) => name === 'postgres')?.load();
-  if (service === undefined) throw new Error('PostgreSQL is not built in');
+  const service = await loadService('postgres');
   team = await TeamFolder.withCheckout();
   cleanUp.push(() => team[Symbol.asyncDispose]());
   lab = await Laboratory.open(asService(service), 3, [], { imageStore });

@@ -1,9 +1,10 @@
 import { join } from 'node:path';
-import { asService, builtInServices } from '@moult/cli';
+import { asService } from '@moult/cli';
 import { expectReason, imageStore, Laboratory } from '@moult/laboratory';
 import { checkOut, root } from '@moult/tools';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { expireCertificates } from './expire-certificates.js';
+import { loadService } from './load-service.js';
 import { RotatedCluster } from './rotated-cluster.js';
 import { defineSmallCluster } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
@@ -27,8 +28,7 @@ let cluster: RotatedCluster;
 const cleanUp: AsyncDisposable[] = [];
 
 async function create({ name, commit, archives }: RotationCase): Promise<void> {
-  const service = await builtInServices.find((one) => one.name === name)?.load();
-  if (service === undefined) throw new Error(`${name} is not built in`);
+  const service = await loadService(name);
   const team = await TeamFolder.withCheckout();
   const options =
     commit === undefined

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { asService, builtInServices } from '@moult/cli';
+import { asService } from '@moult/cli';
 import {
   Application,
   askPostgres,
@@ -13,6 +13,7 @@ import {
 } from '@moult/laboratory';
 import { checkOut, root } from '@moult/tools';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { loadService } from '../own-cluster/load-service.js';
 import { LogicalConsumer } from '../own-cluster/logical-consumer.js';
 import { terraformVariables } from '../own-cluster/small-cluster.js';
 import { TeamFolder } from '../own-cluster/team-folder.js';
@@ -30,8 +31,7 @@ let build: string;
 const cleanUp: (() => PromiseLike<void>)[] = [];
 
 beforeAll(async () => {
-  const service = await builtInServices.find(({ name }) => name === 'postgres')?.load();
-  if (service === undefined) throw new Error('PostgreSQL is not built in');
+  const service = await loadService('postgres');
   const { folder } = await checkOut(root, commit);
   team = await TeamFolder.withCheckout();
   cleanUp.push(() => team[Symbol.asyncDispose]());

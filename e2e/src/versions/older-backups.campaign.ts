@@ -1,6 +1,7 @@
-import { asService, builtInServices } from '@moult/cli';
+import { asService } from '@moult/cli';
 import { bakerySubnet, imageStore, Laboratory } from '@moult/laboratory';
 import { expect, test } from 'vitest';
+import { loadService } from '../own-cluster/load-service.js';
 import { defineSmallCluster } from '../own-cluster/small-cluster.js';
 import { TeamFolder } from '../own-cluster/team-folder.js';
 import { buildGoArchive } from '../test-support/go-archive.js';
@@ -15,8 +16,7 @@ test.each([
 ] as const)(
   'a backup of %s %s is restored to %s',
   async (name, before, after) => {
-    const definition = await builtInServices.find((one) => one.name === name)?.load();
-    if (definition === undefined) throw new Error(`${name} is not built in`);
+    const definition = await loadService(name);
     const service = asService(definition);
     await using team = await TeamFolder.withCheckout();
     await using lab = await Laboratory.open(service, 3, [], { imageStore });

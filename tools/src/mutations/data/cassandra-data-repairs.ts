@@ -111,6 +111,20 @@ export const cassandraDataRepairInvariants: readonly DataInvariant[] = [
     ],
     callSites: [
       {
+        rule: 'a run checks the start of a returning member',
+        file: `${operator}/provisioned/engine/open-cluster.ts`,
+        find: 'ports: withStartChecks(ports, plan)',
+        put: 'ports',
+        test: [`${operator}/provisioned/engine/open-cluster.test.ts`, 'refusal to start'],
+      },
+      {
+        rule: 'a run follows the ledgers of the members',
+        file: 'packages/cassandra-probe/src/driver/driver.ts',
+        find: 'attendant.follow(reading.reports,',
+        put: 'attendant.follow([],',
+        test: ['packages/cassandra-probe/src/driver/driver.test.ts', 'an owed data repair'],
+      },
+      {
         rule: 'no node stops before an owed data repair',
         file: `${engine}/decide/steps/move-state.ts`,
         find: 'clusterSettled, dataRepaired,',

@@ -36,6 +36,14 @@ test("a raised memberMs reaches the connection of a run's driver", async () => {
   expect(opened.reach.memberMs).toBe(8_000);
 });
 
+test("a run obeys its driver's refusal to start a returning member", async () => {
+  const refusal = { kind: 'refused', because: 'it is stale' };
+  const driver = () => ({ checkStart: () => Promise.resolve(refusal) });
+  const plan = { nodes: [{ name: 'kv-2' }], moves: [{ node: 'kv-2', change: 'return' }], image: {} };
+  await using opened = openCluster({ ...way, service: { ...consulLoopback, driver }, plan } as never);
+  expect(await opened.ports.guests.startService({ node: 'kv-2' } as never, {} as never)).toBe(refusal);
+});
+
 test('secrets are read once, and again after a restore has replaced them', async () => {
   let token = 'old';
   using _read = vi

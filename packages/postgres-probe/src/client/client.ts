@@ -16,6 +16,7 @@ import {
   switchOver,
 } from './patroni.js';
 import { testRequirements } from './requirements.js';
+import { prepareDatabases } from './safe-reads.js';
 import { type DatabaseAccess, inSession, type SessionOptions } from './session.js';
 import { type DatabaseStatus, readStatus } from './status.js';
 
@@ -41,6 +42,8 @@ export interface PostgresClient {
    * `passed` are skipped, and each correct one is added to it.
    */
   order(database: string, more?: CallOptions & OrderState): Promise<IndexOrder>;
+  /** Installs what `order` needs in every database. It needs a superuser on the primary. The deadline applies to each database. */
+  prepareOrderChecks?(more?: CallOptions): Promise<void>;
   /** The CPU time of the member's running index checks, in seconds. */
   orderSeconds?(more?: CallOptions): Promise<number>;
   /** Reads the member's logical replication slots. It needs a superuser. */
@@ -93,6 +96,10 @@ export function postgresClient({
         onIndex,
       );
     },
+    prepareOrderChecks: (more = {}) =>
+      prepareDatabases((work, name = database.database) =>
+        inSession({ ...database, database: name }, about(`index checks of ${name}`, more), work),
+      ),
     orderSeconds: (more = {}) => inSession(database, shared('index check', more), readCheckSeconds),
     logicalSlots: (more = {}) => inSession(database, shared('logical slots', more), readLogicalSlots),
     requirements: (more = {}) =>

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { ReadTable } from './safe-reads.js';
 import type { Session } from './session.js';
 
 /**
@@ -9,22 +10,9 @@ export const localeKeys = `unnest(i.indcollation::oid[], i.indclass::oid[]) with
   join pg_collation l on l.oid = one.sorted_by and l.collname not in ('C', 'POSIX', 'ucs_basic')
   join pg_opclass o on o.oid = one.operators and o.opcname ~ '^(gist_)?(array|text|varchar|bpchar|name)(_minmax)?_ops$'`;
 
-/**
- * Safety rule: no function of an application runs with this session's privileges. The planner evaluates parts of the expressions of all
- * indexes and statistics of a table, so the table is read only if those use nothing that an application has defined, apart from enums.
- */
-const usesForeignCode = `exists (select from pg_depend d
-  left join pg_proc p on d.refclassid = 'pg_proc'::regclass and p.oid = d.refobjid
-  left join pg_operator r on d.refclassid = 'pg_operator'::regclass and r.oid = d.refobjid
-  left join pg_type t on d.refclassid = 'pg_type'::regclass and t.oid = d.refobjid and t.typtype <> 'e'
-  join pg_roles owner on owner.oid = coalesce(p.proowner, r.oprowner, t.typowner) and not owner.rolsuper
-  where (d.classid, d.objid) in (
-    select 'pg_class'::regclass::oid, indexrelid from pg_index where indrelid = i.indrelid
-    union all select 'pg_statistic_ext'::regclass::oid, oid from pg_statistic_ext where stxrelid = i.indrelid))`;
-
 const listKeys = `select i.indrelid::regclass::text as table, coalesce(pg_get_expr(i.indpred, i.indrelid), 'true') as condition,
     format('(%s) collate %s', pg_get_indexdef(i.indexrelid, one.at::int, false), one.sorted_by::regcollation) as key,
-    o.opcname = 'array_ops' as "isArray", o.opcname !~ 'minmax' and not ${usesForeignCode} as "isCheckable",
+    o.opcname = 'array_ops' as "isArray", o.opcname !~ 'minmax' as "isCheckable",
     array(select relname::text from pg_index other join pg_class c on c.oid = other.indexrelid join pg_am a on a.oid = c.relam
       where other.indrelid = i.indrelid and (c.oid = i.indexrelid or a.amname = 'btree')) as witnesses
   from pg_index i, ${localeKeys} where i.indexrelid = $1`;
@@ -44,23 +32,25 @@ const keys = z.array(
 
 /** Planner settings that prefer an index for every lookup. The cost of the one sequential scan would otherwise turn on the JIT compiler. */
 const preferIndex = `set enable_seqscan = off; set enable_bitmapscan = on; set enable_sort = on; set jit = off;
-  set constraint_exclusion = off; set max_parallel_workers_per_gather = 0`;
+  set max_parallel_workers_per_gather = 0`;
 
 /**
  * Checks a GIN or GiST index, which amcheck cannot do before PostgreSQL 18: a lookup of each value must find all rows that have it. Returns
- * `unread` if the lookups cannot be made safely, or would use an index that proves nothing.
+ * `unread` if the lookups would take too long, or would use an index that proves nothing.
  */
-export async function lookUpKeys(session: Session, index: number): Promise<'right' | 'wrong' | 'unread'> {
-  const { query } = session;
+export async function lookUpKeys(
+  { query }: Session,
+  read: ReadTable,
+  index: number,
+): Promise<'right' | 'wrong' | 'unread'> {
   const found = keys.parse(await query(listKeys, [index]));
   if (found.some(({ isCheckable }) => !isCheckable)) return 'unread';
   await query(preferIndex);
   for (const one of found) {
     const statement = buildLookups(one);
-    const used = listLookupIndexes(await query(`explain (format json) ${statement}`));
+    const used = listLookupIndexes(await read(`explain (format json) ${statement}`));
     if (!used.some((name) => one.witnesses.includes(name))) return 'unread';
-    const [row] = z.array(z.object({ wrong: z.boolean() })).parse(await query(statement));
-    if (row?.wrong !== false) return 'wrong';
+    if (z.boolean().parse(await read(statement))) return 'wrong';
   }
   return 'right';
 }
@@ -71,11 +61,11 @@ function buildLookups({ table, condition, key, isArray }: z.infer<typeof keys>[n
   const [values, lookup] = isArray
     ? [`unnest(${key})`, `${key} @> array[moult_keys.moult_value]`]
     : [key, `${key} = moult_keys.moult_value`];
-  return `select exists (select from (
+  return `select to_json(exists (select from (
       select moult_value, count(distinct moult_row) as moult_rows
       from (select ctid as moult_row, ${values} as moult_value ${rows}) one
       where moult_value is not null group by moult_value offset 0) moult_keys
-    where moult_rows <> (select count(*) ${rows} and ${lookup})) as wrong`;
+    where moult_rows <> (select count(*) ${rows} and ${lookup}))) as wrong`;
 }
 
 /** The names of the indexes in which a plan looks up the values. */

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { ReadTable } from './safe-reads.js';
 import type { Session } from './session.js';
 
 const key = z.object({ source: z.string(), key: z.string(), before: z.string(), nullsFirst: z.boolean() });
@@ -29,6 +30,7 @@ const forceIndexScan = `set enable_seqscan = off; set enable_bitmapscan = off; s
  */
 export async function compareNeighbours(
   { query }: Session,
+  read: ReadTable,
   index: number,
 ): Promise<'right' | 'wrong' | 'unread'> {
   const found = keys.parse(await query(keysOf, [index]));
@@ -45,13 +47,12 @@ export async function compareNeighbours(
         or ${own(at)} is not distinct from ${last(at)} and ${next})`,
     'false',
   );
-  const statement = `select exists (select from (
+  const statement = `select to_json(exists (select from (
     select *, lag(true) over sorted as follows, ${found.map((_, at) => `lag(${own(at)}) over sorted as ${last(at)}`).join(', ')}
     from (select ${found.map(({ key }, at) => `${key} as ${own(at)}`).join(', ')} from only ${source}) one
-    window sorted as (order by ${order.join(', ')})) two where follows and ${isWrong}) as wrong`;
+    window sorted as (order by ${order.join(', ')})) two where follows and ${isWrong})) as wrong`;
   await query(forceIndexScan);
-  const plan = JSON.stringify(await query(`explain (format json) ${statement}`));
+  const plan = JSON.stringify(await read(`explain (format json) ${statement}`));
   if (!/"Index (?:Only )?Scan"/.test(plan) || /"(?:Incremental )?Sort"/.test(plan)) return 'unread';
-  const [row] = z.array(z.object({ wrong: z.boolean() })).parse(await query(statement));
-  return row?.wrong === false ? 'right' : 'wrong';
+  return z.boolean().parse(await read(statement)) ? 'wrong' : 'right';
 }

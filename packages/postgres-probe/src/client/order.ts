@@ -3,6 +3,7 @@ import { localeKeys, lookUpKeys } from './key-lookups.js';
 import { compareNeighbours } from './neighbours.js';
 import { checkAndMark, isMarked, prepareMarkers } from './order-markers.js';
 import { PostgresRefused } from './refusal.js';
+import { isTrustedSchema, openTable } from './safe-reads.js';
 import type { Session } from './session.js';
 
 /** Whether the indexes of a database are in the order in which this member sorts text. */
@@ -37,7 +38,7 @@ const corrupted = ['XX001', 'XX002'];
  */
 const notCompared = /deduplication is safe/;
 
-const extension = z.array(z.object({ check: z.string() }));
+const extension = z.array(z.object({ check: z.string(), isTrusted: z.boolean() }));
 const indexes = z.array(
   z.object({
     id: z.number(),
@@ -98,12 +99,12 @@ export async function readOrder(
   const list = marks
     ? `select *, ${isMarked('id')} as marked from (${sortedByLocale}) one order by pages`
     : sortedByLocale;
-  const { affected, check } = await withSession(0, async ({ query }) => ({
+  const { affected, amcheck } = await withSession(0, async ({ query }) => ({
     affected: indexes.parse(await query(list)),
-    check: extension.parse(
-      await query(`select format('%I.bt_index_check', nspname) as check
+    amcheck: extension.parse(
+      await query(`select format('%I.bt_index_check', nspname) as check, ${isTrustedSchema} as "isTrusted"
         from pg_extension join pg_namespace n on n.oid = extnamespace where extname = 'amcheck'`),
-    )[0]?.check,
+    )[0],
   }));
   const left = affected.filter(({ id, marked }) => !passed.has(id) && marked !== true);
   const report = (at: number): void =>
@@ -114,8 +115,8 @@ export async function readOrder(
     });
   report(0);
   if (left.length === 0) return { kind: 'right' };
-  if (check === undefined && left.some(({ isBtree }) => isBtree))
-    return { kind: 'unread', because: 'the extension amcheck is missing: create extension amcheck' };
+  const obstacle = findAmcheckObstacle(amcheck);
+  if (obstacle !== null && left.some(({ isBtree }) => isBtree)) return { kind: 'unread', because: obstacle };
   for (let at = 0; at < left.length; at += together) {
     const some = left.slice(at, at + together);
     const ms = some.reduce(
@@ -128,8 +129,8 @@ export async function readOrder(
       if (marks) await session.query(prepareMarkers);
       for (const [offset, index] of some.entries()) {
         const order = await (index.isBtree
-          ? readBtree(session, check ?? '', index, marks)
-          : readByLookups(session, index, marks));
+          ? readBtree(session, amcheck?.check ?? '', index, marks)
+          : readByRows(session, index, marks));
         if (order.kind !== 'right') return order;
         passed.add(index.id);
         report(at + offset + 1);
@@ -139,6 +140,15 @@ export async function readOrder(
     if (found.kind !== 'right') return found;
   }
   return { kind: 'right' };
+}
+
+/** Safety rule: the owner of amcheck's schema could replace the function that the superuser calls. */
+function findAmcheckObstacle(amcheck: z.infer<typeof extension>[number] | undefined): string | null {
+  if (amcheck === undefined)
+    return 'the extension amcheck is missing: create extension amcheck schema pg_catalog';
+  return amcheck.isTrusted
+    ? null
+    : "the extension amcheck is in an application's schema: alter extension amcheck set schema pg_catalog";
 }
 
 /** Safety rule: a database's owner can set its `search_path`, and so replace a function that the superuser calls. */
@@ -157,24 +167,37 @@ function restrictSearchPath(withSession: WithSession): WithSession {
 const fromOwnSearchPath = `from (select set_config('search_path', reset_val, true)
   from pg_settings where name = 'search_path' offset 0) own_path`;
 
-async function readByLookups(session: Session, { id, name }: Index, marks: boolean): Promise<IndexOrder> {
-  const order = await lookUpKeys(session, id);
-  if (order === 'wrong') return { kind: 'wrong', index: name, says: 'a lookup misses rows of the table' };
-  if (order === 'unread')
+/** Checks an index that amcheck cannot, by reading the rows of its table. */
+async function readByRows(
+  session: Session,
+  { id, name, isBtree }: Index,
+  marks: boolean,
+): Promise<IndexOrder> {
+  const read = await openTable(session, id);
+  if (read === 'no-reader')
     return {
       kind: 'unread',
-      because: `the order of ${name} cannot be checked: drop it, and create it again once the collation versions are refreshed`,
+      because: `${name} can be checked safely only with the function moult_read: create it as "Index checks" in the PostgreSQL reference shows`,
     };
+  const compare = isBtree ? compareNeighbours : lookUpKeys;
+  const order = read === 'foreign-code' ? 'unread' : await compare(session, read, id);
+  if (order === 'wrong') {
+    const says = isBtree ? 'two adjacent rows are in the wrong order' : 'a lookup misses rows of the table';
+    return { kind: 'wrong', index: name, says };
+  }
+  if (order === 'unread') {
+    const when = isBtree ? 'after the upgrade' : 'once the collation versions are refreshed';
+    return {
+      kind: 'unread',
+      because: `the order of ${name} cannot be checked: drop it, and create it again ${when}`,
+    };
+  }
   if (marks) await checkAndMark(session, id, 'true');
   return { kind: 'right' };
 }
 
-async function readBtree(
-  session: Session,
-  check: string,
-  { id, name }: Index,
-  marks: boolean,
-): Promise<IndexOrder> {
+async function readBtree(session: Session, check: string, index: Index, marks: boolean): Promise<IndexOrder> {
+  const { id, name } = index;
   try {
     if (marks)
       await checkAndMark(session, id, `${check}(${String(id)}::oid::regclass, true) ${fromOwnSearchPath}`);
@@ -184,13 +207,5 @@ async function readBtree(
     if (!(error instanceof PostgresRefused) || !corrupted.includes(error.code)) throw error;
     if (!notCompared.test(error.says)) return { kind: 'wrong', index: name, says: error.says };
   }
-  const order = await compareNeighbours(session, id);
-  if (order === 'right' && marks) await checkAndMark(session, id, 'true');
-  if (order === 'right') return { kind: 'right' };
-  return order === 'wrong'
-    ? { kind: 'wrong', index: name, says: 'two adjacent rows are in the wrong order' }
-    : {
-        kind: 'unread',
-        because: `PostgreSQL cannot compare the rows of ${name}: drop it, and create it again after the upgrade`,
-      };
+  return readByRows(session, index, marks);
 }

@@ -1,12 +1,9 @@
 import type { ImageRequirement } from '@moult/rolling-upgrade';
 import { z } from 'zod';
+import { type InDatabase, listDatabases } from './databases.js';
 import { PostgresRefused } from './refusal.js';
 import type { Session } from './session.js';
 
-/** Runs work in a new session with a database; by default with the client's own. */
-type InDatabase = <T>(work: (session: Session) => Promise<T>, database?: string) => Promise<T>;
-
-const names = z.array(z.object({ name: z.string() }));
 const tests = z.array(z.object({ name: z.string(), statement: z.string() }));
 
 /** The files that a database's own objects (oids from 16384) need, each with a statement that opens it. Replaying WAL opens none of them. */
@@ -43,12 +40,9 @@ export async function testRequirements(inDatabase: InDatabase): Promise<readonly
     await query('set search_path = pg_catalog');
     for (const { name, statement } of tests.parse(await query(list))) await attempt(name, query(statement));
   };
-  const databases = await inDatabase(async (session) => {
-    await runTests(session, archiveTest);
-    return session.query('select datname as name from pg_database where datallowconn and datconnlimit <> -2');
-  });
+  await inDatabase((session) => runTests(session, archiveTest));
   // The login is a test too: it fails if the image lacks the database's locale or a library of its session_preload_libraries.
-  for (const { name } of names.parse(databases))
+  for (const name of await inDatabase(listDatabases))
     await attempt(
       `access to database ${name}`,
       inDatabase((session) => runTests(session, databaseTests), name),

@@ -16,8 +16,8 @@ import type { PostgresDriverOptions } from './options.js';
 /** How many rounds of queries one health check of the cluster takes. They share one call's timeout. */
 const rounds = 1;
 
-/** The deadline for loading one database's libraries (ms). A new root volume fetches each block from S3 at its first read. */
-const librariesMs = 60_000;
+/** The deadline for work that loads libraries in one database (ms). A new root volume fetches each block from S3 at its first read. */
+const databaseMs = 60_000;
 
 /** The driver of PostgreSQL with Patroni. It never removes a member and never forces a promotion. */
 export function postgresDriver(options: PostgresDriverOptions): ServiceDriver {
@@ -28,6 +28,7 @@ export function postgresDriver(options: PostgresDriverOptions): ServiceDriver {
     writeSentinel: async (client, { key, value }, limits) => {
       // Every run gets here before it stops a member, so even an unplanned failover finds the plugins allowed.
       await allowDeclaredPlugins(client, limits);
+      if (options.adopted !== true) await client.prepareOrderChecks?.({ ...limits, deadlineMs: databaseMs });
       const row = await client.writeKeyOnce({ key, value }, limits);
       if (row === null) return { kind: 'again', because: `another client keeps deleting ${key}` };
       return row.value === value ? row.position : { kind: 'refused', because: `${key} holds another value` };
@@ -38,7 +39,7 @@ export function postgresDriver(options: PostgresDriverOptions): ServiceDriver {
         guardOutcome(await restoreGuard(client, settings, limits)),
     },
     checkImage: async (client) => {
-      const requirements = await client.requirements?.({ deadlineMs: librariesMs });
+      const requirements = await client.requirements?.({ deadlineMs: databaseMs });
       return requirements
         ? { requirements }
         : { requirements: [], unproved: ['this client loads no libraries'] };

@@ -197,3 +197,12 @@ test('the grants are recorded again from restored data, apart from revoked ones'
   await restoreGrants(context);
   expect(stored).toEqual(before);
 });
+
+test('an application that stays in template1 does not keep others from getting a database', async () => {
+  const squatter = await issue('squatter');
+  // Older clusters let every role connect.
+  await primary.query('grant connect on database template1 to public');
+  await logIn(squatter, { database: 'template1' });
+  expect(await request('newcomer')).toMatchObject({ kind: 'issued' });
+  await expect(logIn(squatter, { database: 'template1' })).rejects.toThrow('permission denied');
+});

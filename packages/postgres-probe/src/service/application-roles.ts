@@ -38,6 +38,10 @@ const queryMs = 10_000;
 /** The SQLSTATE of a role that still has objects or privileges. */
 const hasDependents = '2BP01';
 
+/** A database cannot be created while its template has a session, so an application could prevent that for all others. */
+const endTemplateSessions = `select pg_terminate_backend(pid) from pg_stat_activity
+  where datname = 'template1' and not has_database_privilege(usesysid, datid, 'connect')`;
+
 /** Runs `work` as the superuser. The settings override those that an operator or the owner has given the database. */
 async function asSuperuser<Value>(
   { reach, node }: Server,
@@ -100,8 +104,11 @@ export function ensureDatabase(
     // The statements of one query are one transaction, so the role never exists without its comment.
     if (role === 'missing')
       await query(`create role ${name} nologin; comment on role ${name} is ${escapeLiteral(ownerComment)}`);
-    // The default template is required, because it has the extension that checks indexes in an upgrade.
-    if (owner === null) await query(`create database ${name} owner ${name}`);
+    if (owner === null) {
+      await query('revoke connect on database template1 from public');
+      await query(endTemplateSessions);
+      await query(`create database ${name} owner ${name}`);
+    }
     // Privileges that are no longer the default were set by an earlier call, or by an operator.
     const open = await query('select from pg_database where datname = $1 and datacl is null', [database]);
     if (open.length > 0) await query(`revoke all on database ${name} from public`);

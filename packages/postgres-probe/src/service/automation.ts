@@ -59,9 +59,14 @@ const extensionRows = extensions
   .map((row) => `(${row.join(', ')})`)
   .join(', ');
 
-/** One UPDATE for each of these extensions in this database. Tables are found through their extension, because their schemas vary. */
-const listExtensionUpdates = `select format('update %s set %s returning format(%L, %L, %L, %I)',
-    member.oid::regclass, known.disable, known.enable, member.oid::regclass, extnamespace::regnamespace, known.key)
+/**
+ * One UPDATE for each of these extensions in this database. Tables are found through their extension, because their schemas vary. Safety
+ * rule: an application's table is only named, because its owner can attach functions to an UPDATE, and they would run as the superuser.
+ */
+const listExtensionUpdates = `select case when (select rolsuper from pg_roles where oid = member.relowner)
+    then format('update %s set %s returning format(%L, %L, %L, %I)',
+      member.oid::regclass, known.disable, known.enable, member.oid::regclass, extnamespace::regnamespace, known.key)
+    else format('select %L::text', '-- not disabled, because an application owns the extension: ' || extname) end
   from (values ${extensionRows}) known (extension, name, key, disable, enable)
   join pg_extension on extname = known.extension
   join pg_depend on refobjid = pg_extension.oid and classid = 'pg_class'::regclass and deptype = 'e'
@@ -76,7 +81,7 @@ const recordUpdate = `copy (
 ) to program 'cat >>${recordFile} && sync ${recordFile} .'`;
 
 /** Each change is recorded before it commits, so that an interrupted script loses no record. A database may lack PL/pgSQL. */
-const disableAutomation = `create extension if not exists plpgsql; do $$ declare change text; begin
+export const disableAutomation: string = `create extension if not exists plpgsql; do $$ declare change text; begin
   set local session_replication_role = replica;
   for change in select ${quoteText(disableSubscriptions)} union all ${listExtensionUpdates}
   loop execute format(${quoteText(recordUpdate)}, change); end loop;

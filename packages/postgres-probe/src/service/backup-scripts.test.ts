@@ -27,7 +27,7 @@ function createFolder(files: Readonly<Record<string, string>>) {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'moult-backup-')));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const programs = {
-    'bin/runuser': '#!/bin/sh\nuser=$2; shift 3; RUNS_AS=$user exec "$@"',
+    'bin/setpriv': '#!/bin/sh\nuser=${1#*=}; shift 4; RUNS_AS=$user exec "$@"',
     'lib/postgresql/17/bin/postgres': `#!/bin/sh\n${postgres}`,
     'lib/postgresql/17/bin/pg_controldata': '#!/bin/sh',
     'bin/chown': '#!/bin/sh',
@@ -124,7 +124,7 @@ const omitEtcd = (script = '') => script.replace(/^rm -rf \S+\/etcd$.*^mv -T \S+
 
 test('the recovered data is changed only by postgres, who cannot write through a link to a file of root', () => {
   const { folder, run, readSessions } = createFolder({
-    'bin/runuser': '#!/bin/sh\nuser=$2; shift 3; RUNS_AS=$user exec "$@" 7<&-',
+    'bin/setpriv': '#!/bin/sh\nuser=${1#*=}; shift 4; RUNS_AS=$user exec "$@" 7<&-',
     'staged/data/postgresql.auto.conf': '',
     'root-only/file': 'of root',
   });

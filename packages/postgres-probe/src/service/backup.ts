@@ -7,6 +7,7 @@ import { archiveMonitor } from './archive-state.js';
 import { restoreGrants } from './access.js';
 import { buildDisableScript, buildRecordRemoval, describeDisabledAutomation } from './automation.js';
 import { secondRole } from './passwords.js';
+import { asPostgres, asPostgresInPlace } from './node-files.js';
 import { buildCheckScript, runAsPostgres, singleUserSettings } from './recovered-copy.js';
 import { readPosition } from './recovery.js';
 import {
@@ -42,14 +43,14 @@ const archive: ArchiveSupport = {
       ? "needs image.debian 13, because Debian 12's pgBackRest supports only PostgreSQL 15"
       : null;
   },
-  flushScript: 'timeout 120 runuser -u postgres -- /usr/lib/moult/archive flush',
+  flushScript: `${asPostgresInPlace} timeout 120 /usr/lib/moult/archive flush`,
   buildRecoveryScript: ({ folder, time, serviceVersion, source }) => {
     const words = [time, parseMajor(serviceVersion), ...(source ? [source.bucket, source.environment] : [])];
     return `/usr/lib/moult/archive recover ${folder} ${words.map(quoteForShell).join(' ')}`;
   },
   buildCheckScript: ({ folder, time, serviceVersion }) =>
     buildCheckScript(folder, time, parseMajor(serviceVersion)),
-  isFollowerScript: `[ "$(timeout 10 runuser -u postgres -- psql -XAtq -h /run/postgres -c 'select pg_is_in_recovery()' 2>/dev/null)" = t ]`,
+  isFollowerScript: `[ "$(${asPostgres} timeout 10 psql -XAtq -h /run/postgres -c 'select pg_is_in_recovery()' 2>/dev/null)" = t ]`,
   copyProgram: '/usr/lib/moult/archive-wal',
   monitor: archiveMonitor,
   // The recovered data is moved last, so that a repeated load finds it in one of the two places, and need not recover it again.

@@ -1,4 +1,5 @@
 import { quoteForShell } from '@moult/member-probe';
+import { asPostgresInPlace } from './node-files.js';
 
 /** Settings for single-user mode, which has no clients and starts no subscription worker or scheduled job. */
 export const singleUserSettings: string = [
@@ -20,7 +21,7 @@ export const singleUserSettings: string = [
 
 /** Shell code that runs a script as postgres. `words` are shell words, which become its arguments. Pure. */
 export function runAsPostgres(script: string, ...words: readonly string[]): string {
-  return `runuser -u postgres -- sh -euc ${quoteForShell(script)} sh ${words.join(' ')}`;
+  return `${asPostgresInPlace} sh -euc ${quoteForShell(script)} sh ${words.join(' ')}`;
 }
 
 /** Single-user mode ends a statement at a line break. */

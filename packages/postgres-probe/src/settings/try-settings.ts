@@ -2,6 +2,7 @@ import { quoteForShell, runOnNode } from '@moult/member-probe';
 import type { ClusterConnection } from '@moult/service';
 import { escapeLiteral } from 'pg';
 import { PostgresRefused } from '../client/refusal.js';
+import { asPostgres } from '../service/node-files.js';
 import { inNewSession, type MemberValues } from './read-settings.js';
 import type { NamedSlot } from './slot-changes.js';
 import type { Values } from './wanted-settings.js';
@@ -23,11 +24,7 @@ export async function tryParameters(
   );
   if (options.length === 0) return [];
   const command = `/usr/lib/postgresql/${String(major)}/bin/postgres -C port -D / -c config_file=/dev/null ${options.join(' ')}`;
-  const output = await runOnNode(
-    connection,
-    node,
-    `cd /\nLC_ALL=C runuser -u postgres -- ${command} 2>&1 || true`,
-  );
+  const output = await runOnNode(connection, node, `${asPostgres} ${command} 2>&1 || true`);
   const messages = [...output.matchAll(/(?:FATAL|DETAIL|HINT): +(.*?)\.?$/gm)].map(
     ([, message = '']) => message,
   );

@@ -12,8 +12,36 @@ export const indexOrderInvariants: readonly DataInvariant[] = [
   {
     id: 'checked-index-order',
     rules: [
-      mutate('a missed row is wrong', 'key-lookups.ts', ['row?.wrong !== false', 'false'], 'misses a row'),
-      mutate('no foreign code runs', 'key-lookups.ts', ['=> !isCheckable', '=> false'], 'read safely'),
+      mutate(
+        'a missed row is wrong',
+        'key-lookups.ts',
+        ['z.boolean().parse(await read(statement))', 'false'],
+        'misses a row',
+      ),
+      mutate(
+        'no foreign code runs',
+        'safe-reads.ts',
+        ['(table.usesForeignCode)', '(false)'],
+        "application's function",
+      ),
+      mutate(
+        'a missing reader is not bypassed',
+        'safe-reads.ts',
+        ['!table.hasReader', 'false'],
+        'only as the superuser',
+      ),
+      mutate(
+        'the superuser reads no table of an application',
+        'safe-reads.ts',
+        ['await (table.needsReader', 'await (false'],
+        'finds every row',
+      ),
+      mutate(
+        'an amcheck that can be replaced is refused',
+        'order.ts',
+        ['return amcheck.isTrusted', 'return true'],
+        'could replace',
+      ),
       mutate(
         'another index proves nothing',
         'key-lookups.ts',
@@ -25,7 +53,7 @@ export const indexOrderInvariants: readonly DataInvariant[] = [
       mutate(
         'other indexes than B-trees are read',
         'order.ts',
-        ['await lookUpKeys(session, id)', "'right'"],
+        ['await compare(session, read, id)', "'right'"],
         'misses a row',
       ),
     ],

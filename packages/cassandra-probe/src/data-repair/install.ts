@@ -35,11 +35,17 @@ export interface Attendance extends MemberSite {
 /** The oldest systemd that has every feature of the units. An adopted node with an older one keeps no ledger. */
 const oldestSystemd = 239;
 
+/**
+ * Safety rule: the member's user comes from its unit, and never from its files, which that user could replace with links to root's. An
+ * init script changes the user itself, so its unit has the user of its processes.
+ */
 function buildAdoptedVariables({ unit, dataDirectory }: AdoptedSite): string {
   return `[ "$(systemctl --version | awk 'NR == 1 { print $2 }')" -ge ${String(oldestSystemd)} ] && command -v setpriv >/dev/null || exit 0
 unit=${quoteForShell(`${unit}.service`)}
 data=$(readlink -f ${quoteForShell(dataDirectory)})
-owner=$(stat -c %u "$data") group=$(stat -c %g "$data")`;
+owner=$(systemctl show --value -p User "$unit")
+[ -n "$owner" ] || owner=$(grep -lsF "/$unit" /proc/[0-9]*/cgroup | sed 's/cgroup$/status/' | xargs -r grep -hs ^Uid: | cut -f 2 | sort -n | tail -n 1)
+group=$(id -g "$owner")`;
 }
 
 const ownVariables = `unit=cassandra.service data=${volumePath}/cassandra/data owner=cassandra group=cassandra`;

@@ -9,6 +9,7 @@ import {
   withSource,
 } from '@moult/guest-files/cluster';
 import {
+  denyRoleFiles,
   guestFiles,
   guestFolders,
   guestMasked,
@@ -106,6 +107,7 @@ function recipeOf(request: ServiceImageRequest): ImageDefinitionInput {
     version: request.version.replace('+', '-'),
     // Debian's AWS account (https://wiki.debian.org/Cloud/AmazonEC2Image), and the local cloud's.
     base: { name: base, owners: ['136693071363', 'amazon'] },
+    installsUpdates: true,
     parameters: {
       PACKAGES: [...guestPackages, `openjdk-${String(java)}-jre-headless`].join(' '),
       UNITS: guestUnits.join(' '),
@@ -115,6 +117,7 @@ function recipeOf(request: ServiceImageRequest): ImageDefinitionInput {
     folders: { ...guestFolders, service: folder },
     files: [
       ...guestFiles({ base }),
+      ...denyRoleFiles('cassandra'),
       runAsProgram,
       ...programs.map((name) => ({
         from: `service/files/${name}`,

@@ -1,4 +1,5 @@
 import {
+  denyRoleFiles,
   guestFiles,
   guestFolders,
   guestMasked,
@@ -41,7 +42,7 @@ const units = [
 ];
 
 /** Packages in addition to those of every node. dnsmasq-base installs the program without a systemd service. */
-const packages = [...guestPackages, 'dnsmasq-base', 'nftables', 'unzip'];
+const packages = [...guestPackages, 'dnsmasq-base', 'unzip'];
 
 /** The systemd units that the image enables. Consul is not among them, because it must wait for its data volume. */
 const enabled = [
@@ -59,11 +60,13 @@ export function consulImage({ version, base, consul }: ConsulImageOptions): Imag
     name: 'consul',
     version,
     base: { name: base, owners: debianOwners },
+    installsUpdates: true,
     parameters: { PACKAGES: packages.join(' '), UNITS: enabled.join(' '), MASKED: guestMasked.join(' ') },
     sources: [{ name: 'consul', variants: consul }],
     folders: { ...guestFolders, '../shared-1': recipeFolder(import.meta.dirname) },
     files: [
       ...guestFiles({ base }),
+      ...denyRoleFiles('consul'),
       runAsProgram,
       ...library.map((name) => ({
         from: from(`files/lib/${name}`),

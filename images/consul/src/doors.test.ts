@@ -62,6 +62,17 @@ test('clients connect to the service address over TLS, and need a certificate if
   expect(open).not.toHaveProperty('verify_outgoing');
 });
 
+test.each([
+  [{ 'server-registration': 'deny' }, true],
+  [{ 'server-registration': 'denied' }, true],
+  [{ 'server-registration': 'Allow\r\n' }, false],
+  [{}, false],
+])('with %j, a server refuses to register checks: %s', (secret, isRefused) => {
+  const { http_config: http } = doors({ ...own, ...secret }) as { http_config?: object };
+  const blocked = { block_endpoints: ['/v1/agent/check/register', '/v1/agent/service/register'] };
+  expect(http).toEqual(isRefused ? blocked : undefined);
+});
+
 // Safety rule: servers switch ACL mode one at a time, so no mode may refuse a client that the servers in the previous mode accept.
 test.each([
   ['allow', true],

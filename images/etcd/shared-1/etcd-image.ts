@@ -1,4 +1,5 @@
 import {
+  denyRoleFiles,
   guestFiles,
   guestFolders,
   guestMasked,
@@ -29,6 +30,7 @@ export function etcdImage({ version, base, etcd }: EtcdImageOptions): ImageDefin
     name: 'etcd',
     version,
     base: { name: base, owners: debianOwners },
+    installsUpdates: true,
     parameters: {
       PACKAGES: guestPackages.join(' '),
       UNITS: guestUnits.join(' '),
@@ -41,6 +43,7 @@ export function etcdImage({ version, base, etcd }: EtcdImageOptions): ImageDefin
     folders: { ...guestFolders, '../shared-1': etcdFolder },
     files: [
       ...guestFiles({ base }),
+      ...denyRoleFiles('etcd'),
       { from: from('files/lib/service.sh'), to: '/usr/lib/moult/service.sh' },
       ...['etcd-configure', 'etcd-founded'].map((name) => ({
         from: from(`files/lib/${name}`),

@@ -15,7 +15,7 @@ export function baseName(request: ServiceImageRequest, usual: number): string {
 }
 
 /**
- * Adapts a service's x86-64 recipe to a request: the owners of the base, the architecture, the archive and the settings.
+ * Adapts a service's x86-64 recipe to a request: the owners of the base, the architecture, the archive, the node's role and the settings.
  * The image also keeps a copy of the service's log on the data volume.
  *
  * The settings are stored as `/usr/lib/moult/settings.json`. `folder` has two scripts: `apply-settings` merges them into the service's
@@ -27,14 +27,16 @@ export function clusterImage(
   request: ServiceImageRequest,
   service: { readonly folder: string; readonly arm64: Arm64Packages; readonly kernel?: string | true },
 ): ImageDefinitionInput {
-  const { base, architecture, settings } = request;
+  const { base, architecture, settings, usesNodeRole } = request;
+  const isDenial = ({ to }: { readonly to: string }): boolean =>
+    to.endsWith(`/${recipe.name}.service.d/deny-role.conf`);
   const owners = base === undefined ? recipe.base.owners : (base.owners ?? [...recipe.base.owners, 'self']);
   const image: ImageDefinitionInput = {
     ...recipe,
     base: { name: recipe.base.name, owners },
     folders: { ...recipe.folders, guest: recipeFolder(import.meta.dirname), service: service.folder },
     files: [
-      ...(recipe.files ?? []),
+      ...(recipe.files ?? []).filter((file) => usesNodeRole !== true || !isDenial(file)),
       { from: 'guest/save-log', to: '/usr/lib/moult/save-log', mode: 0o755 },
       { from: 'guest/save-log.conf', to: '/etc/systemd/system/moult-data.service.d/save-log.conf' },
       { from: 'guest/moult-log.service', to: '/etc/systemd/system/moult-log.service' },

@@ -7,6 +7,7 @@ import {
 } from '@moult/image-builder';
 import { baseName, clusterImage, debianProblems, type Problem, settingProblems } from '../cluster/index.js';
 import {
+  denyRoleFiles,
   guestFiles,
   guestFolders,
   guestMasked,
@@ -85,6 +86,7 @@ function buildImage(name: string, request: ServiceImageRequest, recipe: Recipe):
     version,
     // Debian's AWS account (https://wiki.debian.org/Cloud/AmazonEC2Image), and the local cloud's.
     base: { name: base, owners: ['136693071363', 'amazon'] },
+    installsUpdates: true,
     parameters: {
       PACKAGES: guestPackages.join(' '),
       UNITS: guestUnits.join(' '),
@@ -105,6 +107,7 @@ function buildImage(name: string, request: ServiceImageRequest, recipe: Recipe):
     },
     files: [
       ...guestFiles({ base }),
+      ...(recipe['nodeRole'] === 'denied' ? denyRoleFiles(name) : []),
       runAsProgram,
       ...['install-service', 'prepare-node', 'finish-first-start', 'run-script'].map((program) => ({
         from: `service/files/${program}`,

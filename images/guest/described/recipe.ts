@@ -35,6 +35,7 @@ interface Creation {
   readonly ports: { readonly peers: readonly number[]; readonly clients?: readonly number[] };
   readonly secrets?: readonly string[];
   readonly certificates?: boolean;
+  readonly usesNodeRole?: boolean;
   readonly reservedSettings?: readonly string[];
   readonly rejoin?: { readonly remove?: string; readonly prepare?: string; readonly finish?: string };
 }
@@ -51,7 +52,7 @@ export interface DescribedService {
 
 /**
  * The texts from which one version's image is built: `debian`, `download` (JSON), `node` (shell variables), `stopSignal`, `stopTimeout`,
- * each script under `create.KEY`, and each file under `files.NAME`. The ports, `certificates` and `rejoin` let a plan see what the image
+ * `nodeRole`, each script under `create.KEY`, and each file under `files.NAME`. The ports, `certificates` and `rejoin` let a plan see what the image
  * expects. This is a stored format, because it is recorded with the definition.
  */
 export type Recipe = Readonly<Record<string, string>>;
@@ -82,6 +83,7 @@ export function buildRecipe(
       .join(''),
     ...(stopSignal !== undefined && { stopSignal }),
     stopTimeout,
+    ...(create.usesNodeRole === false && { nodeRole: 'denied' }),
     peerPorts: create.ports.peers.join(' '),
     clientPorts: (create.ports.clients ?? []).join(' '),
     certificates: variables.has_certificates,

@@ -47,6 +47,15 @@ export function guestFiles({ base }: { readonly base: string }): Files {
  */
 export const runAsProgram: Files[number] = program('run-as');
 
+/** The files that keep a service's user from the node's IAM role. The user and the systemd unit both have the name `service`. */
+export function denyRoleFiles(service: string): Files {
+  return [
+    program('deny-role'),
+    unit('moult-deny-role@.service'),
+    { from: `${own}/units/deny-role.conf`, to: `/etc/systemd/system/${service}.service.d/deny-role.conf` },
+  ];
+}
+
 /** The systemd units that every image enables. The service itself is not among them. */
 export const guestUnits: readonly string[] = [
   'chrony.service',
@@ -72,6 +81,7 @@ export const guestPackages: readonly string[] = [
   'e2fsprogs',
   'iproute2',
   'jq',
+  'nftables',
   'openssl',
 ];
 

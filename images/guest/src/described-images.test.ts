@@ -124,3 +124,19 @@ test("a recipe changes with its own version's inputs only, and a shipped one is 
   expect(recipe).toMatchObject({ peerPorts: '7001', certificates: 'no', rejoin: 'no' });
   expect(imagesOf({}, false)).not.toHaveProperty('recordRecipe');
 });
+
+test.each([
+  [{}, {}, false],
+  [{ usesNodeRole: false }, {}, true],
+  [{ usesNodeRole: false }, { usesNodeRole: true }, false],
+])(
+  "with the description %j and the definition %j, the node's role is denied: %s",
+  (create, keys, isDenied) => {
+    const { files = [] } = imagesOf(create).image(request(keys));
+    expect(files.some(({ to }) => to.endsWith('/ledger.service.d/deny-role.conf'))).toBe(isDenied);
+  },
+);
+
+test("a description that does not mention the node's role keeps its recorded recipe", () => {
+  expect(imagesOf().recordRecipe?.('2.0.1')).not.toHaveProperty('nodeRole');
+});

@@ -1,4 +1,5 @@
 import {
+  denyRoleFiles,
   guestFiles,
   guestFolders,
   guestMasked,
@@ -18,6 +19,7 @@ export function mongodbImage(version: string, base: string): ImageDefinitionInpu
     version,
     // Debian's AWS account (https://wiki.debian.org/Cloud/AmazonEC2Image), and the local cloud's.
     base: { name: base, owners: ['136693071363', 'amazon'] },
+    installsUpdates: true,
     parameters: {
       PACKAGES: guestPackages.join(' '),
       UNITS: guestUnits.join(' '),
@@ -27,6 +29,7 @@ export function mongodbImage(version: string, base: string): ImageDefinitionInpu
     folders: { ...guestFolders, service: folder },
     files: [
       ...guestFiles({ base }),
+      ...denyRoleFiles('mongodb'),
       { from: 'service/files/service.sh', to: '/usr/lib/moult/service.sh' },
       { from: 'service/files/mongodb-configure', to: '/usr/lib/moult/mongodb-configure', mode: 0o755 },
       { from: 'service/files/mongodb-founded', to: '/usr/lib/moult/mongodb-founded', mode: 0o755 },

@@ -135,6 +135,9 @@ function problems(request: ServiceImageRequest): readonly Problem[] {
         key: `service.settings.${name}`,
         message: 'must be a string, a number or a boolean: write a list as one comma-separated string',
       })),
+    ...Object.entries(settings)
+      .filter(([, value]) => typeof value === 'string' && /[\n\r]/.test(value))
+      .map(([name]) => ({ key: `service.settings.${name}`, message: 'must not contain a line break' })),
   ];
 }
 

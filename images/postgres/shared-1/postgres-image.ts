@@ -1,5 +1,6 @@
 import { etcdFolder } from '@moult/etcd-images/shared-1';
 import {
+  denyRoleFiles,
   guestFiles,
   guestFolders,
   guestMasked,
@@ -36,6 +37,7 @@ export function postgresImage({ version, base, sources }: PostgresImageOptions):
     name: 'postgres',
     version,
     base: { name: base, owners: debianOwners },
+    installsUpdates: true,
     parameters: {
       PACKAGES: [...guestPackages, ...sources.packages].join(' '),
       OLDER_PACKAGES: sources.olderPackages.join(' '),
@@ -50,6 +52,8 @@ export function postgresImage({ version, base, sources }: PostgresImageOptions):
     },
     files: [
       ...guestFiles({ base }),
+      // The user postgres needs the role for the WAL archive.
+      ...denyRoleFiles('etcd'),
       runAsProgram,
       { from: from('files/lib/service.sh'), to: '/usr/lib/moult/service.sh' },
       { from: from('files/lib/postgres-data.sh'), to: '/usr/lib/moult/postgres-data.sh' },

@@ -90,3 +90,16 @@ test.each([
 ])('%j is refused as %s', (keys, key) => {
   expect(images.problems(request(keys))).toMatchObject([{ key }]);
 });
+
+test('a setting cannot add a line to postgresql.conf', () => {
+  expect(images.problems(request({ settings: { work_mem: '4MB\nfsync = off' } }))).toEqual([
+    { key: 'service.settings.work_mem', message: 'must not contain a line break' },
+  ]);
+});
+
+test("only the user postgres keeps the node's role", () => {
+  const paths = images.image(request({})).files?.map(({ to }) => to) ?? [];
+  expect(paths.filter((path) => path.endsWith('deny-role.conf'))).toEqual([
+    '/etc/systemd/system/etcd.service.d/deny-role.conf',
+  ]);
+});

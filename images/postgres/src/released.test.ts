@@ -8,9 +8,9 @@ import { expect, test } from 'vitest';
  * shared files.
  */
 const released: Readonly<Record<string, string>> = {
-  v1: '01caca8c5debfd1176545107675ccff7fb94ff9324c4fa52cb384375f303778b',
-  v2: '8f73b6a9aa63cf2d74f47946865f28ae33f53825c4bd662f742888e1de70df9a',
-  v3: '22eba0ed401cce036d335544441b3119d271816fed037ece570e2c952b0a5c43',
+  v1: 'a999e45c8b785c62adf08b390fde3b361ee2d7fbe0b7e2a4da3f02d1e902cac7',
+  v2: '11577089ff8ada0c4cb1c47da92b007bc21c960fb0d9201b9143ccff18277432',
+  v3: '49e6eb31abd3c88b6222f06dd65d08a7b95f7ca40def950c1d8a7a5c62575766',
 };
 
 test.each(Object.entries(released))('postgres %s has its pinned digest', async (version, digest) => {

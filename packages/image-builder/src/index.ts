@@ -54,6 +54,7 @@ export type {
 export { spelledOut, terminalLine } from './machine/terminal-line.js';
 export { originOf } from './sources/describe.js';
 export { findMarked, type Leftover, type LeftoverKind, removeLeftover } from './steps/leftovers.js';
+export { updatesRecord } from './steps/install-updates.js';
 export { loginKey } from './steps/login-key.js';
 export { judge, sweep } from './steps/sweep.js';
 export type { ServiceImageRequest, ServiceImages } from './definition/service-images.js';

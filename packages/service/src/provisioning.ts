@@ -47,6 +47,17 @@ export interface SharedSecret {
 /** A security feature that a cluster may use and an older image may lack. */
 export type SecurityFeature = 'authentication' | 'rpc-tls';
 
+/** A protection that a new cluster has, and that the operators of an older one switch on by storing a secret of its nodes. */
+interface NodeProtection {
+  /** A shell command that succeeds on a node whose cluster has chosen for or against it. */
+  readonly test: string;
+  /** Completes the sentence "On these nodes, …". */
+  readonly risk: string;
+  /** Begins the sentence that says when it is safe to switch on. */
+  readonly condition: string;
+  readonly secret: { readonly name: string; readonly value: string };
+}
+
 /** The capability to create clusters, from images that have the systemd units and boot test that Moult requires. */
 export interface Provisioning {
   /** How to find causes in the logs of a node's units. If omitted, the service's last error is quoted, but not classified. */
@@ -96,6 +107,8 @@ export interface Provisioning {
    * records a feature is lost.
    */
   missingFeatures?(secrets: SecretStore, operators?: SecretStore): Promise<readonly SecurityFeature[]>;
+  /** `status` names those that a node lacks. */
+  readonly protections?: readonly NodeProtection[];
   /** Omit if no setting limits the size of the data. */
   readonly limits?: DataLimits;
   /** Omit if a definition cannot have `clusterSettings`. */

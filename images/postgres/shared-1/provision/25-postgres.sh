@@ -7,8 +7,11 @@ mkdir "$work/root"
 
 unpack_deb() { # file
   if [ "$(dpkg-deb -f "$1" Package)" = libpq5 ]; then
+    # A newer library serves older programs too, and has Debian's security updates.
+    installed=$(dpkg-query -Wf '${Version}' libpq5 2>/dev/null) || :
+    dpkg --compare-versions "$installed" lt "$(dpkg-deb -f "$1" Version)" || return 0
     cp "$1" "$work/libpq5.deb"
-    apt-get -q install -y --no-install-recommends --allow-downgrades "$work/libpq5.deb"
+    apt-get -q install -y --no-install-recommends "$work/libpq5.deb"
   else
     dpkg-deb -x "$1" "$work/root"
   fi

@@ -22,7 +22,7 @@ for side in old new; do
   as_postgres "$programs/initdb" -D "$side" -U postgres -E UTF8 --locale en_US.UTF-8 --data-checksums
 done
 start "$old" old
-ask "create extension amcheck; create table words as select 'ä' as word; create index on words (word)"
+ask "create extension amcheck schema pg_catalog; create table words as select 'ä' as word; create index on words (word)"
 as_postgres "$old/pg_ctl" -w -D old stop
 as_postgres "$new/pg_upgrade" -b "$old" -B "$new" -d old -D new -U postgres --link
 start "$new" new

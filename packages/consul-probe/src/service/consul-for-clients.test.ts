@@ -38,3 +38,12 @@ test('losing all of the servers’ secrets does not disable ACLs', async () => {
   await expect(ensure(servers, operators, 'running')).rejects.toThrow('acl-mode, rpc-tls');
   expect(await servers.list()).toEqual(['gossip-key']);
 });
+
+test('only a new cluster refuses registrations on its servers', async () => {
+  const [servers, operators] = [new Store(), new Store()];
+  await ensure(servers, operators, 'none');
+  expect(servers.get('server-registration')).toBe('deny');
+  await servers.delete(['server-registration']);
+  await ensure(servers, operators, 'running');
+  expect(await servers.list()).not.toContain('server-registration');
+});

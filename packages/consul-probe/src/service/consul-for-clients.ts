@@ -28,6 +28,9 @@ const { authority, mode, rpcTls: rpcTlsName, agent, first } = consulAccess.secre
 /** The secrets that a server reads when it boots; `https` stands for its own certificate. */
 const bootSecrets = [gossipKeyName, mode, rpcTlsName, agent, first, authority, 'https'].join(',');
 
+/** The secret that keeps applications from registering services and checks with a server. An older cluster lacks it, and allows that. */
+const registration = { name: 'server-registration', value: 'deny' };
+
 /** The ports of applications: the API and gRPC with TLS, and those of client agents. */
 export const consulClientPorts: readonly ClientPort[] = [
   ...consulAgentPorts,
@@ -47,6 +50,7 @@ export const networkProvisioning: Provisioning = {
     if (restricted === undefined) await requireAllSecrets(secrets, cluster);
     else {
       const isNew = !(await secrets.list()).includes(gossipKeyName);
+      if (isNew) await secrets.ensure(registration.name, () => registration.value);
       const wanted = {
         servers: cluster.nodes,
         mode: isNew && restricted.access === 'tokens' ? 'deny' : 'off',
@@ -58,6 +62,14 @@ export const networkProvisioning: Provisioning = {
     await secrets.ensure(gossipKeyName, newGossipKey);
   },
   logins: consulLogins,
+  protections: [
+    {
+      test: `[ -s /run/consul/secrets/${registration.name} ]`,
+      risk: 'an application can register a health check, and so make the server send any HTTP request',
+      condition: 'If applications register only with their own agents',
+      secret: registration,
+    },
+  ],
   certificates: {
     isCertificate: (name) => name.startsWith('https-'),
     reissue: renewServerCertificates,

@@ -31,12 +31,14 @@ export interface ImageTest extends Script {
   readonly where: 'machine' | 'anywhere';
 }
 
-/** All inputs of an image. The same definition on the same base image gives the same image. */
+/** All inputs of an image, apart from the packages that its base image's archives serve at the time of the build. */
 export interface ImageDefinition {
   readonly name: string;
   readonly version: string;
   /** Selects the newest image of these owners whose name matches; `*` is a wildcard. */
   readonly base: { readonly name: string; readonly owners: readonly string[] };
+  /** Whether the build installs all pending updates of the base image, including the kernel, before the first script. It needs apt. */
+  readonly installsUpdates?: boolean | undefined;
   /** Must be a Nitro type, because only those provide the latest console output, from which the host keys are read. */
   readonly instanceType: string;
   /** The size of the root volume in GiB. Default: that of the base image. */
@@ -83,6 +85,7 @@ export const definitionSchema: z.ZodType<ImageDefinition> = z.strictObject({
   name: z.string().regex(/^[a-z][a-z0-9-]{0,31}$/, 'must be 1 to 32 lower-case letters, digits and dashes'),
   version: z.string().regex(/^[a-z0-9][a-z0-9.-]{0,31}$/, 'must be like v1 or 2.0.1'),
   base: z.strictObject({ name: z.string().min(1), owners: z.array(z.string().min(1)).min(1) }),
+  installsUpdates: z.boolean().optional(),
   instanceType: z.string().min(1).default('t3.small'),
   rootGiB: z.int().min(1).max(16_384).optional(),
   user: z

@@ -13,6 +13,8 @@ export interface ServiceImageRequest {
   readonly extensions?: readonly string[] | undefined;
   /** The major version whose data the image can convert. */
   readonly upgradeFrom?: number | undefined;
+  /** Whether the service's user may use the node's IAM role. */
+  readonly usesNodeRole?: boolean | undefined;
   /** The Debian release. With `base`, it is the release from which that image derives. */
   readonly debian?: number | undefined;
   readonly architecture: 'x86_64' | 'arm64';

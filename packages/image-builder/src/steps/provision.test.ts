@@ -36,11 +36,14 @@ const definition = definitionSchema.parse({
 const loaded = { definition, contents: new Map([['setup.sh', Buffer.from('true')]]) };
 
 /** Runs provisioning and returns the log file's contents, the events and any error. */
-async function logged(code: number): Promise<{ log: string; events: BuildEvent[]; failure: unknown }> {
+async function logged(
+  code: number,
+  installsUpdates?: boolean,
+): Promise<{ log: string; events: BuildEvent[]; failure: unknown }> {
   const events: BuildEvent[] = [];
   const log = new BuildLog(logDir, 'demo.log');
   const work = {
-    loaded,
+    loaded: { ...loaded, definition: { ...definition, installsUpdates } },
     sources: [],
     environment: {},
     log,
@@ -97,4 +100,16 @@ test('provisioning scripts and tests of the image are run by the interpreter tha
     expect.stringContaining('apt-wrapper'),
     "exec '/usr/bin/python3' '-I' '/run/moult-build/scripts/test.sh'",
   ]);
+});
+
+test.each([
+  [true, ['install updates', 'provision setup.sh']],
+  [undefined, ['provision setup.sh']],
+])('with installsUpdates %s, the steps are %j', async (installsUpdates, steps) => {
+  const { events } = await logged(0, installsUpdates);
+  expect(events.flatMap((event) => (event.kind === 'step-done' ? event.step : []))).toEqual(steps);
+});
+
+test('a failed update fails the build', async () => {
+  expect(String((await logged(100, true)).failure)).toContain("The update of the base image's packages");
 });

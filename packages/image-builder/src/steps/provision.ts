@@ -9,6 +9,7 @@ import { lastLine } from '../machine/last-line.js';
 import { describeEnd, succeeded, type Machine, type RunOutcome } from '../machine/machine.js';
 import type { ObtainedSource } from '../sources/obtain.js';
 import { removeArchiveFallback } from './archive-fallback.js';
+import { installUpdates } from './install-updates.js';
 import { scriptCommand } from './script-command.js';
 import { workDir } from './work-dir.js';
 
@@ -48,9 +49,10 @@ function scriptPath(script: string): string {
   return `${workDir}/scripts/${script.replaceAll(/[^A-Za-z0-9.-]/g, '_')}`;
 }
 
-/** Runs the provisioning scripts in their order, each a step of its own. */
+/** Installs the base image's updates if the definition asks for it. Then runs its scripts in their order, each a step of its own. */
 export async function provision(machine: Machine, work: Provisioning): Promise<void> {
-  const { name, version, provision: scripts } = work.loaded.definition;
+  const { name, version, installsUpdates, provision: scripts } = work.loaded.definition;
+  if (installsUpdates === true) await installUpdates(machine, work);
   for (const [index, script] of scripts.entries()) {
     await step(work, `provision ${script.script}`, async () => {
       const outcome = await runScript(machine, work, script);

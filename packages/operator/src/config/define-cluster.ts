@@ -24,6 +24,8 @@ export interface ServiceOptions {
   readonly extensions?: readonly string[];
   /** PostgreSQL: the major version to upgrade from. The image then also has its programs. */
   readonly upgradeFrom?: number;
+  /** Lets the service's user use the node's IAM role, which can read the secrets of all nodes. Default: `false`. */
+  readonly usesNodeRole?: boolean;
 }
 
 /** A file to add to the image. */

@@ -45,12 +45,14 @@ test('each key gives another image, but an empty list or a moved archive does no
     { source: { url, sha256: 'b'.repeat(64) } },
     { extensions: ['a'] },
     { upgradeFrom: 15 },
+    { usesNodeRole: true },
   ];
   const digests = await Promise.all([
     ...services.map((one) => digest(one)),
     digest({}, { image: { debian: 13 } }),
   ]);
-  expect(new Set(digests).size).toBe(6);
+  expect(new Set(digests).size).toBe(7);
+  expect(await digest({ usesNodeRole: false })).toBe(digests[0]);
   expect([await digest({ extensions: [] }), await digest({ source: { file: 'a', sha256 } })]).toEqual(
     digests.slice(0, 2),
   );

@@ -156,14 +156,16 @@ function withDefaults(options: ClusterDefinition, image: ResolvedImage): Resolve
   };
 }
 
-/** Neither an empty list of extensions nor their order changes a digest. */
+/** Neither the order of the extensions nor a key with its default value changes a digest. */
 function resolveService({
   extensions = [],
+  usesNodeRole = false,
   ...service
 }: ClusterDefinition['service']): ResolvedCluster['service'] {
   return {
     settings: {},
     ...service,
+    ...(usesNodeRole && { usesNodeRole }),
     ...(extensions.length > 0 && { extensions: [...new Set(extensions)].sort() }),
   };
 }

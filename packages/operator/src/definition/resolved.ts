@@ -112,6 +112,7 @@ export const resolvedSchema: z.ZodType<ResolvedCluster> = z.looseObject({
     source: z.union([z.looseObject(urlArchive), z.looseObject(fileArchive)]).exactOptional(),
     extensions: strings.exactOptional(),
     upgradeFrom: z.int().exactOptional(),
+    usesNodeRole: z.boolean().exactOptional(),
   }),
   image: z.looseObject({
     base: z.looseObject({ name: z.string(), owners: strings.exactOptional() }).exactOptional(),

@@ -81,6 +81,7 @@ const serviceOptions = {
     text.toLowerCase().regex(/^[a-z][a-z0-9_-]*$/, 'must be the name of an extension'),
   ).exactOptional(),
   upgradeFrom: major.exactOptional(),
+  usesNodeRole: yesOrNo.exactOptional(),
 };
 
 const ageMessage = "must be an age like '90m', '26h' or '7d', or false";

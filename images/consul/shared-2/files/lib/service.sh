@@ -20,7 +20,7 @@ service_secrets() {
   case ,$wanted, in
   *,https,*)
     node=$(required node) || exit 1
-    wanted=$(printf '%s' ",$wanted," | sed "s/,https,/,https-$node,/; s/^,//; s/,$//")
+    wanted=$(printf '%s' ",$wanted," | sed "s/,https,/,https-$node,/; s/^,//; s/,$//"),server-registration:optional
     ;;
   esac
   # shellcheck disable=SC2046 # names without spaces

@@ -34,18 +34,19 @@ keep_collation_versions() {
 
 # Only what is out of order is built anew: to read an index takes less time than to sort it. Other indexes than btrees tell nothing of their order.
 # The functions of an index may rely on the schema public. PostgreSQL runs them as the table's owner.
+# Safety rule: amcheck is used only from pg_catalog, because such a function could replace it in another schema.
 mend_order="do \$\$
-declare one record; amcheck name;
+declare one record;
   with_public text := 'set local search_path = pg_catalog, public; %s; set local search_path = pg_catalog';
 begin
-  select nspname into amcheck from pg_extension e join pg_namespace n on n.oid = e.extnamespace where extname = 'amcheck';
-  for one in select c.oid, format('%I.%I', n.nspname, c.relname) as name, m.amname = 'btree' and amcheck is not null as tells
+  for one in select c.oid, format('%I.%I', n.nspname, c.relname) as name,
+      m.amname = 'btree' and to_regprocedure('pg_catalog.bt_index_parent_check(regclass)') is not null as tells
     from pg_index i join pg_class c on c.oid = i.indexrelid join pg_namespace n on n.oid = c.relnamespace join pg_am m on m.oid = c.relam
     where $sorted_by_icu
   loop
     if one.tells then
       begin
-        execute format(with_public, format('select %I.bt_index_parent_check(%s::regclass)', amcheck, one.oid));
+        execute format(with_public, format('select pg_catalog.bt_index_parent_check(%s::regclass)', one.oid));
         continue;
       exception when index_corrupted then null;
       end;

@@ -6,7 +6,7 @@ import { runRecordsOf } from '../adopted/managed-adopted.js';
 import { policyFor } from '../adopted/policy-for.js';
 import type { RunRecords } from '../operations/current-run.js';
 import { deriveImagePolicy } from '../build/image-permissions.js';
-import { readUnsafeImageWarnings } from '../defined/unsafe-image.js';
+import { readMissingProtections } from '../defined/missing-protections.js';
 import { policyToPrint } from '../program/policy-parts.js';
 import { connect as connectProvisioned } from '../provisioned/commands/connect.js';
 import type { Status } from '../provisioned/commands/operate.js';
@@ -32,7 +32,7 @@ export function readStatus(command: Command, answer: (status: ClusterStatus) => 
         const details = await managed.describe();
         if (details.cluster === null) return details;
         const nodes = details.cluster.nodes.flatMap(({ node, role }) => (role === 'silent' ? [] : node));
-        const unsafe = await readUnsafeImageWarnings(command.cluster, session, {
+        const unsafe = await readMissingProtections(command.cluster, session, {
           stack: managed.stack,
           nodes,
         });

@@ -2,7 +2,7 @@ import type { DataInvariant } from '../mutation.js';
 
 const postgresScripts = 'images/postgres/shared-1/files/lib';
 const plantedTests = 'images/postgres/src/planted-files.test.ts';
-const unsafeImage = 'packages/operator/src/defined/unsafe-image';
+const protections = 'packages/operator/src/defined/missing-protections';
 
 /** Invariants of a definition's file and of the images that are built from it. */
 export const imageInvariants: readonly DataInvariant[] = [
@@ -52,11 +52,18 @@ export const imageInvariants: readonly DataInvariant[] = [
         test: [plantedTests, 'a start replaces planted links'],
       },
       {
+        rule: "an adopted member's user comes from its unit",
+        file: 'packages/cassandra-probe/src/data-repair/install.ts',
+        find: 'owner=$(systemctl show --value -p User "$unit")',
+        put: 'owner=$(stat -c %u "$data")',
+        test: ['packages/cassandra-probe/src/data-repair/install.test.ts', 'that of its unit'],
+      },
+      {
         rule: 'a node without run-as is reported',
-        file: `${unsafeImage}.ts`,
+        file: `${protections}.ts`,
         find: "=== 'absent'",
         put: "=== 'never'",
-        test: [`${unsafeImage}.test.ts`, 'nodes with the older scripts'],
+        test: [`${protections}.test.ts`, 'nodes with the older scripts'],
       },
     ],
     callSites: [
@@ -107,7 +114,42 @@ export const imageInvariants: readonly DataInvariant[] = [
         file: 'packages/operator/src/cluster/read-commands.ts',
         find: 'of unsafe)',
         put: 'of [])',
-        test: [`${unsafeImage}.test.ts`, 'status prints the warning'],
+        test: [`${protections}.test.ts`, 'status prints the warning'],
+      },
+    ],
+  },
+  {
+    id: 'node-role',
+    rules: [
+      {
+        rule: 'only a definition that asks for the role keeps it',
+        file: 'images/guest/cluster/cluster-image.ts',
+        find: 'usesNodeRole !== true ||',
+        put: '',
+        test: ['images/guest/src/described-images.test.ts', "the node's role is denied"],
+      },
+      {
+        rule: 'a server refuses to register checks',
+        file: 'images/consul/shared-2/files/lib/consul-doors',
+        find: '"${registration:-allow}"',
+        put: 'allow',
+        test: ['images/consul/src/doors.test.ts', 'refuses to register checks'],
+      },
+    ],
+    callSites: [
+      {
+        rule: "Consul's recipe denies the role",
+        file: 'images/consul/shared-1/consul-image.ts',
+        find: "...denyRoleFiles('consul'),",
+        put: '',
+        test: ['packages/cli/src/recipes.test.ts', "denies a user the node's role"],
+      },
+      {
+        rule: 'a new cluster refuses registrations',
+        file: 'packages/consul-probe/src/service/consul-for-clients.ts',
+        find: 'if (isNew) await',
+        put: 'if (false) await',
+        test: ['packages/consul-probe/src/service/consul-for-clients.test.ts', 'only a new cluster refuses'],
       },
     ],
   },

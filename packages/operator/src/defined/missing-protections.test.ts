@@ -1,3 +1,4 @@
+import { consul, consulLoopback } from '@moult/consul-probe/service';
 import type { ServiceImages } from '@moult/image-builder';
 import { afterEach, expect, test, vi } from 'vitest';
 import * as connections from '../provisioned/rollout/open-run.js';
@@ -6,7 +7,7 @@ import { resolved } from '../testing/definitions.js';
 import { recordedSession } from '../testing/recorded-session.js';
 import { SimulatedOperator } from '../testing/simulated-operator.js';
 import { description } from '../testing/test-session.js';
-import * as unsafeImage from './unsafe-image.js';
+import * as protections from './missing-protections.js';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -16,6 +17,7 @@ const runAs = '/usr/lib/moult/run-as';
 function readWarnings(
   answers: Readonly<Record<string, string | null>>,
   recipe: readonly string[] = [runAs],
+  isNew = false,
 ): Promise<readonly string[]> {
   const run = (node: string) =>
     answers[node] === null
@@ -23,18 +25,38 @@ function readWarnings(
       : Promise.resolve({ stdout: `${answers[node]}\n` });
   const opened = { reach: { run }, [Symbol.asyncDispose]: () => Promise.resolve() };
   vi.spyOn(connections, 'openObservedCluster').mockResolvedValue(opened as never);
-  const images = { image: () => ({ files: recipe.map((to) => ({ to })) }) } as unknown as ServiceImages;
+  const images = {
+    image: () => ({ installsUpdates: isNew, files: recipe.map((to) => ({ to })) }),
+  } as unknown as ServiceImages;
   const base = definedConsul(resolved('1'), '.');
   const services = [{ name: 'consul', load: vi.fn(), images: () => Promise.resolve(images) }];
   // As for `status`, the cluster has neither a recipe nor a pin.
-  const cluster = { ...base, images: null, pinned: null, invocation: { ...base.invocation, services } };
+  const service = isNew ? consul : consulLoopback;
+  const cluster = {
+    ...base,
+    service,
+    images: null,
+    pinned: null,
+    invocation: { ...base.invocation, services },
+  };
   const running = { stack: description, nodes: Object.keys(answers) };
-  return unsafeImage.readUnsafeImageWarnings(cluster, recordedSession().session, running);
+  return protections.readMissingProtections(cluster, recordedSession().session, running);
 }
 
 test('nodes with the older scripts are named, and an unreachable one is not', async () => {
   expect(await readWarnings({ a: 'absent', b: 'present', c: null, d: 'absent' })).toEqual([
-    expect.stringMatching(/^On a, d, .*become root.*build .*--refresh/),
+    expect.stringMatching(/^On a, d, .*become root/),
+    expect.stringMatching(/build .*--refresh$/),
+  ]);
+});
+
+test('each protection is judged by itself, and one of the service comes with its command', async () => {
+  const answers = { a: 'absent\npresent\nabsent', b: 'present\nabsent\nabsent' };
+  expect(await readWarnings(answers, ['/usr/lib/moult/deny-role'], true)).toEqual([
+    expect.stringMatching(/^On a, .*IAM role/),
+    expect.stringMatching(/^On b, .*security updates/),
+    expect.stringMatching(/^On a, b, .*health check.*--name \/moult\/\S+\/server-registration --value deny$/),
+    expect.stringMatching(/build .*--refresh$/),
   ]);
 });
 
@@ -48,7 +70,7 @@ test('a service whose images were never affected gets no warning', async () => {
 
 test('status prints the warning, and has it in its result', async () => {
   const operator = new SimulatedOperator();
-  const read = vi.spyOn(unsafeImage, 'readUnsafeImageWarnings').mockResolvedValue(['older scripts']);
+  const read = vi.spyOn(protections, 'readMissingProtections').mockResolvedValue(['older scripts']);
   const { said, status } = await operator.run('status');
   expect(read.mock.calls[0]?.[2].nodes).toHaveLength(3);
   expect(said).toContain('warning: older scripts');

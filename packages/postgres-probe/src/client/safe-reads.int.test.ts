@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
-import { disableAutomation } from '../service/automation.js';
+import { buildDisableSql } from '../service/automation.js';
 import { Cluster } from '../test-support/cluster.js';
 import type { Member } from '../test-support/member.js';
 import { readOrder } from './order.js';
@@ -127,7 +127,7 @@ test.each([
     );
     if (owner === 'shop') await asOwner('alter table part_config add check (public.one() = 1) not valid');
     // The container has no programs that could record the changes.
-    await leader.query(disableAutomation.replace(/to program '[^']+'/, "to '/dev/null'"), 'shop');
+    await leader.query(buildDisableSql().replace(/to program '[^']+'/, "to '/dev/null'"), 'shop');
     expect(await leader.query('select automatic_maintenance as state from part_config', 'shop')).toEqual([
       { state },
     ]);

@@ -7,7 +7,7 @@ import type { Session } from './session.js';
  * Prepares a database for the index check. Idempotent. Everything is in `pg_catalog`, because a database's owner can rename any other
  * schema, or create it first. A function cannot leave the role of a `security definer` function, as it can after `SET ROLE`.
  */
-export const prepareDatabase: string = `do $$ begin
+const prepareDatabase = `do $$ begin
   create extension if not exists amcheck schema pg_catalog;
   alter extension amcheck set schema pg_catalog;
   if to_regrole('moult_reader') is null then
@@ -39,7 +39,7 @@ export async function prepareDatabases(inDatabase: InDatabase): Promise<void> {
 }
 
 /** The SQL condition that only a superuser can rename the schema `n`, or replace an object in it. */
-export const isTrustedSchema: string = `(select rolsuper from pg_roles where oid = case n.nspowner::regrole::text
+export const isTrustedSchema = `(select rolsuper from pg_roles where oid = case n.nspowner::regrole::text
   when 'pg_database_owner' then (select datdba from pg_database where datname = current_database()) else n.nspowner end)`;
 
 /**

@@ -62,13 +62,6 @@ describe('a switchover', () => {
   });
 });
 
-it('a run prepares the primary for index checks', async () => {
-  const prepared: string[] = [];
-  const client = (name: string) => ({ prepareOrderChecks: () => Promise.resolve(void prepared.push(name)) });
-  await fakeCluster({ client }).driver.saveSnapshot('plan', 'pg-1', call);
-  expect(prepared).toEqual(['pg-1']);
-});
-
 describe('a change', () => {
   it('is not sent after the lease has expired, even between the read and the write', async () => {
     const late = fakeCluster({ now: () => 60_000 });

@@ -36,3 +36,10 @@ test.each([
     warnsOnly: true,
   });
 });
+
+test('a run prepares the primary for index checks', async () => {
+  const prepared: string[] = [];
+  const client = (name: string) => ({ prepareOrderChecks: () => Promise.resolve(void prepared.push(name)) });
+  await fakeCluster({ client }).driver.saveSnapshot('plan', 'pg-1', { token: 't', notAfter: 60_000 });
+  expect(prepared).toEqual(['pg-1']);
+});

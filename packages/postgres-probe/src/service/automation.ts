@@ -81,7 +81,8 @@ const recordUpdate = `copy (
 ) to program 'cat >>${recordFile} && sync ${recordFile} .'`;
 
 /** Each change is recorded before it commits, so that an interrupted script loses no record. A database may lack PL/pgSQL. */
-export const disableAutomation: string = `create extension if not exists plpgsql; do $$ declare change text; begin
+export const buildDisableSql =
+  (): string => `create extension if not exists plpgsql; do $$ declare change text; begin
   set local session_replication_role = replica;
   for change in select ${quoteText(disableSubscriptions)} union all ${listExtensionUpdates}
   loop execute format(${quoteText(recordUpdate)}, change); end loop;
@@ -95,7 +96,7 @@ end $$`;
 export function buildDisableScript(): string {
   return `cd "$copy/.."
 run_in() { "$programs/postgres" --single -D "$copy" ${singleUserSettings} -- "$1" >/dev/null; }
-${buildDatabaseLoop(disableAutomation)}
+${buildDatabaseLoop(buildDisableSql())}
 rm databases`;
 }
 

@@ -1,13 +1,13 @@
 import { etcdLoadScript } from '@moult/etcd-probe';
 import { quoteForShell } from '@moult/member-probe';
 import type { ArchiveSupport, BackupSupport, LoadInput } from '@moult/service';
+import { asPostgres, asPostgresInPlace } from '../client/as-postgres.js';
 import { databaseAccess, passwordNames } from '../client/member.js';
 import { inSession } from '../client/session.js';
 import { archiveMonitor } from './archive-state.js';
 import { restoreGrants } from './access.js';
 import { buildDisableScript, buildRecordRemoval, describeDisabledAutomation } from './automation.js';
 import { secondRole } from './passwords.js';
-import { asPostgres, asPostgresInPlace } from './node-files.js';
 import { buildCheckScript, runAsPostgres, singleUserSettings } from './recovered-copy.js';
 import { readPosition } from './recovery.js';
 import {

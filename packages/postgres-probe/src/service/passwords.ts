@@ -6,8 +6,9 @@ import {
   type PasswordRotation,
 } from '@moult/service';
 import { z } from 'zod';
+import { asPostgres } from '../client/as-postgres.js';
 import { passwordNames } from '../client/member.js';
-import { asPostgres, configPath, editConfigFunction } from './node-files.js';
+import { configPath, editConfigFunction } from './node-files.js';
 
 /** The role with which standbys replicate while the password of `replicator` changes. */
 export const secondRole = 'moult_rotation';

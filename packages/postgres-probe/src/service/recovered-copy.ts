@@ -1,5 +1,5 @@
 import { quoteForShell } from '@moult/member-probe';
-import { asPostgresInPlace } from './node-files.js';
+import { asPostgresInPlace } from '../client/as-postgres.js';
 
 /** Settings for single-user mode, which has no clients and starts no subscription worker or scheduled job. */
 export const singleUserSettings: string = [

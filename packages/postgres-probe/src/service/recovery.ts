@@ -1,6 +1,6 @@
 import { quoteForShell } from '@moult/member-probe';
+import { asPostgres } from '../client/as-postgres.js';
 import type { LogPosition, PositionContext } from '@moult/service';
-import { asPostgres } from './node-files.js';
 
 /**
  * Prints the timeline and the location of the last WAL record. It reads the files, because Patroni does not start PostgreSQL without a

@@ -1,8 +1,8 @@
 import { quoteForShell, runOnNode } from '@moult/member-probe';
 import type { ClusterConnection } from '@moult/service';
 import { escapeLiteral } from 'pg';
+import { asPostgres } from '../client/as-postgres.js';
 import { PostgresRefused } from '../client/refusal.js';
-import { asPostgres } from '../service/node-files.js';
 import { inNewSession, type MemberValues } from './read-settings.js';
 import type { NamedSlot } from './slot-changes.js';
 import type { Values } from './wanted-settings.js';

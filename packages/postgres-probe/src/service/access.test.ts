@@ -53,7 +53,7 @@ test('the password is in the connection string, and in no statement or secret', 
 test('a new database is closed to other roles before its first login exists', async () => {
   const { issue, listChanges } = openCluster();
   await issue();
-  expect(listChanges().slice(2)).toEqual([
+  expect(listChanges().slice(-2)).toEqual([
     expect.stringContaining('pg-2: revoke all on database "shop" from public'),
     expect.stringContaining('pg-2: create role "shop.'),
   ]);

@@ -78,7 +78,7 @@ export const archiveInvariants: readonly DataInvariant[] = [
       ),
       recovery('the input is deleted', `trap 'rm -f "$input"' EXIT`, '', 'key reaches'),
       configure('postgres reads its configuration', 'as_postgres jq', 'jq', 'turned on'),
-      check('postgres changes its data', 'runuser -u postgres -- sh', 'sh', 'only by postgres'),
+      check('postgres changes its data', '${asPostgresInPlace} sh', 'sh', 'only by postgres'),
       copy('an end revokes the grant', 'await this.#source?.close();', ';', 'renews its permission'),
       copy('an older image is refused', 'await this.#requireCopySupport();', '', 'older image'),
       create('an older image creates no copy', 'requireCopySupport(cluster, request);', '', 'not created'),

@@ -32,6 +32,8 @@ export async function databaseAccess(reach: ClusterConnection, node: string): Pr
     user: 'postgres',
     password: await secretOf(reach, passwordNames.superuser),
     database: 'postgres',
+    // A database's owner could otherwise end every session before its first statement.
+    options: '-c idle_session_timeout=0 -c idle_in_transaction_session_timeout=0',
     tls: { ca: await secretOf(reach, etcdSecretNames.clientAuthority) },
     dial: await reach.forward(node, databasePort),
   };

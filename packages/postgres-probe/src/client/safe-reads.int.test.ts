@@ -133,3 +133,18 @@ test.each([
     ]);
   },
 );
+
+test('a database that ends idle sessions at once does not fail the preparation of the others', async () => {
+  await asOwner('alter database shop set idle_session_timeout = 1');
+  await leader.query('create database later template template0');
+  await prepare();
+  expect(await leader.query(`select moult_read('select to_json(1)') as read`, 'later')).toEqual([
+    { read: 1 },
+  ]);
+});
+
+test('the function belongs to the extension, so that a dump leaves out its privileges too', async () => {
+  await prepare();
+  const member = `select from pg_depend where objid = 'moult_read'::regproc and deptype = 'e'`;
+  expect(await leader.query(member, 'shop')).toHaveLength(1);
+});

@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import { type InDatabase, listDatabases } from './databases.js';
-import { PostgresRefused } from './refusal.js';
 import type { Session } from './session.js';
 
 /**
  * Prepares a database for the index check. Idempotent. Everything is in `pg_catalog`, because a database's owner can rename any other
- * schema, or create it first. A function cannot leave the role of a `security definer` function, as it can after `SET ROLE`.
+ * schema, or create it first. A function cannot leave the role of a `security definer` function, as it can after `SET ROLE`. The
+ * function joins the extension, because `pg_dump` and `pg_upgrade` would otherwise omit it but keep its privileges, and fail to restore them.
  */
 const prepareDatabase = `do $$ begin
   create extension if not exists amcheck schema pg_catalog;
@@ -19,6 +19,7 @@ const prepareDatabase = `do $$ begin
       as 'begin execute statement into result; end';
     alter function pg_catalog.moult_read owner to moult_reader;
     revoke all on function pg_catalog.moult_read from public;
+    alter extension amcheck add function pg_catalog.moult_read(text);
   end if;
 end $$`;
 
@@ -26,16 +27,13 @@ end $$`;
 const ownSettings = `set role none; set search_path = pg_catalog, pg_temp; set default_transaction_read_only = off;
   set statement_timeout = 0; set synchronous_commit = local`;
 
-/** Prepares every database of a primary. One that refuses does not stop a run, because an index check there names what it lacks. */
+/** Prepares every database of a primary. One that fails does not stop a run, because an index check there names what it lacks. */
 export async function prepareDatabases(inDatabase: InDatabase): Promise<void> {
   const prepare = async ({ query }: Session): Promise<void> => {
     await query(ownSettings);
     await query(prepareDatabase);
   };
-  for (const name of await inDatabase(listDatabases))
-    await inDatabase(prepare, name).catch((error: unknown) => {
-      if (!(error instanceof PostgresRefused)) throw error;
-    });
+  for (const name of await inDatabase(listDatabases)) await inDatabase(prepare, name).catch(() => undefined);
 }
 
 /** The SQL condition that only a superuser can rename the schema `n`, or replace an object in it. */

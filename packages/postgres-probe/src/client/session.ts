@@ -22,6 +22,8 @@ export interface DatabaseAccess {
   readonly password?: string;
   /** The database whose schema `moult` holds the probe's writes. */
   readonly database: string;
+  /** Settings for the login, as `-c NAME=VALUE`. They override those of the database from the first moment. */
+  readonly options?: string;
   /** Opens the connection to PostgreSQL. Default: TCP to `host` and `port`. */
   readonly dial?: Dial;
   /** Omit to connect without TLS. */
@@ -99,7 +101,7 @@ function refusalIn(asked: Asked): (error: unknown) => never {
 }
 
 function configOf(
-  { host, port, user, password, database, tls }: DatabaseAccess,
+  { host, port, user, password, database, options, tls }: DatabaseAccess,
   asked: Asked,
   stream: Duplex,
 ): ClientConfig {
@@ -108,6 +110,7 @@ function configOf(
     port,
     user,
     database,
+    options,
     application_name: 'postgres-probe',
     stream: () => stream,
     ssl: tls ?? false,

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { createReadStream, readFileSync, statSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { createReadStream, readFileSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join, sep } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { errorMessage, savedText } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
@@ -57,9 +57,20 @@ function createFileReader({ path }: DescriptionFile): FileReader {
     const scriptPath = join(dirname(path), relative);
     const found = statSync(scriptPath, { throwIfNoEntry: false });
     if (found?.isFile() !== true) throw new Error('there is no such file beside the description');
+    const realPath = realpathSync(scriptPath);
+    if (!isInFolderOf(path, realPath)) throw new Error("a link leads out of the description's folder");
     if (found.size > maxBytes) throw new Error(`it is larger than ${String(maxBytes / 1024)} KiB`);
-    return readFileSync(scriptPath);
+    return readFileSync(realPath);
   };
+}
+
+/**
+ * Safety rule: a description reads only its own files, because their text goes into the recorded definition and the image. Its folder may
+ * be a link, as pnpm makes one for each package. If the description itself is a link, the folder of its target counts too.
+ */
+function isInFolderOf(description: string, realPath: string): boolean {
+  const folders = [realpathSync(dirname(description)), dirname(realpathSync(description))];
+  return folders.some((folder) => realPath.startsWith(join(folder, sep)));
 }
 
 const readNoFile: FileReader = () => {

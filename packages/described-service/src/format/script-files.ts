@@ -7,7 +7,10 @@ export type FileReader = (path: string) => Uint8Array;
 
 /** The keys whose text may be in a file beside the YAML. Such a text has no placeholders. */
 const scriptPlace =
-  /^(programs\.[^.]+\.script|workload\.(write|list)|create\.(files\..+|install|test|bootstrap|configure|start|initialize|rejoin\.(remove|prepare|finish)|versions\..+\.maven))$/;
+  /^(programs\.[^.]+\.script|workload\.(write|list)|create\.(files\..+|install|test|bootstrap|configure|start|initialize|rejoin\.(remove|prepare|finish)|protections\.[^.]+\.(test|command)|versions\..+\.maven))$/;
+
+/** The limit of all script files together. A file counts each time that it is named, because each key gets a copy of its text. */
+const maxTotalBytes = 1024 * 1024;
 
 /** Whether the key at this path holds a script. */
 export function isScriptPlace(at: readonly string[]): boolean {
@@ -17,15 +20,22 @@ export function isScriptPlace(at: readonly string[]): boolean {
 /** Replaces each `{ file: PATH }` in a document by the file's text, which thereby counts in the digest. Returns the files that failed. */
 export function inlineScriptFiles(document: Document, read: FileReader): readonly Problem[] {
   const problems: Problem[] = [];
+  let totalBytes = 0;
+  const readCounted: FileReader = (path) => {
+    const bytes = read(path);
+    totalBytes += bytes.length;
+    if (totalBytes > maxTotalBytes) throw new Error('the script files have more than 1 MiB in total');
+    return bytes;
+  };
   visit(document, {
     Pair: (_, pair, parents) => {
       const at = [...parents.filter(isPair), pair].map(({ key }) => String(key));
       const path = isScriptPlace(at) ? findPath(pair.value) : undefined;
       if (isScriptPlace(at) && isScalar(pair.value) && /^\{file:\S*\}$/.test(String(pair.value.value)))
         problems.push({ at, message: 'needs a space after "file:"' });
-      if (path === undefined) return;
+      if (path === undefined || totalBytes > maxTotalBytes) return;
       try {
-        pair.value = Object.assign(new Scalar(readScript(path, read)), { type: Scalar.BLOCK_LITERAL });
+        pair.value = Object.assign(new Scalar(readScript(path, readCounted)), { type: Scalar.BLOCK_LITERAL });
         // A flow mapping cannot hold a block of text when the document is printed.
         for (const parent of parents) if (isMap(parent)) parent.flow = false;
       } catch (error) {

@@ -20,13 +20,20 @@ async function install(scripts: Partial<WorkloadScripts>) {
   onTestFinished(() => rm(home, { recursive: true }));
   const commands: string[] = [];
   const shell: Shell = {
-    stream: async (command = '', { input = '', onOutput }) => {
+    stream: async (command = '', { input = '', onOutput, signal }) => {
       commands.push(command);
-      const child = execa('sh', ['-c', command], { cwd: home, reject: false });
+      const child = execa('sh', ['-c', command], {
+        cwd: home,
+        reject: false,
+        buffer: false,
+        cancelSignal: signal,
+      });
       Readable.from(input).pipe(child.stdin);
       child.stdout.on('data', (bytes: Buffer) => void onOutput?.(bytes, 'stdout'));
       child.stderr.on('data', (bytes: Buffer) => void onOutput?.(bytes, 'stderr'));
-      return { kind: 'exited', code: (await child).exitCode ?? 255 };
+      const { exitCode = 255 } = await child;
+      signal.throwIfAborted();
+      return { kind: 'exited', code: exitCode };
     },
     [Symbol.asyncDispose]: () => Promise.resolve(),
   };
@@ -104,4 +111,16 @@ test('a list that fails is no evidence, and is quoted without the password and t
     kind: 'unreadable',
     because: 'workload.list exited with code 3; last output: denied: [secret]',
   });
+});
+
+test.each([
+  ['keys', 'exec seq -f p-%.0f 3000000', '600,000 keys'],
+  ['other lines', 'yes | head -n 1300000', '1,200,000 lines'],
+  ['bytes', 'exec head -c 40000000 /dev/zero', '32 MiB'],
+])('a list with too many %s is ended, and is no evidence', async (_, list, limit) => {
+  const { runner } = await install({ list });
+  const listed = await listKeys(runner, new Map(), never);
+  expect(listed.kind === 'unreadable' ? listed.because : listed.kind).toContain(
+    `workload.list printed more than ${limit}`,
+  );
 });

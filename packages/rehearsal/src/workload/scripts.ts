@@ -24,6 +24,8 @@ export interface ScriptRun {
   readonly node?: string | undefined;
   /** Gets each line of standard output, and returns whether it was an answer. Other lines are kept for error messages. */
   readonly onLine: (line: string) => boolean;
+  /** Gets each piece of both outputs before its lines. If it aborts `signal`, the piece is dropped. */
+  readonly onOutput?: (bytes: Uint8Array) => void;
 }
 
 /** The scripts' working directory, below the home directory of the login user. */
@@ -87,7 +89,11 @@ export class ScriptRunner {
     return lines.length === 0 ? 'it printed nothing' : `last output: ${lines.join(' ')}`;
   }
 
-  async #stream(name: string, command: string, { onLine, ...options }: ScriptRun): Promise<CommandExit> {
+  async #stream(
+    name: string,
+    command: string,
+    { onLine, onOutput, ...options }: ScriptRun,
+  ): Promise<CommandExit> {
     await using shell = await this.#connect();
     if (shell.stream === undefined) throw new Error('this SSH session cannot stream');
     const readers = {
@@ -97,7 +103,10 @@ export class ScriptRunner {
     try {
       return await shell.stream(command, {
         ...options,
-        onOutput: (bytes, stream) => readers[stream].push(bytes),
+        onOutput: (bytes, stream) => {
+          onOutput?.(bytes);
+          if (!options.signal.aborted) readers[stream].push(bytes);
+        },
       });
     } finally {
       readers.stdout.end();

@@ -29,11 +29,15 @@ function fakePython(version: string, { server = serve, pip = ':' } = {}): string
 const at = ({ path }: FakePath, changes: Partial<Machine> = {}): Machine =>
   machine({ offline: false, stateDir: path, env: { HOME: path, PATH: path }, ...changes });
 
-test('the requirements pin the tested moto and every other package', async () => {
+test('the requirements pin the tested moto and every other package, by version and by hash', async () => {
   const text = await readFile(join(import.meta.dirname, 'moto-requirements.txt'), 'utf8');
-  const lines = text.split('\n').filter((line) => /^[^#]/.test(line));
-  expect(lines).toContain(`moto==${testedMoto}`);
-  expect(lines.filter((line) => !/^[\w-]+==[\w.]+( ;|$)/.test(line))).toEqual([]);
+  const lines = text
+    .replaceAll(/ \\\n +/g, ' ')
+    .split('\n')
+    .filter((line) => /^[^#]/.test(line));
+  expect(lines.map((line) => line.split(' ')[0])).toContain(`moto==${testedMoto}`);
+  const pinned = /^[\w-]+==[\w.]+( ; .*?)?( --hash=sha256:[0-9a-f]{64})+$/;
+  expect(lines.filter((line) => !pinned.test(line))).toEqual([]);
 });
 
 test('a suitable moto is used, and is started once a day rather than on every run', async () => {
@@ -65,6 +69,12 @@ test.each([
   const { detail } = await install(probe);
   expect(detail).toContain(join(bin.path, `.cache/moult/moto-${testedMoto}/bin/python3`));
   expect(await probeMoto(at(bin, { offline: true }))).toMatchObject({ kind: 'found', detail });
+});
+
+test('pip is told to refuse a file without a pinned hash', async () => {
+  const python3 = fakePython('5.1.1', { pip: 'case $* in *--require-hashes*) ;; *) exit 1 ;; esac' });
+  await using bin = await createFakePath({ cat, python3 });
+  expect(await install(await probeMoto(at(bin)))).toMatchObject({ kind: 'found' });
 });
 
 test('a failed installation leaves no environment behind', async () => {

@@ -91,7 +91,8 @@ async function createEnvironment(machine: Machine, python: string): Promise<void
       '--quiet',
       '--no-cache-dir',
       '--no-compile',
-      // Only the pinned packages are installed, and none runs a build script.
+      // Only the files with the pinned hashes are installed, and none runs a build script.
+      '--require-hashes',
       '--no-deps',
       '--only-binary=:all:',
       `--requirement=${join(import.meta.dirname, 'moto-requirements.txt')}`,

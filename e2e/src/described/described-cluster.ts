@@ -5,6 +5,7 @@ import { asService } from '@moult/cli';
 import { describedService, loadDescription } from '@moult/described-service';
 import { bakerySubnet, imageStore, Laboratory, takeBlock } from '@moult/laboratory';
 import { noMembersSeen } from '@moult/operator';
+import type { ServiceDefinition } from '@moult/service';
 import { expect } from 'vitest';
 import { terraformVariables } from '../own-cluster/small-cluster.js';
 import type { TeamFolder } from '../own-cluster/team-folder.js';
@@ -32,11 +33,13 @@ export class DescribedCluster implements AsyncDisposable {
   readonly team: TeamFolder;
   readonly lab: Laboratory;
   readonly #subnet: string;
+  readonly #service: ServiceDefinition;
 
-  private constructor(team: TeamFolder, lab: Laboratory, subnet: string) {
+  private constructor(team: TeamFolder, lab: Laboratory, subnet: string, service: ServiceDefinition) {
     this.team = team;
     this.lab = lab;
     this.#subnet = subnet;
+    this.#service = service;
   }
 
   /** Starts the cloud and writes `moult.config.ts`. `path` is the service's description. */
@@ -65,12 +68,34 @@ export default defineCluster({
 });
 `,
     );
-    return new DescribedCluster(team, lab, await bakerySubnet(lab.clients.ec2));
+    return new DescribedCluster(team, lab, await bakerySubnet(lab.clients.ec2), service);
   }
 
   /** Runs `moult build`, and returns its output. */
   build(expected = 0): Promise<string> {
     return this.team.moult(`build --subnet ${this.#subnet}`, expected);
+  }
+
+  /** Runs the command of each of the description's protections. Returns the state of each before and after. */
+  async addMissingProtections(): Promise<readonly (readonly string[])[]> {
+    const { name, provisioning } = this.#service;
+    const node = `${name}-2`;
+    await using opened = await this.lab.openForObservation('dev', name);
+    const states: string[][] = [];
+    for (const protection of provisioning?.dataProtections ?? []) {
+      const before = await protection.check(opened.reach, node);
+      await this.team.moult(`ssh dev ${node} -- ${protection.command}`);
+      states.push([before, await protection.check(opened.reach, node)]);
+    }
+    return states;
+  }
+
+  /** Expects the firewall's rule that keeps the service's user from the metadata service. It only reads the rules. */
+  async expectRoleDenied(): Promise<void> {
+    const { name } = this.#service;
+    const uid = (await this.lab.root(`${name}-1`, `id -u ${name}`)).trim();
+    const rules = await this.lab.root(`${name}-1`, 'nft list ruleset');
+    expect(rules).toContain(`meta skuid ${uid} ip daddr 169.254.169.254 reject`);
   }
 
   async terminate(node: string): Promise<void> {

@@ -122,6 +122,32 @@ test('a created cluster gives applications no permission on the cluster', { time
   expect(await runTool(grant, await issueAccess())).toContain('ClusterAuthorizationException');
 });
 
+test(
+  "a created cluster keeps applications from Moult's topic and from topic settings",
+  { timeout },
+  async () => {
+    const login = await issueAccess();
+    await administer('TopicCommand --create --topic moult');
+    const lower = 'ConfigCommand --alter --topic orders --add-config min.insync.replicas=1 --command-config';
+    expect(await runTool(lower, login)).toContain('TopicAuthorizationException');
+    expect(await runTool('TopicCommand --delete --topic moult --command-config', login)).toMatch(/exit 1$/m);
+    expect(await administer('TopicCommand --list')).toMatch(/^moult$/m);
+
+    // Without the denials, the cluster is like one that an older Moult created.
+    const remove = 'AclCommand --remove --force --deny-principal User:app';
+    await administer(`${remove} --operation All --topic moult`);
+    await administer(`${remove} --operation AlterConfigs --topic '*'`);
+    expect(await cluster.addMissingProtections()).toEqual([
+      ['missing', 'present'],
+      ['missing', 'present'],
+    ]);
+  },
+);
+
+test("a created cluster keeps Kafka's user from the node's role", { timeout }, async () => {
+  await cluster.expectRoleDenied();
+});
+
 /** Creates a topic whose only replica is on this broker. */
 async function createSoloTopic(name: string, broker: number): Promise<void> {
   await administer(

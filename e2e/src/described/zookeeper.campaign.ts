@@ -74,6 +74,27 @@ test(
   },
 );
 
+test("a created cluster keeps applications from Moult's marker", { timeout }, async () => {
+  const expectProtected = async () => {
+    for (const words of ['set /moult other', 'delete /moult/keep', 'setAcl /moult world:anyone:cdrwa'])
+      expect(await runClient('zookeeper-1', words)).toContain('Insufficient permission');
+    expect(await runClient('zookeeper-1', 'delete /moult')).toContain('Node not empty');
+  };
+  await expectProtected();
+
+  // Without the marker, the ensemble is like one that an older Moult created.
+  await cluster.lab.root(
+    'zookeeper-1',
+    'cd /run/moult-service; zookeeper-cli config/admin.jaas secrets/ca.pem -server 127.0.0.1:2281 deleteall /moult',
+  );
+  expect(await cluster.addMissingProtections()).toEqual([['missing', 'present']]);
+  await expectProtected();
+});
+
+test("a created cluster keeps ZooKeeper's user from the node's role", { timeout }, async () => {
+  await cluster.expectRoleDenied();
+});
+
 test('a created cluster resumes a killed upgrade', { timeout }, async () => {
   await team.edit(before, after);
   await cluster.build();

@@ -99,6 +99,21 @@ create:
   download:
     url: https://archive.apache.org/dist/kafka/{version}/kafka_2.13-{version}.tgz
     checksums: https://archive.apache.org/dist/kafka/{version}/kafka_2.13-{version}.tgz.sha512
+    signature:
+      url: https://archive.apache.org/dist/kafka/{version}/kafka_2.13-{version}.tgz.asc
+      keys: https://downloads.apache.org/kafka/KEYS
+      fingerprints:
+        # The signer of 4.4.0, according to published installation records of that release.
+        - 1817905E3B2708B11A24B88E9AFA6F66CC8C3534
+        # Release managers in https://github.com/apache/kafka-site/blob/fc5d25e1/KEYS
+        - 2254B0BABB7F2ED82EB48C550DC9AB9E5B3A4458 # Manikumar Reddy
+        - DFB5ABA9CD50A02B5C2A511662A9813636302260 # Bill Bejeck
+        - D3DF932A03037580D5453F498060FC0DA962AFE5 # Mickael Maison
+        - 880BD93BF75EDE553B6A9918B4CC1061B61737F9 # David Jacot
+        - 21D66C1494D481B5A9407EC9CF2A47452FC9C6FD # José Armando García Sancio
+        - CF9500821E9557AEB04E026C05EEA67F87749E61 # Josep Prat
+        - 42EFF58EC9BDFD20FA7DF8B16CCECEFAC04AC304 # Luke Chen
+        - 7EEAA203132DC48CF650C9248AF5CC6A1653902F # Colin McCabe
   versions:
     3.9.1:
       maven: { file: kafka/jars-3.9.1.txt }
@@ -114,15 +129,32 @@ create:
   ports: { peers: [9093, 9094], clients: [9092] }
   allNodesVote: true
   certificates: true
+  usesNodeRole: false
   secrets: [APP_PASSWORD, CLUSTER_SEED]
   login: { user: app, password: APP_PASSWORD }
   configure: { file: kafka/configure.sh }
   bootstrap: { file: kafka/bootstrap.sh }
   start: { file: kafka/start.sh }
   # Applications may use every topic, group and transaction, but have no permission on the cluster itself.
+  # They can neither use Moult's topic nor change a topic's settings, which include min.insync.replicas.
   initialize: |
+    kafka-admin AclCommand --add --deny-principal User:app --operation All --topic moult
+    kafka-admin AclCommand --add --deny-principal User:app --operation AlterConfigs --topic '*'
     kafka-admin AclCommand --add --allow-principal User:app --operation All \
       --topic '*' --group '*' --transactional-id '*'
+  protections:
+    marker:
+      test: |
+        acls=$(/usr/lib/moult/run-as "$MOULT_SERVICE" /usr/local/bin/kafka-admin AclCommand --list --topic moult)
+        echo "$acls" | grep -q 'principal=User:app,.*operation=ALL, permissionType=DENY' || exit 3
+      risk: applications can delete or change the topic "moult", which upgrades need
+      command: sudo -u kafka kafka-admin AclCommand --add --deny-principal User:app --operation All --topic moult
+    topic-settings: # An ACL that allows this operation by name is the operators' choice.
+      test: |
+        acls=$(/usr/lib/moult/run-as "$MOULT_SERVICE" /usr/local/bin/kafka-admin AclCommand --list --topic '*')
+        echo "$acls" | grep -q 'principal=User:app,.*operation=ALTER_CONFIGS,' || exit 3
+      risk: applications can change the settings of every topic, including min.insync.replicas
+      command: sudo -u kafka kafka-admin AclCommand --add --deny-principal User:app --operation AlterConfigs --topic "*"
   rejoin:
     needs: all
     remove: { file: kafka/remove-voter.sh }

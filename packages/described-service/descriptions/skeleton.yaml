@@ -54,6 +54,8 @@ create:
   # Runs as root during the build.
   install: tar -xzf "$MOULT_DOWNLOAD" -C /usr/local/bin
   ports: { peers: [7001], clients: [7000] }
+  # The node's IAM role reads the secrets of all nodes. Set this to true only if the service itself calls AWS.
+  usesNodeRole: false
 
   # Random values, which scripts find in files such as "$MOULT_SECRETS/APPLICATION_PASSWORD".
   # secrets: [APPLICATION_PASSWORD]

@@ -57,16 +57,23 @@ programs:
       - sh
       - -c
       - |
+        user=$(id -u "$MOULT_UNIT_USER") && control_group=$(systemctl show -p ControlGroup --value "$MOULT_UNIT.service") || exit 2
+        # Safety rule: any user can start a process with this name, and can choose its mounts in a user namespace of their own.
+        is_server() {
+          grep -qsxz server "$1/cmdline" && cut -d : -f 3- "$1/cgroup" | grep -qxF -e "$control_group" &&
+            [ "$(stat -c %u "$1")" = "$user" ] && [ "$(readlink "$1/ns/user")" = "$(readlink /proc/self/ns/user)" ]
+        }
         server=
         for name in $(grep -ls vault /proc/[0-9]*/comm); do
-          if grep -qsxz server "$(dirname "$name")/cmdline"; then server=$(dirname "$name"); fi
+          if is_server "$(dirname "$name")"; then server=$(dirname "$name"); fi
         done
         [ -n "$server" ] || { echo 'no Vault server is running'; exit 2; }
         ids() { sed -n "s/^$1://p" "$server/status" | xargs | tr ' ' ,; }
-        user=$(ids Uid | cut -d, -f2) group=$(ids Gid | cut -d, -f2) groups=$(ids 'G\(id\|roups\)')
+        group=$(ids Gid | cut -d, -f2) groups=$(ids 'G\(id\|roups\)')
         # The server's own mounts count, because its unit may make a folder read-only.
         as_server() {
-          nsenter --mount="$server/ns/mnt" --wd="$server/cwd" setpriv --reuid "$user" --regid "$group" --groups "$groups" "$@"
+          nsenter --mount="$server/ns/mnt" --wd="$server/cwd" \
+            setpriv --reuid "$user" --regid "$group" --groups "$groups" --no-new-privs "$@"
         }
         lacks() { as_server true || exit 2; echo "$1"; exit 1; }
         if [ "$1" = edition ]; then

@@ -33,12 +33,12 @@ marker:
   # The exit code is that of the last command, so the znode may already exist.
   write:
     program: cli
-    run: [-timeout, 10000]
+    run: [write, -timeout, 10000]
     input: |
       create /moult
       set /moult "marker={marker}"
       quit
-  read: { program: cli, run: [get, /moult], as: pairs, value: marker }
+  read: { program: cli, run: [read, get, /moult], as: pairs, value: marker }
 unproved: [same]
 cautions:
   - ZooKeeper cannot transfer leadership. When the leader stops, all clients reconnect, and writes pause for one election.
@@ -48,6 +48,15 @@ create:
   download:
     url: https://archive.apache.org/dist/zookeeper/zookeeper-{version}/apache-zookeeper-{version}-bin.tar.gz
     checksums: https://archive.apache.org/dist/zookeeper/zookeeper-{version}/apache-zookeeper-{version}-bin.tar.gz.sha512
+    signature:
+      url: https://archive.apache.org/dist/zookeeper/zookeeper-{version}/apache-zookeeper-{version}-bin.tar.gz.asc
+      keys: https://downloads.apache.org/zookeeper/KEYS
+      # The signers of 3.8.0 to 3.9.7, according to the official image: https://github.com/31z4/zookeeper-docker
+      fingerprints:
+        - 3F7A1D16FA4217B1DC75E1C9FFE35B7F15DFA1BA
+        - AF3D175EC05DB249738D01AC8D8C3C3ED0B02E66
+        - 52A7EA3EECAE05B0A8306471790761798F6E35FC
+        - BBE7232D7991050B54C8EA0ADC08637CA615D22C
   versions:
     3.8.6:
       maven: { file: zookeeper/jars-3.8.6.txt }
@@ -60,6 +69,7 @@ create:
     java -cp '/opt/zookeeper/lib/*' org.apache.zookeeper.version.VersionInfoMain | grep -F "version $MOULT_SERVICE_VERSION"
   ports: { peers: [2888, 3888], clients: [2281] }
   certificates: true
+  usesNodeRole: false
   secrets: [ADMIN_PASSWORD, APPLICATION_PASSWORD]
   login: { user: application, password: APPLICATION_PASSWORD }
   configure: { file: zookeeper/configure.sh }
@@ -68,6 +78,14 @@ create:
     exec java -XX:MaxRAMPercentage=50 -XX:+ExitOnOutOfMemoryError -cp '/opt/zookeeper/conf:/opt/zookeeper/lib/*' \
       -Dzookeeper.fips-mode=false -Djava.security.auth.login.config="$MOULT_CONFIG/server.jaas" \
       org.apache.zookeeper.server.quorum.QuorumPeerMain "$MOULT_CONFIG/zoo.cfg"
+  initialize: { file: zookeeper/initialize.sh }
+  protections:
+    marker:
+      test: { file: zookeeper/test-marker.sh }
+      risk: applications can change or delete the znode /moult, which upgrades need
+      command: >-
+        printf "create /moult\ncreate /moult/keep\nsetAcl /moult sasl:admin:cdrwa,world:anyone:r\nquit\n" |
+        sudo -u zookeeper zookeeper-cli /run/moult-service/config/admin.jaas /run/moult-service/secrets/ca.pem -server 127.0.0.1:2281
   reservedSettings:
     - admin.*
     - authProvider.*
@@ -87,7 +105,7 @@ create:
     - server*
     - skipACL
     - ssl*
-    - superUser
+    - superUser*
     - syncLimit
     - tickTime
     - weight.*

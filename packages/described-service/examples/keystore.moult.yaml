@@ -31,6 +31,7 @@ create:
       sha256: 0875921bb0d023f2af9b8e15cdfbe417a03e65731345fb832c40f9c2dd72967b
   install: apt-get install -y --no-install-recommends "$MOULT_DOWNLOAD" etcd-client
   ports: { peers: [2380], clients: [2379] }
+  usesNodeRole: false
   start: |
     members=
     for address in $MOULT_MEMBERS; do

@@ -73,6 +73,7 @@ create:
   install: apt-get install -y --no-install-recommends "$MOULT_DOWNLOAD" python3
   ports: { peers: [6222], clients: [4222] }
   certificates: true
+  usesNodeRole: false
   secrets: [APP_PASSWORD, MARKER_PASSWORD, ROUTE_PASSWORD, SYSTEM_PASSWORD]
   login: { user: app, password: APP_PASSWORD }
   configure: { file: nats/configure.sh }

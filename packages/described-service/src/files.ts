@@ -40,6 +40,7 @@ const releasedDigests: Readonly<Record<string, readonly string[]>> = {
   kafka: [
     '047fcc8da82ace365d9401b246d07cd85092bec6edafc3fec41badd3ff8bae60',
     '3db789d1eef64bd5fbf879faa072a222c0754dd567bc7fc6507bd35e0e3f8b92',
+    'abd2bd898c1609d2daf05839de66027e0a1a6b59da8ef4907342a6b5f5bb53b6',
   ],
   nomad: [
     '4ee38398d9fd55aee6024129433bd0e9afdf8e581fe5c06dcf927e219416fde7',
@@ -53,8 +54,12 @@ const releasedDigests: Readonly<Record<string, readonly string[]>> = {
   vault: [
     '4af4e810239d2830ec6d6f0687cef73115687d1c5eda1351814076111398df80',
     '9308a95c6d0e61d395e1480316e7d5d2228ae97ee60befe4f848502d7a0363ba',
+    'f5287b8897261626be2ece3b1e58c7fbc9e05d6f3315383852ba916238088f58',
   ],
-  zookeeper: ['e0794a34c4542034ceb479c49f76dd5fef82e3714e09b78dcda4bc4d8b933f1c'],
+  zookeeper: [
+    'e0794a34c4542034ceb479c49f76dd5fef82e3714e09b78dcda4bc4d8b933f1c',
+    'e7227fdc3634de0f7f73fc2894f93ff66f082d9db930362dc224f219345ef2da',
+  ],
 };
 
 /** Whether a file is the shipped successor of the description with this digest, and so may continue its runs. */

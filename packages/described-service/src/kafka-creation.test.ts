@@ -82,6 +82,15 @@ test('every key that a setting cannot replace is reserved', async () => {
   expect(keys.filter((key) => properties[key] !== 'own')).toEqual(keys.filter((key) => reserved.test(key)));
 });
 
+test("a new cluster denies applications Moult's topic and the topics' settings before it allows anything", () => {
+  expect(run(create?.initialize).stdout.split('\n')).toEqual([
+    'AclCommand --add --deny-principal User:app --operation All --topic moult',
+    'AclCommand --add --deny-principal User:app --operation AlterConfigs --topic *',
+    expect.stringContaining('--allow-principal User:app'),
+    '',
+  ]);
+});
+
 test('a release without a dynamic quorum is refused before anything is installed', () => {
   const [check] = create?.install.split('\n\n') ?? [];
   const statuses = ['3.8.1', '3.9.1', '4.4.0'].map(

@@ -1,5 +1,7 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { shippedDescriptions } from './files.js';
+import { descriptionsIn, locateSkeleton, shippedDescriptions } from './files.js';
 import { loadDescription } from './format/load.js';
 import { rulesOf } from './rules.js';
 import { describedService } from './service.js';
@@ -58,4 +60,14 @@ test('Valkey has a primary and replicas', async () => {
     leader: 'primary',
     follower: 'replica',
   });
+});
+
+test("every shipped description, example and template that creates clusters keeps its service from the node's role", async () => {
+  const files = [...shippedDescriptions(), ...descriptionsIn(join(import.meta.dirname, '../examples'))];
+  const loaded = await Promise.all(files.map(loadDescription));
+  const uses = loaded.flatMap(({ name, description: { create } }) =>
+    create === undefined ? [] : [[name, create.usesNodeRole]],
+  );
+  expect(Object.fromEntries(uses)).toEqual({ kafka: false, keystore: false, nats: false, zookeeper: false });
+  expect(await readFile(locateSkeleton(), 'utf8')).toMatch(/^ {2}usesNodeRole: false$/m);
 });

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
+import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { shippedDescriptions } from './files.js';
@@ -18,11 +18,20 @@ let folder: string;
 // The folder stands for `/proc`, with one server. Its `nsenter` runs the command as the current user.
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'moult-vault-'));
-  mkdirSync(join(folder, '1'));
-  const files = { comm: 'vault\n', cmdline: 'vault\0server\0', status: 'Uid: 1 1\nGid: 1 1\n' };
+  mkdirSync(join(folder, '1/ns'), { recursive: true });
+  mkdirSync(join(folder, 'self/ns'), { recursive: true });
+  const { uid, gid } = userInfo();
+  const files = {
+    comm: 'vault\n',
+    cmdline: 'vault\0server\0',
+    cgroup: '0::/system.slice/vault.service\n',
+    status: `Uid: ${String(uid)} ${String(uid)}\nGid: ${String(gid)} ${String(gid)}\n`,
+  };
+  for (const owner of ['1', 'self']) symlinkSync('user:[1]', join(folder, owner, 'ns/user'));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, '1', name), text);
   symlinkSync(join(folder, 'vault'), join(folder, '1/exe'));
-  writeProgram('nsenter', 'shift 9; exec "$@"');
+  writeProgram('nsenter', '[ "${10}" = --no-new-privs ] && shift 10 && exec "$@"');
+  writeProgram('systemctl', 'echo /system.slice/vault.service');
   return () => rmSync(folder, { recursive: true });
 });
 
@@ -31,12 +40,13 @@ function writeProgram(name: string, text: string): void {
 }
 
 /** Runs the test of a need for one item, and returns its exit code: 1 if the image lacks the item, and 2 if that is unknown. */
-function testItem(name: string, item: string): number | null {
+function testItem(name: string, item: string, user = userInfo().username): number | null {
   const { run = [] } = needs.find((need) => need.name === name)?.test ?? {};
   const [program = '', ...words] = [...(programs?.['image']?.run ?? []), ...run].map((word) =>
-    String(word).replace('/proc/', `${folder}/`).replace('{item}', item),
+    String(word).replaceAll('/proc/', `${folder}/`).replace('{item}', item),
   );
-  return spawnSync(program, words, { env: { PATH: `${folder}:${process.env['PATH'] ?? ''}` } }).status;
+  const env = { PATH: `${folder}:${process.env['PATH'] ?? ''}`, MOULT_UNIT: 'vault', MOULT_UNIT_USER: user };
+  return spawnSync(program, words, { env }).status;
 }
 
 function listItems(name: string, answer: object): readonly string[] {
@@ -82,4 +92,18 @@ test('an audit socket passes its test only while a program listens on it', async
     [0, 0],
     [1, 1],
   ]);
+});
+
+test('a process of another user, unit or user namespace is not the server', () => {
+  writeProgram('vault', 'echo Vault v1.20.1+ent');
+  const testEdition = (user?: string) => testItem('edition', 'Enterprise', user);
+  expect([testEdition(), testEdition('nobody')]).toEqual([0, 2]);
+
+  writeProgram('systemctl', 'echo /system.slice/other.service');
+  expect(testEdition()).toBe(2);
+
+  writeProgram('systemctl', 'echo /system.slice/vault.service');
+  rmSync(join(folder, '1/ns/user'));
+  symlinkSync('user:[2]', join(folder, '1/ns/user'));
+  expect(testEdition()).toBe(2);
 });

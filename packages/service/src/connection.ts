@@ -37,6 +37,8 @@ export interface AdoptedConnection {
   endpoint(node: string): Promise<MemberEndpoint>;
   /** The systemd unit of each node's member, without `.service`. */
   readonly units?: ReadonlyMap<string, string>;
+  /** The user of each member whose unit starts as root and then drops its privileges. */
+  readonly users?: ReadonlyMap<string, string>;
   /** The private IP address of each node's instance. */
   readonly addresses?: ReadonlyMap<string, string>;
   /** The operator's token, or user and password. Never log or store it. */

@@ -57,6 +57,7 @@ export type { Finalization, PendingFinalization } from './finalization.js';
 export type { LoginResetContext, LoginSupport, LoginUse, StoredLogin } from './logins.js';
 export { DeadlinePassed, poll, type PollOptions, type PollResult } from './poll.js';
 export type {
+  DataProtection,
   ClientPort,
   OperatorSecretsInput,
   Port,

@@ -58,6 +58,16 @@ interface NodeProtection {
   readonly secret: { readonly name: string; readonly value: string };
 }
 
+/** A protection that is stored in a cluster's data, such as an ACL, so that no new image adds it to an older cluster. */
+export interface DataProtection {
+  /** Completes the sentence "In this cluster, …". */
+  readonly risk: string;
+  /** The shell command that adds it, for the login user of any one node. */
+  readonly command: string;
+  /** Queries the member of a healthy node. Rejects if the node is unreachable. */
+  check(connection: Pick<ClusterConnection, 'run'>, node: string): Promise<'missing' | 'present' | 'unknown'>;
+}
+
 /** The capability to create clusters, from images that have the systemd units and boot test that Moult requires. */
 export interface Provisioning {
   /** How to find causes in the logs of a node's units. If omitted, the service's last error is quoted, but not classified. */
@@ -109,6 +119,8 @@ export interface Provisioning {
   missingFeatures?(secrets: SecretStore, operators?: SecretStore): Promise<readonly SecurityFeature[]>;
   /** `status` names those that a node lacks. */
   readonly protections?: readonly NodeProtection[];
+  /** `status` names those that the cluster lacks. */
+  readonly dataProtections?: readonly DataProtection[];
   /** Omit if no setting limits the size of the data. */
   readonly limits?: DataLimits;
   /** Omit if a definition cannot have `clusterSettings`. */

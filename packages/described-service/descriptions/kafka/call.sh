@@ -7,9 +7,13 @@ set -eo pipefail
 # Moult tells a refused finalization from a failed one by this exit code (finalize.refusalExitCode).
 refusal_exit_code=65
 
-# Safety rule: root opens no file that Kafka's user can write.
+user_id=$(id -u "${MOULT_UNIT_USER:?}")
+group_id=$(id -g "$MOULT_UNIT_USER")
+
+# Safety rule: root opens no file that Kafka's user can write, and that user's code gains no privileges. Descriptor 3 is this script.
 as_kafka() {
-  runuser -u "$(stat -c %U "$process")" -- sh -c 'cd "$0/cwd"; exec "$@"' "$process" "$@"
+  setpriv --reuid "$user_id" --regid "$group_id" --init-groups --no-new-privs -- \
+    sh -c 'cd "$0/cwd"; exec "$@"' "$process" "$@" 3<&-
 }
 
 # argument_after PATTERN: prints the word that follows PATTERN on the server's command line.
@@ -17,8 +21,18 @@ argument_after() {
   tr '\0' '\n' <"$process/cmdline" | grep -xE -A1 -e "$1" | sed -n 2p
 }
 
+# Safety rule: any user can start a process with Kafka's arguments, so only those of the unit and its user count.
+list_servers() {
+  local control_group candidate
+  control_group=$(systemctl show -p ControlGroup --value "${MOULT_UNIT:?}.service")
+  for candidate in $(grep -lszx 'kafka[.]Kafka' /proc/[0-9]*/cmdline | xargs -r dirname); do
+    grep -qsxF -e "$control_group" <(cut -d : -f 3- "$candidate/cgroup") || continue
+    [ "$(stat -c %u "$candidate")" != "$user_id" ] || echo "$candidate"
+  done
+}
+
 find_server() {
-  process=$(grep -lszx 'kafka[.]Kafka' /proc/[0-9]*/cmdline | xargs -r dirname) || true
+  process=$(list_servers)
   if [ ! -d "$process" ]; then
     echo 'expected one running Kafka server'
     exit 1
@@ -149,6 +163,12 @@ predict_minimum() {
     }'
 }
 
+# A cluster that an older Moult created gets the denial here. The ACLs of an adopted cluster belong to its owners.
+create_topic() {
+  [ -z "$MOULT_CONFIG" ] || run_tool AclCommand --command-config --add --deny-principal User:app --operation All --topic moult
+  run_tool TopicCommand --command-config --create --if-not-exists --topic moult --partitions 6 "$@"
+}
+
 refuse() {
   echo "$1"
   exit "$refusal_exit_code"
@@ -181,7 +201,7 @@ quorum) run_tool MetadataQuorumCommand --command-config describe --replication ;
 features) run_tool FeatureCommand --command-config describe ;;
 partitions) classify_partitions ;;
 only-copies) list_only_copies "$1" ;;
-create-topic) run_tool TopicCommand --command-config --create --if-not-exists --topic moult --partitions 6 "$@" ;;
+create-topic) create_topic "$@" ;;
 write) run_tool ConsoleProducer --producer.config --topic moult --sync --request-required-acks all ;;
 finalize) finalize ;;
 *) echo "there is no call $call" && exit 1 ;;

@@ -3,14 +3,21 @@
 # The id is written at every start, because a restored node has a copy of another member's data.
 echo "$MOULT_NODE_ID" >"$MOULT_DATA/myid"
 
+# In a properties file, a backslash is an escape character and a line break ends the value.
+settings=$(jq -r 'to_entries[] | "\(.key)=\(.value | tostring | gsub("\\\\"; "\\\\") | gsub("\n"; "\\n") | gsub("\r"; "\\r"))"' "$MOULT_SETTINGS")
+
+# Of two lines with the same key, the later one counts. So service.settings replace only the defaults above them.
 {
   cat <<END
-dataDir=$MOULT_DATA
-tickTime=2000
 initLimit=30
-syncLimit=5
 autopurge.purgeInterval=1
 autopurge.snapRetainCount=5
+
+$settings
+
+dataDir=$MOULT_DATA
+tickTime=2000
+syncLimit=5
 # A member without data must not vote, unless the file "initialize" says that the ensemble is new.
 db.autocreate=false
 
@@ -39,7 +46,6 @@ END
     id=$((id + 1))
     echo "server.$id=$address:2888:3888"
   done
-  jq -r 'to_entries[] | "\(.key)=\(.value)"' "$MOULT_SETTINGS"
 } >"$MOULT_CONFIG/zoo.cfg"
 
 module=org.apache.zookeeper.server.auth.DigestLoginModule

@@ -7,6 +7,7 @@ import { listUsedSecrets } from '../format/placeholders.js';
 import { buildAccess, buildClient } from './applications.js';
 import { buildBackup } from './backup.js';
 import { buildDiagnostics } from './diagnostics.js';
+import { buildDataProtections } from './protections.js';
 import { buildRebuild } from './rebuild.js';
 import { createSecretGenerator, listSecrets } from './secrets.js';
 
@@ -56,6 +57,7 @@ function buildProvisioning(name: string, create: Creation): Provisioning {
     ...(clients.length > 0 && { clientPorts: toPorts('client', clients) }),
     ...(create.allNodesVote === true && { allNodesVote: true }),
     awsCalls: ['ssm'],
+    dataProtections: buildDataProtections(create),
     instanceTags: ({ nodes }) => ({
       'moult:peers': nodes.map(({ serviceAddress }) => serviceAddress).join(','),
     }),

@@ -29,6 +29,13 @@ interface Rejoin {
   readonly finish?: string;
 }
 
+/** A protection that is stored in a cluster's data, so that an older cluster may lack it. */
+interface Protection {
+  readonly test: string;
+  readonly risk: string;
+  readonly command: string;
+}
+
 /** The key `create` of a description: how to build the service's image and start its nodes. */
 export interface Creation {
   readonly defaultVersion: string;
@@ -48,6 +55,8 @@ export interface Creation {
   readonly secrets?: readonly string[];
   readonly certificates?: boolean;
   readonly https?: boolean;
+  readonly usesNodeRole?: boolean;
+  readonly protections?: Readonly<Record<string, Protection>>;
   readonly login?: { readonly user?: string; readonly password: string };
   readonly reservedSettings?: readonly string[];
   readonly allNodesVote?: boolean;
@@ -115,6 +124,12 @@ const rejoin = z.strictObject({
   finish: script.exactOptional().describe('Runs on that node after its start, until it succeeds.'),
 });
 
+const protection = z.strictObject({
+  test: script.describe('Runs on one node as root. Exits with 0 if the cluster has it, and with 3 if not.'),
+  risk: z.string().min(1).describe('Completes the sentence "In this cluster, …".'),
+  command: script.describe('The command for `moult ssh` that adds it. Moult only prints it.'),
+});
+
 /** Validates the shape of the key `create`. */
 export const creationSchema: z.ZodType<Creation> = z.strictObject({
   defaultVersion: version.describe('The version that `moult init` writes.'),
@@ -156,6 +171,14 @@ export const creationSchema: z.ZodType<Creation> = z.strictObject({
     .describe('Random values that are generated once for each cluster.'),
   certificates: z.boolean().exactOptional().describe("Gives each node a certificate from the cluster's CA."),
   https: z.boolean().exactOptional().describe('Set if `server.port` serves HTTPS with that certificate.'),
+  usesNodeRole: z
+    .boolean()
+    .exactOptional()
+    .describe("False keeps the service's user from the node's IAM role. Default: true."),
+  protections: z
+    .record(z.string().regex(/^[a-z][\w-]*$/, 'must be a name such as marker'), protection)
+    .exactOptional()
+    .describe('Protections in the data, such as ACLs. `status` names those that a cluster lacks.'),
   login: z
     .strictObject({
       user: z.string().min(1).exactOptional().describe('Omit for a token.'),

@@ -14,13 +14,29 @@ export interface Command {
   readonly isExclusive: boolean;
   /** Whether Moult created the node, which then has the variables of its own scripts. */
   readonly isCreated: boolean;
+  /** The systemd unit of an adopted member, and the user that it changes to if it starts as root. */
+  readonly unit?: { readonly name: string; readonly user?: string | undefined } | undefined;
 }
+
+/** The folder of the lock that orders a node's changing commands. Safety rule: only root can open it, so no other user can hold the lock. */
+export const lockFolder = '/run/moult-calls';
 
 const loadNodeVariables = `[ -e ${environmentFile} ] || { echo 'the service has not started on this instance' >&2; exit 1; }
 set -a
 . ${environmentFile}
+MOULT_UNIT=$MOULT_SERVICE
+MOULT_UNIT_USER=$MOULT_SERVICE
 set +a
 `;
+
+/** Safety rule: the member's user comes from its unit or the adoption record, and never from a process, which any user can start. */
+function loadUnitVariables({ name, user = 'root' }: NonNullable<Command['unit']>): string {
+  return `MOULT_UNIT=${quoteForShell(name)}
+MOULT_UNIT_USER=$(systemctl show -p User --value "$MOULT_UNIT.service") || exit 2
+case $MOULT_UNIT_USER in '' | root | 0) MOULT_UNIT_USER=${quoteForShell(user)} ;; esac
+export MOULT_UNIT MOULT_UNIT_USER
+`;
+}
 
 /**
  * Builds the shell text that runs a command, and that text's arguments. Pure.
@@ -31,16 +47,22 @@ export function buildCommand(command: Command): {
   readonly text: string;
   readonly arguments: readonly string[];
 } {
-  const { script, words, variables, input, deadlineMs, isExclusive, isCreated } = command;
+  const { script, words, variables, input, deadlineMs, isExclusive, isCreated, unit } = command;
   const exports = Object.entries(variables).map(
     ([name, value]) => `export ${name}=${quoteForShell(value)}\n`,
   );
-  const lock = isExclusive ? 'flock -o /run/lock/moult-call ' : '';
+  const preparation = [
+    isCreated ? loadNodeVariables : '',
+    unit === undefined ? '' : loadUnitVariables(unit),
+    isExclusive ? `install -d -m 700 ${lockFolder} || exit 2\n` : '',
+    ...exports,
+  ];
+  const lock = isExclusive ? `flock -o ${lockFolder}/lock ` : '';
   const limited = `timeout -k 1 ${String(Math.ceil(deadlineMs / 1000))} ${lock}"$@"`;
   const line =
     input === undefined ? `exec ${limited} </dev/null` : `printf %s ${quoteForShell(input)} | ${limited}`;
   return {
-    text: `${isCreated ? loadNodeVariables : ''}${exports.join('')}${line}${script === undefined ? '' : attachScript(script)}\n`,
+    text: `${preparation.join('')}${line}${script === undefined ? '' : attachScript(script)}\n`,
     arguments: script === undefined ? words : [...findInterpreter(script), '/dev/fd/3', ...words],
   };
 }

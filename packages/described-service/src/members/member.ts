@@ -14,7 +14,7 @@ import { nameSecrets } from '../create/secret-names.js';
 import type { Call, Description, Scalar } from '../format/description.js';
 import { fill, secretPrefix } from '../format/placeholders.js';
 import { CallRefused, parseAnswer } from './answer.js';
-import { buildCommand } from './command.js';
+import { buildCommand, type Command } from './command.js';
 import { findEndpoint, listAddresses } from './endpoint.js';
 
 /** The limits of one request or command, and the values of the placeholders that only it uses. */
@@ -148,6 +148,7 @@ export class DescribedMember {
       deadlineMs,
       isExclusive: input.isExclusive === true,
       isCreated: this.isCreated,
+      unit: this.#findUnit(),
     });
     aboutToSend(input);
     const { code, stdout, stderr } = await run(this.node, { ...command, deadlineMs });
@@ -156,6 +157,12 @@ export class DescribedMember {
     if (Buffer.byteLength(stdout) >= maxOutputBytes)
       throw new MemberUnreadable(asked, 'the output has 64 KiB or more');
     return stdout;
+  }
+
+  #findUnit(): Command['unit'] {
+    const { adopted } = this.#connection;
+    const name = adopted?.units?.get(this.node);
+    return name === undefined ? undefined : { name, user: adopted?.users?.get(this.node) };
   }
 
   #valuesOf({ values = {} }: CallInput): ReadonlyMap<string, string> {

@@ -2,11 +2,17 @@ import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
+import { tmpdir, userInfo } from 'node:os';
+import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import type { ClusterConnection, NodeScript, ScriptResult } from '@moult/service';
 import { stringify } from 'yaml';
 import { type LoadedDescription, parseDescription } from '../format/load.js';
+import { lockFolder } from '../members/command.js';
+
+/** Only root can create the real folder. */
+const testLockFolder = join(tmpdir(), `moult-calls-${String(userInfo().uid)}`);
 
 /** The description of the made-up service in `LedgerCluster`. */
 export const ledger = {
@@ -89,7 +95,7 @@ export class LedgerCluster implements AsyncDisposable {
       const child = execFile('sh', ['-s', '--', ...(script.arguments ?? [])], (_, stdout, stderr) =>
         resolve({ code: child.exitCode ?? 1, stdout, stderr }),
       );
-      child.stdin?.end(script.text);
+      child.stdin?.end(script.text.replaceAll(lockFolder, testLockFolder));
     });
   }
 

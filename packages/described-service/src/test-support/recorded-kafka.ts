@@ -1,8 +1,10 @@
 import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import type { ClusterConnection } from '@moult/service';
+import { environmentFile } from '../create/node-files.js';
+import { lockFolder } from '../members/command.js';
 
 const recordings = join(import.meta.dirname, '../../testdata/kafka');
 
@@ -18,6 +20,14 @@ export interface KafkaScene {
   readonly controllerRoles?: string;
   readonly logDirectories?: readonly string[];
   readonly release?: string;
+  /** The control group of the server's process. Default: that of its unit. */
+  readonly controlGroup?: string;
+  /** The `User` of the unit. Default: the current user, who owns the process. */
+  readonly unitUser?: string;
+  /** The user that the adoption has recorded. */
+  readonly recordedUser?: string;
+  /** Set for a cluster that Moult created. */
+  readonly isCreated?: true;
 }
 
 /** Stands in for `java`: records its arguments, and prints the file that is named after the main class. */
@@ -28,6 +38,19 @@ for word; do
 done
 exit 1
 `;
+
+const unitGroup = '/system.slice/broker.service';
+
+/** Creates stand-ins for `systemctl`, and for `setpriv`, which records its options and keeps the current user. */
+async function createPrograms(folder: string, { unitUser = userInfo().username }: KafkaScene): Promise<void> {
+  const programs = {
+    systemctl: `case $* in *User*) echo '${unitUser}' ;; *ControlGroup*) echo ${unitGroup} ;; esac`,
+    setpriv: `printf '%s\\n' "$*" >>'${folder}/privileges'\nwhile [ "$1" != -- ]; do shift; done\nshift\nexec "$@"`,
+  };
+  for (const [name, text] of Object.entries(programs))
+    await writeFile(join(folder, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
+  await writeFile(join(folder, 'environment'), `MOULT_SERVICE=${unitUser}\nMOULT_CONFIG=${folder}\n`);
+}
 
 /** Creates the files of a server's process, as `/proc` has them. */
 async function createProcess(folder: string, id: string, scene: KafkaScene): Promise<void> {
@@ -43,6 +66,7 @@ async function createProcess(folder: string, id: string, scene: KafkaScene): Pro
     if (text !== null) await writeFile(join(folder, 'cwd', name), text);
   await writeFile(join(folder, 'exe'), java, { mode: 0o755 });
   await writeFile(join(folder, 'cmdline'), 'java\0-cp\0libs/*\0kafka.Kafka\0server.properties\0');
+  await writeFile(join(folder, 'cgroup'), `0::${scene.controlGroup ?? unitGroup}\n`);
   const roles = Number(id) > 3 ? controllerRoles : 'broker';
   await writeFile(
     join(folder, 'cwd/server.properties'),
@@ -60,6 +84,8 @@ async function createProcess(folder: string, id: string, scene: KafkaScene): Pro
 interface RecordedConnection extends AsyncDisposable, ClusterConnection {
   /** The arguments of every tool that has run, a line each. */
   readCommands(): Promise<string>;
+  /** The arguments of every `setpriv`, a line each. */
+  readPrivileges(): Promise<string>;
 }
 
 /** A connection that runs the description's script on these files, as the current user. Nodes are named by their Kafka ids. */
@@ -67,18 +93,26 @@ export async function connectToRecordings(scene: KafkaScene): Promise<RecordedCo
   const folder = await mkdtemp(join(tmpdir(), 'moult-kafka-'));
   const nodes = ['1', '2', '3', '4', '5', '6'];
   await Promise.all(nodes.map((id) => createProcess(join(folder, id), id, scene)));
+  await createPrograms(folder, scene);
   const dial = () => Promise.reject(new Error('Kafka has no HTTP API'));
+  const { recordedUser, isCreated } = scene;
+  const adopted: ClusterConnection['adopted'] = {
+    addresses: new Map(nodes.map((id) => [id, `127.0.0.${id}`])),
+    units: new Map(nodes.map((id) => [id, 'broker'])),
+    users: new Map(recordedUser === undefined ? [] : nodes.map((id) => [id, recordedUser])),
+    endpoint: () => Promise.resolve({ address: { scheme: 'http', host: '127.0.0.1', port: 9092 }, dial }),
+  };
   return {
     nodes,
     now: Date.now,
-    forward: dial,
+    forward: () => Promise.resolve(dial),
     secrets: () => Promise.resolve(new Map()),
-    adopted: {
-      addresses: new Map(nodes.map((id) => [id, `127.0.0.${id}`])),
-      endpoint: () => Promise.resolve({ address: { scheme: 'http', host: '127.0.0.1', port: 9092 }, dial }),
-    },
+    ...(isCreated === undefined && { adopted }),
     run: (node, { text, arguments: words = [] }) => {
-      const local = text.replace('/proc/[0-9]*', join(folder, node)).replace(/runuser .*? -- /, '');
+      const local = `PATH=${folder}:$PATH\n${text}`
+        .replace('/proc/[0-9]*', join(folder, node))
+        .replaceAll(lockFolder, join(folder, 'lock'))
+        .replaceAll(environmentFile, join(folder, 'environment'));
       return new Promise((resolve) => {
         const child = execFile('sh', ['-s', '--', ...words], (_, stdout, stderr) =>
           resolve({ code: child.exitCode ?? 1, stdout, stderr }),
@@ -87,6 +121,7 @@ export async function connectToRecordings(scene: KafkaScene): Promise<RecordedCo
       });
     },
     readCommands: () => readFile(join(folder, 'commands'), 'utf8'),
+    readPrivileges: () => readFile(join(folder, 'privileges'), 'utf8').catch(() => ''),
     [Symbol.asyncDispose]: () => rm(folder, { recursive: true }),
   };
 }

@@ -4,7 +4,12 @@ import type { MemberAccess } from './member-access.js';
 
 /** The members of an adopted cluster, and how to connect to them. */
 export interface MemberReach extends MemberTiming {
-  readonly nodes: readonly { readonly name: string; readonly api: MemberApi; readonly address?: string }[];
+  readonly nodes: readonly {
+    readonly name: string;
+    readonly api: MemberApi;
+    readonly address?: string;
+    readonly user?: string;
+  }[];
   /** Tunnels to an address as seen from the node's own machine. */
   forward(node: string, to: { readonly host: string; readonly port: number }): Promise<Dial>;
   readonly run?: NonNullable<ClusterConnection['run']>;
@@ -31,6 +36,7 @@ export function connectionOf(reach: MemberReach): ClusterConnection {
     adopted: {
       ...(login === undefined ? {} : { login }),
       ...(reach.units === undefined ? {} : { units: reach.units }),
+      users: new Map(reach.nodes.flatMap(({ name, user }) => (user === undefined ? [] : [[name, user]]))),
       addresses: new Map(
         reach.nodes.flatMap(({ name, address }) => (address === undefined ? [] : [[name, address]])),
       ),

@@ -215,6 +215,9 @@ async function reachOf(
   };
   return {
     nodes: known.map(({ member }) => member),
+    units: new Map(
+      known.flatMap(({ member, server: { unit } }) => (unit === '' ? [] : [[member.name, unit]])),
+    ),
     access: await memberAccess(adoption, account),
     now: () => account.now().getTime(),
     forward: (node, { host, port }) => Promise.resolve(() => sessionOf(node).forward(host, port)),

@@ -13,6 +13,7 @@ export interface Repository {
   /** The folder with the files that `actions/checkout` provides. */
   readonly path: string;
   readonly vars: Readonly<Record<string, string>>;
+  /** The secrets of every GitHub environment. A job without an environment gets none. */
   readonly secrets: Readonly<Record<string, string>>;
   /** Shell scripts by name, which replace programs of a runner. */
   readonly programs: Readonly<Record<string, string>>;
@@ -74,8 +75,8 @@ export class GitHubRunner implements AsyncDisposable {
       run_attempt: '1',
       event: { repository: { default_branch: 'main' } },
     };
-    const { vars, secrets } = this.#repository;
-    return this.#workflow(`.github/workflows/${file}`, event, { github, inputs, vars, secrets });
+    const { vars } = this.#repository;
+    return this.#workflow(`.github/workflows/${file}`, event, { github, inputs, vars });
   }
 
   /** The files that a run uploaded, each as `ARTIFACT/PATH`. */
@@ -123,6 +124,7 @@ export class GitHubRunner implements AsyncDisposable {
     const env = {
       PATH: `${join(this.#folder, 'bin')}:${process.env['PATH'] ?? ''}`,
       RUNNER_TEMP: join(root, 'temp'),
+      GITHUB_EVENT_NAME: String(evaluate('github.event_name', given)),
       GITHUB_RUN_ID: String(this.#runs),
       GITHUB_STEP_SUMMARY: join(root, 'summary'),
       ...issuer.variables,
@@ -132,7 +134,7 @@ export class GitHubRunner implements AsyncDisposable {
     };
     const runner: Runner = { root, env, groups: [], log: '' };
     const steps: Record<string, { outputs: Context }> = {};
-    const context = { ...given, steps, runner: { temp: env.RUNNER_TEMP } };
+    const context = { ...given, secrets: this.#secretsOf(job), steps, runner: { temp: env.RUNNER_TEMP } };
     let failed = false;
     for (const step of job.steps) {
       const condition = step.if ?? 'true';
@@ -156,6 +158,10 @@ export class GitHubRunner implements AsyncDisposable {
       subject: issuer.issued(),
       outputs: expand(job.outputs, context),
     };
+  }
+
+  #secretsOf({ environment }: Job): Repository['secrets'] {
+    return environment === undefined ? {} : this.#repository.secrets;
   }
 
   async #action(uses: string, inputs: Readonly<Record<string, string>>, work: string): Promise<void> {

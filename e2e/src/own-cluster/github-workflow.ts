@@ -54,6 +54,7 @@ export async function readWorkflow(
 const functions = {
   always: () => true,
   fromJSON: (json: string): unknown => JSON.parse(json),
+  toJSON: (value: unknown) => JSON.stringify(value),
   format: (pattern: string, value: string) => pattern.replace('{0}', value),
 };
 

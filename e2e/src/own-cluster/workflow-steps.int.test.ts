@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { newLoginKey } from '@moult/aws';
 import { execa } from 'execa';
+import { glob } from 'tinyglobby';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { GitHubRunner, type JobResult } from './github-runner.js';
 import { TeamFolder } from './team-folder.js';
@@ -11,7 +12,7 @@ const moult = `
 [ "$1" = list ] && exec cat clusters.json
 mkdir -p ".moult/$2/orders/reports" ".moult/$2/orders/snapshots"
 cd ".moult/$2/orders" && touch terraform.log reports/report.html snapshots/data && cd ../../..
-echo "moult $* as $AWS_ROLE_ARN"
+echo "moult $* as $AWS_ROLE_ARN with $(cat "\${MOULT_IDENTITY_FILE:-/dev/null}")"
 [ "$1" = "$FAILS" ] && exit 1
 case $1 in
 plan) echo plan >plan.json; exit 2 ;;
@@ -30,6 +31,16 @@ const bastionKey = newLoginKey('bastion').publicKey;
 const timeout = 120_000;
 let team: TeamFolder;
 
+/** Commits the project with this output of `moult list`. The last commit stands for a pull request's merge commit. */
+async function commit(clusters: string): Promise<void> {
+  await team.write('clusters.json', clusters);
+  const git = (...words: readonly string[]) =>
+    execa('git', ['-c', 'user.name=Test', '-c', 'user.email=test@example.com', ...words], { cwd: team.path });
+  await git('init');
+  await git('add', 'clusters.json', 'moult.config.ts');
+  await git('commit', '--message', 'Change the clusters');
+}
+
 beforeAll(async () => {
   team = await TeamFolder.withCheckout();
   await team.write('pnpm-lock.yaml', "lockfileVersion: '9.0'\n");
@@ -39,7 +50,8 @@ beforeAll(async () => {
     [join(import.meta.dirname, '../../../packages/cli/dist/embedded-main.js'), 'list', '--json'],
     { cwd: team.path },
   );
-  await team.write('clusters.json', stdout);
+  await commit(stdout.replaceAll('staging', 'earlier'));
+  await commit(stdout);
 }, timeout);
 afterAll(() => team[Symbol.asyncDispose]());
 
@@ -48,7 +60,9 @@ async function openGitHub(fails = ''): Promise<GitHubRunner> {
     path: team.path,
     vars: {
       MOULT_ROLE: 'any',
-      MOULT_ROLE_prod: 'prod-role',
+      // GitHub stores the names in upper case.
+      MOULT_ROLE_PROD: 'prod-role',
+      MOULT_ROLE_PROD_EU: 'eu-role',
       MOULT_KNOWN_HOSTS: `bastion.test ${bastionKey}\r`,
     },
     secrets: { MOULT_SSH_KEY: 'key' },
@@ -73,16 +87,13 @@ test(
     expect(pushed.at(-1)?.summary).toContain(
       'moult-apply.yml -f cluster=orders -f environment=prod -f run=1`',
     );
-    for (const [event, branch] of [
-      ['pull_request', 'main'],
-      ['workflow_dispatch', 'main'],
-      ['push', 'master'],
-    ] as const)
-      expect(outcomes(await github.run('moult.yml', event, { branch }))).toEqual([
-        'list',
-        'plan staging',
-        'plan prod',
-      ]);
+    expect(outcomes(await github.run('moult.yml', 'workflow_dispatch'))).toEqual([
+      'list',
+      'plan staging',
+      'plan prod',
+    ]);
+    for (const event of ['push', 'workflow_dispatch'])
+      expect(outcomes(await github.run('moult.yml', event, { branch: 'master' }))).toEqual(['list']);
     expect(
       await github.run('moult-apply.yml', 'workflow_dispatch', { ...prodOfRun(1), branch: 'other' }),
     ).toEqual([]);
@@ -94,32 +105,58 @@ test(
   },
 );
 
-test('the schedule backs up every created cluster, outside its GitHub environment', { timeout }, async () => {
+test(
+  'the schedule backs up every created cluster, in the GitHub environment without reviewers',
+  { timeout },
+  async () => {
+    const listed = await readFile(join(team.path, 'clusters.json'), 'utf8');
+    onTestFinished(() => team.write('clusters.json', listed));
+    await team.write('clusters.json', listed.replace(/"adopted": ?false/, '"adopted":true'));
+    const jobs = await (await openGitHub()).run('moult-backup.yml', 'schedule');
+    expect(outcomes(jobs)).toEqual(['list', 'backup prod']);
+    expect(jobs[1]?.log).toContain('moult backup prod --cluster orders as prod-role with key');
+    expect(jobs[1]?.subject).toBe('repo:team/clusters:environment:prod.unattended');
+    expect((await (await openGitHub('backup')).run('moult-backup.yml', 'schedule'))[1]?.failed).toBe(true);
+  },
+);
+
+test("an environment's trust policy names the subjects of its jobs, and no other", { timeout }, async () => {
+  const jobs = await (await openGitHub()).run('moult.yml', 'push');
+  const staging = jobs.filter(({ name }) => name.endsWith('staging'));
+  const [path = ''] = await glob('.github/moult-trust-policy.{ENVIRONMENT,staging}.json', { cwd: team.path });
+  const policy = (await readFile(join(team.path, path), 'utf8'))
+    .replaceAll('REPOSITORY', 'team/clusters')
+    .replaceAll('ENVIRONMENT', 'staging');
+  expect(policy.match(/repo:[^"]+/g)?.toSorted()).toEqual(staging.map(({ subject }) => subject).toSorted());
+  for (const { log, subject } of staging) expect(log).toContain(subject);
+});
+
+test('a pull request rehearses from its base, with neither a role nor the SSH key', { timeout }, async () => {
+  const jobs = await (await openGitHub()).run('moult.yml', 'pull_request');
+  expect(outcomes(jobs)).toEqual(['list', 'rehearse staging', 'rehearse prod']);
+  expect(jobs.map(({ subject }) => subject)).toEqual([null, null, null]);
+  // The base does not define staging.
+  expect(jobs[1]?.log).toContain('moult rehearse staging --cluster orders --from HEAD as  with \n');
+  expect(jobs[2]?.log).toContain('moult rehearse prod --cluster orders --from HEAD^ as  with \n');
+});
+
+test('a pull request does not rehearse an adopted cluster, which needs AWS', { timeout }, async () => {
   const listed = await readFile(join(team.path, 'clusters.json'), 'utf8');
   onTestFinished(() => team.write('clusters.json', listed));
   await team.write('clusters.json', listed.replace(/"adopted": ?false/, '"adopted":true'));
-  const jobs = await (await openGitHub()).run('moult-backup.yml', 'schedule');
-  expect(outcomes(jobs)).toEqual(['list', 'backup prod']);
-  expect(jobs[1]?.log).toContain('moult backup prod --cluster orders as prod-role');
-  expect(jobs[1]?.subject).toBe('repo:team/clusters:ref:refs/heads/main');
-  expect((await (await openGitHub('backup')).run('moult-backup.yml', 'schedule'))[1]?.failed).toBe(true);
+  expect(outcomes(await (await openGitHub()).run('moult.yml', 'pull_request'))).toEqual([
+    'list',
+    'rehearse prod',
+  ]);
 });
 
-test('the trust policy names the subjects of all jobs', { timeout }, async () => {
-  const github = await openGitHub();
-  const jobs = [
-    ...(await github.run('moult.yml', 'push')),
-    ...(await github.run('moult.yml', 'pull_request')),
-  ];
-  const policy = await readFile(join(team.path, '.github/moult-trust-policy.json'), 'utf8');
-  const subjects = new Set(jobs.flatMap(({ subject }) => subject ?? []));
-  expect(subjects.size).toBe(3);
-  for (const subject of subjects) {
-    expect(policy).toContain(
-      JSON.stringify(subject.replace('team/clusters', 'REPOSITORY').replace('staging', '*')),
-    );
-    expect(jobs.find((job) => job.subject === subject)?.log).toContain(subject);
-  }
+test('an environment with a dash has its own role', { timeout }, async () => {
+  const listed = await readFile(join(team.path, 'clusters.json'), 'utf8');
+  onTestFinished(() => team.write('clusters.json', listed));
+  await team.write('clusters.json', listed.replace('"prod"', '"prod-eu"'));
+  const jobs = await (await openGitHub()).run('moult-backup.yml', 'schedule');
+  expect(jobs[1]?.log).toContain('moult backup staging --cluster orders as any');
+  expect(jobs[2]?.log).toContain('moult backup prod-eu --cluster orders as eu-role');
 });
 
 test.each([
@@ -139,7 +176,7 @@ test.each([
 });
 
 test("SSH knows the bastion's host key", { timeout }, async () => {
-  await (await openGitHub()).run('moult.yml', 'pull_request');
+  await (await openGitHub()).run('moult.yml', 'workflow_dispatch');
   const { stdout } = await execa('ssh-keygen', [
     '-F',
     'bastion.test',

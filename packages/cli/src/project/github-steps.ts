@@ -13,14 +13,18 @@ function installCommands(manager: PackageManager): readonly string[] {
   return ['corepack enable', install];
 }
 
-/** The steps that check out the project and put its `moult` on the PATH. `npx` would download another package if Moult were missing. Pure. */
-export function installSteps(manager: PackageManager): string {
+/**
+ * The steps that check out the project and put its `moult` on the PATH. `npx` would download another package if Moult were missing. `depth`
+ * is the number of commits to fetch. Pure.
+ */
+export function installSteps(manager: PackageManager, depth = 1): string {
   const version =
     manager.name === 'pnpm' && manager.version !== undefined
       ? [`        with: { version: ${String(manager.version)} }`]
       : [];
   return [
     '      - uses: actions/checkout@v4',
+    ...(depth === 1 ? [] : [`        with: { fetch-depth: ${String(depth)} }`]),
     ...(manager.name === 'pnpm' ? ['      - uses: pnpm/action-setup@v4', ...version] : []),
     '      - uses: actions/setup-node@v4',
     // The action's cache would run Yarn before Corepack has selected its version.
@@ -32,19 +36,25 @@ export function installSteps(manager: PackageManager): string {
   ].join('\n');
 }
 
+/** The step that installs Terraform. */
+export const terraformStep = `      - uses: hashicorp/setup-terraform@v3
+        with: { terraform_version: 1.11.4, terraform_wrapper: false }`;
+
 /**
- * The steps that give a job Terraform, AWS credentials and SSH access. Moult, Terraform and the AWS CLI each assume the role with the token
+ * The steps that give a job AWS credentials and SSH access. Moult, Terraform and the AWS CLI each assume the role with the token
  * file, and do so again before their session ends. `aws-actions/configure-aws-credentials` would export keys that expire after an hour.
  */
-export const accessSteps = `      - uses: hashicorp/setup-terraform@v3
-        with: { terraform_version: 1.11.4, terraform_wrapper: false }
-      # An OIDC token lasts five minutes. It is renewed until the job ends, so that a run can outlast the role's session.
+export const accessSteps = `      # An OIDC token lasts five minutes. It is renewed until the job ends, so that a run can outlast the role's session.
       - name: Sign in to AWS
         env:
-          ROLE: \${{ vars[format('MOULT_ROLE_{0}', inputs.environment)] || vars.MOULT_ROLE }}
+          VARIABLES: \${{ toJSON(vars) }}
+          ENVIRONMENT: \${{ inputs.environment }}
           REGION: \${{ vars.AWS_REGION }}
         run: |
-          : "\${ROLE:?set the variable MOULT_ROLE}" "\${ACTIONS_ID_TOKEN_REQUEST_URL:?a pull request from a fork cannot sign in}"
+          # The name of a variable cannot contain a dash, and GitHub stores it in upper case.
+          name=MOULT_ROLE_$(tr a-z- A-Z_ <<<"$ENVIRONMENT")
+          ROLE=$(jq -r --arg name "$name" 'with_entries(.key |= ascii_upcase) | .[$name] // .MOULT_ROLE // ""' <<<"$VARIABLES")
+          : "\${ROLE:?set the variable $name}"
           token="$RUNNER_TEMP/oidc-token"
           renew() {
             printf 'Authorization: Bearer %s' "$ACTIONS_ID_TOKEN_REQUEST_TOKEN" |
@@ -75,7 +85,7 @@ export const accessSteps = `      - uses: hashicorp/setup-terraform@v3
           fi`;
 
 /** The step that keeps a job's reports and logs, however it ends. The rest of `.moult` holds snapshots of the cluster's data. Pure. */
-export function reportsStep(job: 'plan' | 'apply' | 'backup'): string {
+export function reportsStep(job: 'plan' | 'rehearse' | 'apply' | 'backup'): string {
   return `      - if: always()
         name: Upload the reports and logs
         uses: actions/upload-artifact@v4

@@ -1,11 +1,16 @@
-import { accessSteps, installSteps, type PackageManager, reportsStep } from './github-steps.js';
+import {
+  accessSteps,
+  installSteps,
+  type PackageManager,
+  reportsStep,
+  terraformStep,
+} from './github-steps.js';
+import { formatTrustPolicy, unattendedSuffix } from './github-trust-policy.js';
 
-const jobDefaults = `permissions:
-  actions: read
-  contents: read
-  id-token: write
+const signInPermissions = 'permissions: { actions: read, contents: read, id-token: write }';
+const readPermissions = 'permissions: { contents: read }';
 
-defaults:
+const shellDefaults = `defaults:
   run: { shell: bash }`;
 
 const clusterVariables = `env:
@@ -28,17 +33,54 @@ ${install}
           clusters=$(moult list --json | jq -c ${filter})
           echo "clusters=$clusters" >>"$GITHUB_OUTPUT"`;
 
-const everyCluster = (
+/** The steps of a called workflow, for a job of a matrix. */
+const forMatrix = (steps: string): string => steps.replaceAll('inputs.', 'matrix.');
+
+const rehearsePullRequest = (
   install: string,
-): string => `# Plans and rehearses every cluster of moult.config.ts. A push to the default branch also applies the changes, except to
-# environments with requireRehearsal: for those, a person starts moult-apply.yml with the command in this run's summary.
+): string => `  # A pull request's code is not trusted, so this job has no AWS role and no secret. An adopted cluster's check needs both.
+  rehearse:
+    name: rehearse \${{ matrix.cluster }} in \${{ matrix.environment }}
+    needs: list
+    if: github.event_name == 'pull_request' && needs.list.outputs.clusters != '[]'
+    runs-on: ubuntu-latest
+    strategy:
+      fail-fast: false
+      matrix:
+        include: \${{ fromJSON(needs.list.outputs.clusters) }}
+    steps:
+${install}
+${terraformStep}
+      # GitHub checks out a merge commit, whose first parent is the base. A cluster that the base lacks starts from its own definition.
+      - name: Rehearse
+        env:
+          CLUSTER: \${{ matrix.cluster }}
+          ENVIRONMENT: \${{ matrix.environment }}
+        run: |
+          base="$RUNNER_TEMP/base"
+          mkdir "$base"
+          git archive HEAD^ | tar -x -C "$base"
+          ln -s "$PWD/node_modules" "$base"
+          defined='[]'
+          if [ -e "$base/moult.config.ts" ]; then defined=$(cd "$base" && moult list --json); fi
+          from=$(jq -r 'if any(.cluster == env.CLUSTER and .environment == env.ENVIRONMENT) then "HEAD^" else "HEAD" end' <<<"$defined")
+          trap 'sudo chown -R "$(id -u)" .' EXIT
+          sudo --preserve-env env PATH="$PATH" moult rehearse "$ENVIRONMENT" --cluster "$CLUSTER" --from "$from"
+${forMatrix(reportsStep('rehearse'))}`;
+
+const everyCluster = (
+  manager: PackageManager,
+): string => `# A pull request rehearses every cluster of moult.config.ts. A push to the default branch plans, rehearses and applies the changes,
+# except to environments with requireRehearsal: for those, a person starts moult-apply.yml with the command in this run's summary.
 #
-# Set up in the repository:
-#   variables  MOULT_ROLE (or MOULT_ROLE_<environment>): an IAM role with the trust policy in ../moult-trust-policy.json,
-#                and the permissions of both moult policy ENV and moult policy ENV --images
-#              AWS_REGION and MOULT_KEY_PAIR, unless moult.config.ts names them
-#              MOULT_KNOWN_HOSTS, with a bastion: its lines of known_hosts
-#   secret     MOULT_SSH_KEY: the private key of that key pair, which a bastion must accept too
+# Set up for each environment ENV:
+#   GitHub environments  ENV and ENV${unattendedSuffix}, both restricted to the default branch. Only ENV may have required reviewers.
+#   secret               MOULT_SSH_KEY, in both of them and not in the repository: the private key of ENV's key pair, which a bastion
+#                          must accept too
+#   variables            MOULT_ROLE_ENV, with _ for each dash: an IAM role with the trust policy in ../moult-trust-policy.ENV.json,
+#                          and the permissions of both moult policy ENV and moult policy ENV --images
+#                        AWS_REGION and MOULT_KEY_PAIR, unless moult.config.ts names them
+#                        MOULT_KNOWN_HOSTS, with a bastion: its lines of known_hosts
 name: Moult
 
 on:
@@ -47,14 +89,20 @@ on:
     branches: [main, master]
   workflow_dispatch:
 
-${jobDefaults}
+${readPermissions}
+
+${shellDefaults}
 
 jobs:
-${listJob(install, '.')}
+${listJob(installSteps(manager), `'map(select(env.GITHUB_EVENT_NAME != "pull_request" or (.adopted | not)))'`)}
+
+${rehearsePullRequest(installSteps(manager, 2))}
 
   cluster:
     name: \${{ matrix.cluster }} in \${{ matrix.environment }}
     needs: list
+    if: ${onDefaultBranch}
+    ${signInPermissions}
     strategy:
       fail-fast: false
       matrix:
@@ -82,17 +130,21 @@ on:
       adopted: { type: boolean, required: true }
       apply: { type: boolean, required: true }
 
-${jobDefaults}
+${signInPermissions}
+
+${shellDefaults}
 
 ${clusterVariables}
 
 jobs:
   plan:
     runs-on: ubuntu-latest
+    environment: \${{ inputs.environment }}${unattendedSuffix}
     outputs:
       changes: \${{ steps.plan.outputs.changes }}
     steps:
 ${install}
+${terraformStep}
 ${accessSteps}
       - name: Copy the pinned image to this account and region
         run: moult build "$ENVIRONMENT" --cluster "$CLUSTER" --locked
@@ -133,7 +185,7 @@ const rehearsalSteps = `      # The local cloud needs root. The files that root 
           path: |
             plan.json
             rehearsal.json
-      - if: steps.plan.outputs.changes == 'true' && !inputs.apply && github.event_name != 'pull_request'
+      - if: steps.plan.outputs.changes == 'true' && !inputs.apply
         name: Print the command that applies this plan
         run: |
           echo "To apply this plan: \\\`gh workflow run moult-apply.yml -f cluster=$CLUSTER -f environment=$ENVIRONMENT -f run=$GITHUB_RUN_ID\\\`" |
@@ -156,7 +208,9 @@ on:
       environment: { type: string, required: true, description: Environment }
       run: { type: string, required: true, description: Id of the run whose plan you have reviewed }
 
-${jobDefaults}
+${signInPermissions}
+
+${shellDefaults}
 
 ${clusterVariables}
 
@@ -168,6 +222,7 @@ jobs:
     concurrency: moult.\${{ inputs.cluster }}.\${{ inputs.environment }}
     steps:
 ${install}
+${terraformStep}
 ${accessSteps}
       # The plan is kept outside the checkout, so that an artifact cannot replace the project's files.
       - uses: actions/download-artifact@v4
@@ -181,9 +236,6 @@ ${accessSteps}
 ${reportsStep('apply')}
 `;
 
-/** The steps of a called workflow, for a job of a matrix. */
-const forMatrix = (steps: string): string => steps.replaceAll('inputs.', 'matrix.');
-
 const backUpAll = (
   install: string,
 ): string => `# Backs up every cluster that Moult created, daily. It uses the variables and the secret that moult.yml lists.
@@ -195,24 +247,29 @@ on:
     - cron: '17 3 * * *'
   workflow_dispatch:
 
-${jobDefaults}
+${readPermissions}
+
+${shellDefaults}
 
 jobs:
 ${listJob(install, "'map(select(.adopted | not))'")}
 
-  # This job has no GitHub environment, whose reviewers would have to approve each backup. It is not in the concurrency
-  # group of apply, where it would cancel a pending job: the cluster's lease keeps the two apart.
+  # This job uses the GitHub environment without reviewers, who would have to approve each backup. It is not in the
+  # concurrency group of apply, where it would cancel a pending job: the cluster's lease keeps the two apart.
   backup:
     name: \${{ matrix.cluster }} in \${{ matrix.environment }}
     needs: list
-    if: needs.list.outputs.clusters != '[]'
+    if: ${onDefaultBranch} && needs.list.outputs.clusters != '[]'
     runs-on: ubuntu-latest
+    environment: \${{ matrix.environment }}${unattendedSuffix}
+    ${signInPermissions}
     strategy:
       fail-fast: false
       matrix:
         include: \${{ fromJSON(needs.list.outputs.clusters) }}
     steps:
 ${install}
+${terraformStep}
 ${forMatrix(accessSteps)}
       - name: Back up
 ${forMatrix(clusterVariables).replaceAll(/^/gm, '        ')}
@@ -220,42 +277,24 @@ ${forMatrix(clusterVariables).replaceAll(/^/gm, '        ')}
 ${forMatrix(reportsStep('backup'))}
 `;
 
-const issuer = 'token.actions.githubusercontent.com';
-
 /**
- * The trust policy of the workflows' role. `plan` and `backup` have the subject of their pull request or branch, and `apply` that of its environment.
- * https://docs.github.com/actions/reference/security/oidc
+ * The GitHub workflows and each environment's trust policy, by path. Without environments, there is one policy with the placeholder
+ * `ENVIRONMENT`. Pure.
  */
-const trustPolicy = {
-  Version: '2012-10-17',
-  Statement: [
-    {
-      Effect: 'Allow',
-      Principal: { Federated: `arn:aws:iam::ACCOUNT_ID:oidc-provider/${issuer}` },
-      Action: 'sts:AssumeRoleWithWebIdentity',
-      Condition: {
-        StringEquals: { [`${issuer}:aud`]: 'sts.amazonaws.com' },
-        StringLike: {
-          [`${issuer}:sub`]: [
-            'pull_request',
-            'ref:refs/heads/main',
-            'ref:refs/heads/master',
-            'environment:*',
-          ].map((subject) => `repo:REPOSITORY:${subject}`),
-        },
-      },
-    },
-  ],
-};
-
-/** The GitHub workflows and their role's trust policy, by path. Pure. */
-export function githubFiles(manager: PackageManager): Readonly<Record<string, string>> {
+export function githubFiles(
+  manager: PackageManager,
+  environments: readonly string[] = [],
+): Readonly<Record<string, string>> {
   const install = installSteps(manager);
+  const policies = (environments.length === 0 ? ['ENVIRONMENT'] : environments).map(
+    (environment) =>
+      [`.github/moult-trust-policy.${environment}.json`, formatTrustPolicy(environment)] as const,
+  );
   return {
-    '.github/workflows/moult.yml': everyCluster(install),
+    '.github/workflows/moult.yml': everyCluster(manager),
     '.github/workflows/moult-cluster.yml': planOne(install),
     '.github/workflows/moult-apply.yml': applyOne(install),
     '.github/workflows/moult-backup.yml': backUpAll(install),
-    '.github/moult-trust-policy.json': `${JSON.stringify(trustPolicy, null, 2)}\n`,
+    ...Object.fromEntries(policies),
   };
 }

@@ -101,7 +101,7 @@ export { S3Pins, type Pins } from './s3/pins.js';
 export { neededActions, type NeededAction } from './permissions/actions.js';
 export { environmentActions } from './permissions/environment-actions.js';
 export { withThrottleRetry } from './calls/throttle-retry.js';
-export { allows, type Asked } from './permissions/allows.js';
+export { allows, type Asked, type EvaluatedPolicy } from './permissions/allows.js';
 export { diskKeyPolicy, imagePolicy } from './permissions/image-policy.js';
 export { operatorPolicy, type PolicyScope } from './permissions/operator-policy.js';
 export { withTunnel } from './permissions/tunnel-policy.js';
@@ -140,6 +140,7 @@ export { S3SettingsJournal, type SettingsEntry } from './s3/settings-journal.js'
 export type { FinalizationEntry, FinalizationHistory } from './s3/finalization-journal.js';
 export { S3FinalizationJournal } from './s3/finalization-journal.js';
 export { listRuns } from './s3/runs.js';
+export { checkBucketOwner, expectBucketOwner } from './s3/bucket-owner.js';
 export { bucketExists, ensureBucket } from './s3/ensure-bucket.js';
 export { keepUnknownKeys, type ParsedRecord, parseRecord, tryParseRecord } from './s3/stored-record.js';
 export { objectText } from './s3/object-text.js';

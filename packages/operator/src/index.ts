@@ -1,5 +1,6 @@
 export { accessFrom, accessTo, type CloudAccess, type LocalEndpoint } from './account/cloud-access.js';
 export { defaultStateBucket } from './account/default-state-bucket.js';
+export { verifyBucketOwner } from './account/state-bucket.js';
 export { type KeyFile, readKeyFile } from './account/key-file.js';
 export { sshKeyPaths, type SshKeyPaths } from './account/ssh-config.js';
 export { sshRoute, type SshRoute, type SshRouteRequest } from './account/ssh-route.js';

@@ -163,6 +163,7 @@ export const reasonCodes = [
   'service-version-required',
   'setting-refused',
   'state-at-risk',
+  'state-bucket-owner',
   'downtime-not-accepted',
   'downtime-unknown',
   'several-local-clouds',

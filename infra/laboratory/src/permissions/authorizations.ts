@@ -17,7 +17,7 @@ export function listAuthorizations(call: CallRecord, account: Account): readonly
     case 'ec2':
       return listEc2Authorizations(call, account);
     case 's3':
-      return [authorizeS3(call)];
+      return [authorizeS3(call, account)];
     case 'ssm':
       return authorizeSsm(call, account);
     case 'iam':
@@ -43,13 +43,16 @@ const s3Actions: Readonly<Record<string, string>> = {
   PostObjectUploads: 'PutObject',
 };
 
-function authorizeS3({ action, parameters: { Bucket = '', Key, Prefix } }: CallRecord): Asked {
+function authorizeS3(
+  { action, parameters: { Bucket = '', Key, Prefix } }: CallRecord,
+  { accountId }: Location,
+): Asked {
   const arn = `arn:aws:s3:::${Bucket}${Key === undefined ? '' : `/${Key}`}`;
   return {
     action: `s3:${s3Actions[action] ?? action}`,
     // The keys of a batch deletion are in its body, which is not logged.
     resource: action === 'PostBucketDelete' ? unknownResource : arn,
-    context: Prefix === undefined ? {} : { 's3:prefix': Prefix },
+    context: { 'aws:ResourceAccount': accountId, ...(Prefix !== undefined && { 's3:prefix': Prefix }) },
   };
 }
 

@@ -1,4 +1,4 @@
-import { allows, type Asked, type PolicyDocument } from '@moult/aws';
+import { allows, type Asked, type EvaluatedPolicy, type PolicyDocument } from '@moult/aws';
 import type { CallRecord } from '@moult/local-cloud';
 import { listAuthorizations } from './authorizations.js';
 import { type Location, unknownResource } from './ec2-authorizations.js';
@@ -19,7 +19,7 @@ export function listDenials(
   findPolicies: FindPolicies,
 ): readonly string[] {
   const paths = new Map<string, string>();
-  const roles = new Map<string, Map<string, PolicyDocument>>();
+  const roles = new Map<string, Map<string, EvaluatedPolicy>>();
   const denials = new Set<string>();
   for (const call of calls) {
     if (call.service === 'iam') trackRoles(call, paths, roles);
@@ -39,7 +39,7 @@ export function listDenials(
 function trackRoles(
   { action, parameters }: CallRecord,
   paths: Map<string, string>,
-  roles: Map<string, Map<string, PolicyDocument>>,
+  roles: Map<string, Map<string, EvaluatedPolicy>>,
 ): void {
   const {
     RoleName = '',
@@ -49,25 +49,22 @@ function trackRoles(
     PolicyDocument: text = '',
   } = parameters;
   if (Path !== undefined) paths.set(InstanceProfileName, Path);
-  const inline = roles.get(`role/${RoleName}`) ?? new Map<string, PolicyDocument>();
+  const inline = roles.get(`role/${RoleName}`) ?? new Map<string, EvaluatedPolicy>();
   // The stack's own policy has the role's name. It stays, because instances may still be shutting down when Terraform deletes it.
   if (action === 'DeleteRolePolicy' && PolicyName !== RoleName) inline.delete(PolicyName);
   if (action !== 'PutRolePolicy' || (inline.size === 0 && PolicyName !== RoleName)) return;
-  const { Version, Statement } = JSON.parse(text) as PolicyDocument;
+  const { Version, Statement } = JSON.parse(text) as EvaluatedPolicy;
   // IAM also accepts a single action or resource instead of a list.
-  const statements = Statement.map((one) => ({
-    ...one,
-    Action: [one.Action].flat(),
-    Resource: [one.Resource].flat(),
-  }));
+  const statements = Statement.map((one) =>
+    one.Effect === 'Deny' ? one : { ...one, Action: [one.Action].flat(), Resource: [one.Resource].flat() },
+  );
   roles.set(`role/${RoleName}`, inline.set(PolicyName, { Version, Statement: statements }));
 }
 
-function isAllowed(policies: readonly PolicyDocument[], asked: Asked): boolean {
+function isAllowed(policies: readonly EvaluatedPolicy[], asked: Asked): boolean {
   if (exempt.has(asked.action)) return true;
-  if (asked.resource !== unknownResource) return policies.some((policy) => allows(policy, asked));
   const Statement = policies
     .flatMap((policy) => policy.Statement)
-    .map((one) => ({ ...one, Resource: ['*'], Condition: {} }));
+    .map((one) => (asked.resource === unknownResource ? { ...one, Resource: ['*'], Condition: {} } : one));
   return allows({ Version: '2012-10-17', Statement }, asked);
 }

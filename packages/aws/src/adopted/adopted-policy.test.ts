@@ -80,3 +80,17 @@ test.each([
     });
   expect([reads(resource), reads('parameter/other'), reads(resource, policy)]).toEqual([true, false, false]);
 });
+
+test('the state bucket is usable only if its expected owner has it', () => {
+  const resource = 'arn:aws:s3:::moult-state/moult/_adopted/kv/cluster.json';
+  const mayWrite = (stateBucketOwner?: string) =>
+    [scope.account, '222222222222'].map((owner) =>
+      allows(adoptedPolicy({ ...scope, stateBucketOwner }), {
+        action: 's3:PutObject',
+        resource,
+        context: { 'aws:ResourceAccount': owner },
+      }),
+    );
+  expect(mayWrite()).toEqual([true, false]);
+  expect(mayWrite('222222222222')).toEqual([false, true]);
+});

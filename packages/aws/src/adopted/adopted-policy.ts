@@ -1,5 +1,5 @@
 import { tagKeys } from '../ec2/tags.js';
-import type { PolicyDocument, Statement } from '../permissions/policy-document.js';
+import { ownedBy, type PolicyDocument, type Statement } from '../permissions/policy-document.js';
 import { alarmAction } from '../permissions/environment-actions.js';
 import { adoptedReadActions } from './actions.js';
 import { adoptedEnvironment, type AdoptedSite } from './site.js';
@@ -12,6 +12,8 @@ export interface AdoptedScope {
   readonly account: string;
   readonly region: string;
   readonly stateBucket: string;
+  /** The account that owns the state bucket. Default: `account`. */
+  readonly stateBucketOwner?: string | undefined;
   readonly site: AdoptedSite;
   /** The names of its instances' Auto Scaling groups, if any. */
   readonly groups?: readonly string[];
@@ -29,10 +31,9 @@ export interface AdoptedScope {
  * Pure.
  */
 export function adoptedPolicy(scope: AdoptedScope): PolicyDocument {
-  const { partition, account, region, stateBucket, site } = scope;
+  const { partition, account, region, site } = scope;
   const thing = (type: string, id: string, owner = account): string =>
     `arn:${partition}:ec2:${region}:${owner}:${type}/${id}`;
-  const bucket = `arn:${partition}:s3:::${stateBucket}`;
   const tags = { [tagKeys.environment]: adoptedEnvironment, [tagKeys.cluster]: site.name };
   const tagged = (key: string): Readonly<Record<string, string>> =>
     Object.fromEntries(Object.entries(tags).map(([name, value]) => [`${key}/${name}`, value]));
@@ -86,15 +87,24 @@ export function adoptedPolicy(scope: AdoptedScope): PolicyDocument {
     ...groupStatements(scope),
     ...parameterStatements(scope),
     ...trialStatements(scope),
-    {
-      Sid: 'Records',
-      Action: ['s3:DeleteObject', 's3:GetObject', 's3:ListBucket', 's3:PutObject'],
-      Resource: [bucket, `${bucket}/moult/${adoptedEnvironment}/${site.name}/*`],
-    },
+    recordStatement(scope),
   ];
   return {
     Version: '2012-10-17',
     Statement: statements.map((one) => ({ ...one, Effect: 'Allow' })),
+  };
+}
+
+/** Permissions for the cluster's records in the state bucket. */
+function recordStatement(scope: AdoptedScope): Omit<Statement, 'Effect'> {
+  const { partition, account, stateBucket, stateBucketOwner = account, site } = scope;
+  const bucket = `arn:${partition}:s3:::${stateBucket}`;
+  const Condition = ownedBy(stateBucketOwner);
+  return {
+    Sid: 'Records',
+    Action: ['s3:DeleteObject', 's3:GetObject', 's3:ListBucket', 's3:PutObject'],
+    Resource: [bucket, `${bucket}/moult/${adoptedEnvironment}/${site.name}/*`],
+    ...(Condition && { Condition }),
   };
 }
 

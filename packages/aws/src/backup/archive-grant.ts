@@ -1,6 +1,6 @@
 import { DeleteRolePolicyCommand, type IAMClient, PutRolePolicyCommand } from '@aws-sdk/client-iam';
 import { ignoreMissing } from '../environment/instance-roles.js';
-import type { PolicyDocument } from '../permissions/policy-document.js';
+import { ownedBy, type PolicyDocument } from '../permissions/policy-document.js';
 
 /** The name of the inline policy. Terraform does not manage it. */
 const PolicyName = 'moult-read-source-archive';
@@ -9,15 +9,17 @@ const PolicyName = 'moult-read-source-archive';
 export interface ArchiveGrant {
   readonly partition: string;
   readonly bucket: string;
+  /** The account that must own the bucket. Omit to accept any. */
+  readonly owner?: string | undefined;
   /** The archive's folder in the bucket, without a final slash. */
   readonly folder: string;
   readonly until: Date;
 }
 
 /** Safety rule: the grant allows only reading, only that folder, and expires by itself in case no command revokes it. Pure. */
-function buildGrantPolicy({ partition, bucket, folder, until }: ArchiveGrant): PolicyDocument {
+function buildGrantPolicy({ partition, bucket, owner = '*', folder, until }: ArchiveGrant): PolicyDocument {
   const arn = `arn:${partition}:s3:::${bucket}`;
-  const expiry = { DateLessThan: { 'aws:CurrentTime': until.toISOString() } };
+  const limits = { DateLessThan: { 'aws:CurrentTime': until.toISOString() }, ...ownedBy(owner) };
   return {
     Version: '2012-10-17',
     Statement: [
@@ -26,14 +28,14 @@ function buildGrantPolicy({ partition, bucket, folder, until }: ArchiveGrant): P
         Effect: 'Allow',
         Action: ['s3:ListBucket'],
         Resource: [arn],
-        Condition: { ...expiry, StringLike: { 's3:prefix': `${folder}/*` } },
+        Condition: { ...limits, StringLike: { 's3:prefix': `${folder}/*` } },
       },
       {
         Sid: 'ReadSourceArchive',
         Effect: 'Allow',
         Action: ['s3:GetObject'],
         Resource: [`${arn}/${folder}/*`],
-        Condition: expiry,
+        Condition: limits,
       },
     ],
   };

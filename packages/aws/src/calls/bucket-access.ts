@@ -81,7 +81,8 @@ async function defaultEncryption(s3: S3Client, Bucket: string): Promise<Encrypti
 }
 
 const remedies = {
-  access: 'Check the bucket policy and your IAM policy, then run the command again.',
+  access:
+    'Check the bucket policy, your IAM policy and which account owns the bucket, then run the command again.',
   write:
     'Allow s3:PutObject in the bucket policy and your IAM policy. If the bucket requires a KMS key, also allow s3:GetEncryptionConfiguration, kms:GenerateDataKey and kms:Decrypt. Then run the command again.',
 } as const;

@@ -1,4 +1,4 @@
-import type { Conditions, PolicyDocument, Statement } from './policy-document.js';
+import type { Conditions, Denial, PolicyDocument, Statement } from './policy-document.js';
 
 /** A request to evaluate against a policy. A call that touches several resources is allowed only if each of them is. */
 export interface Asked {
@@ -9,21 +9,27 @@ export interface Asked {
   readonly context?: Readonly<Record<string, string>>;
 }
 
+/** A policy that may also have denials, as that of the nodes' role does. */
+export interface EvaluatedPolicy extends Pick<PolicyDocument, 'Version'> {
+  readonly Statement: readonly (Denial | Statement)[];
+}
+
 /**
  * Whether a policy allows a request, assuming that no other policy applies. It supports only the features that Moult's policies use. Pure.
  * https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_evaluation-logic.html
  */
-export function allows({ Statement }: PolicyDocument, asked: Asked): boolean {
-  return Statement.some((one) => covers(one, asked));
+export function allows({ Statement }: EvaluatedPolicy, asked: Asked): boolean {
+  const effects = Statement.filter((one) => covers(one, asked)).map(({ Effect }) => Effect);
+  return effects.includes('Allow') && !effects.includes('Deny');
 }
 
-function covers({ Action, Resource, Condition = {} }: Statement, asked: Asked): boolean {
-  const { action, resource, context = {} } = asked;
-  return (
-    Action.some((pattern) => (pattern.includes('*') ? isLike(pattern, action) : pattern === action)) &&
-    Resource.some((pattern) => isLike(pattern, resource)) &&
-    holds(Condition, context)
-  );
+function covers(statement: Denial | Statement, { action, resource, context = {} }: Asked): boolean {
+  const matches = (pattern: string): boolean => isLike(pattern, resource);
+  if (!statement.Action.some((one) => (one.includes('*') ? isLike(one, action) : one === action)))
+    return false;
+  if (statement.Effect === 'Allow')
+    return statement.Resource.some(matches) && holds(statement.Condition ?? {}, context);
+  return statement.Resource?.some(matches) ?? statement.NotResource?.some(matches) === false;
 }
 
 /** Evaluates conditions. A missing key equals no value, and commas separate the values of a multivalued key. */

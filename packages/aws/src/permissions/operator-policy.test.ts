@@ -33,7 +33,7 @@ const foreign: readonly (readonly [whose: string, Context])[] = [
 ];
 
 function mayOn(action: string, resource: string, context: Context = {}): boolean {
-  return allows(policy, { action, resource, context });
+  return allows(policy, { action, resource, context: { 'aws:ResourceAccount': scope.account, ...context } });
 }
 
 /** Whether the policy allows an action on an EC2 resource of this type. */
@@ -51,6 +51,22 @@ test('the policy covers backups and their keys', () => {
   const key = `parameter/moult/prod/${backupKeyFolder('consul')}/key-1`;
   expect(mayOn('ssm:PutParameter', `arn:aws:ssm:eu-central-1:${scope.account}:${key}`)).toBe(true);
   expect(mayOn('s3:PutObject', 'arn:aws:s3:::moult-state/moult/prod/consul/backups/1/data-0')).toBe(true);
+});
+
+test('the state bucket is usable only if its expected owner has it', () => {
+  const resource = 'arn:aws:s3:::moult-state/terraform/prod/consul';
+  const mayWrite = (changes: Partial<PolicyScope>) =>
+    [scope.account, '222222222222'].map((owner) =>
+      allows(operatorPolicy({ ...scope, ...changes }), {
+        action: 's3:PutObject',
+        resource,
+        context: { 'aws:ResourceAccount': owner },
+      }),
+    );
+  expect(mayWrite({})).toEqual([true, false]);
+  expect(mayWrite({ stateBucketOwner: '222222222222' })).toEqual([false, true]);
+  // Without credentials, the account is unknown.
+  expect(mayWrite({ account: '*' })).toEqual([true, true]);
 });
 
 describe('existing resources', () => {

@@ -10,7 +10,7 @@ import {
   recordActions,
   reservationActions,
 } from './network-actions.js';
-import type { Conditions, PolicyDocument, Statement } from './policy-document.js';
+import { type Conditions, ownedBy, type PolicyDocument, type Statement } from './policy-document.js';
 import { stackActions } from './stack-actions.js';
 
 /** The one cluster that a policy is for. */
@@ -23,6 +23,8 @@ export interface PolicyScope {
   readonly environment: string;
   readonly cluster: string;
   readonly stateBucket: string;
+  /** The account that owns the state bucket. Default: `account`. */
+  readonly stateBucketOwner?: string | undefined;
   /** The name of the cluster's images: the value of their tag `moult:image`. */
   readonly image: string;
   /** Name of the EC2 key pair. */
@@ -189,19 +191,27 @@ function roleStatements(scope: PolicyScope): readonly Statement[] {
 
 /** The statements for Terraform's state, the journal and the lease in S3, and for the secrets in SSM. */
 function recordStatements(scope: PolicyScope): readonly Statement[] {
-  const { partition = 'aws', region, account, environment, cluster, stateBucket } = scope;
+  const {
+    partition = 'aws',
+    region,
+    account,
+    environment,
+    cluster,
+    stateBucket,
+    stateBucketOwner = account,
+  } = scope;
   const bucket = `arn:${partition}:s3:::${stateBucket}`;
   const state = `${bucket}/terraform/${environment}/${cluster}`;
   const parameters = `arn:${partition}:ssm:${region}:${account}:parameter/moult/${environment}`;
   const { nodes, operators, outputs } = parameterFolders(cluster);
   return [
     // Without ListBucket, S3 returns 403 instead of 404 for a missing object.
-    allow('Records', actionsOn(scope, 'state bucket'), [
-      bucket,
-      state,
-      `${state}.tflock`,
-      `${bucket}/${own(scope)}`,
-    ]),
+    allow(
+      'Records',
+      actionsOn(scope, 'state bucket'),
+      [bucket, state, `${state}.tflock`, `${bucket}/${own(scope)}`],
+      ownedBy(stateBucketOwner),
+    ),
     allow('Secrets', actionsOn(scope, 'secrets of the cluster'), [
       `${parameters}/${nodes}`,
       `${parameters}/${nodes}/*`,

@@ -14,6 +14,19 @@ export interface Statement {
   readonly Condition?: Conditions;
 }
 
+/** Actions that are denied on these resources, or on all others, whatever other statements allow. */
+export interface Denial {
+  readonly Effect: 'Deny';
+  readonly Action: readonly string[];
+  readonly Resource?: readonly string[];
+  readonly NotResource?: readonly string[];
+}
+
+/** The condition that an account owns the resource. It is undefined for the account `*`, which stands for an unknown one. Pure. */
+export function ownedBy(account: string): Conditions | undefined {
+  return account === '*' ? undefined : { StringEquals: { 'aws:ResourceAccount': account } };
+}
+
 /** A statement's conditions, by operator and key. All of them must hold. */
 export interface Conditions {
   readonly StringEquals?: Readonly<Record<string, string>>;

@@ -42,6 +42,7 @@ export const adoptedSettings: readonly (keyof Config)[] = [
   'cloud',
   'region',
   'stateBucket',
+  'stateBucketOwner',
   'identityFile',
   'via',
   'settings',

@@ -19,6 +19,7 @@ const found: Partial<Readonly<Record<keyof Config, string>>> = {
   via: 'the route in `~/.ssh/config`',
   operatorCidr: "this machine's public address, or the private address of the `--via` host",
   stateBucket: `\`${defaultStateBucket('ACCOUNT', 'REGION')}\``,
+  stateBucketOwner: 'the account of the credentials',
   imageId: 'the newest tested image of the release',
   permissionsBoundary: 'none',
   expires: 'never',

@@ -47,7 +47,9 @@ export function hintsFor(
   },
 ): CommandHints {
   const given = configFlags(options);
-  const flags = (['cloud', 'region', 'stateBucket', 'identityFile', 'via'] as const).flatMap((key) => {
+  const flags = (
+    ['cloud', 'region', 'stateBucket', 'stateBucketOwner', 'identityFile', 'via'] as const
+  ).flatMap((key) => {
     const value = given[key];
     return typeof value === 'string' ? [[sources[key].flag, value] as const] : [];
   });

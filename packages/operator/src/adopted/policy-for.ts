@@ -12,7 +12,7 @@ import { groupsOf } from './group-blockers.js';
  * `check-image`.
  */
 export async function policyFor(
-  { id, region, stateBucket, environment, services, checks, via }: Account,
+  { id, region, stateBucket, stateBucketOwner, environment, services, checks, via }: Account,
   { name, nodes, unit, service }: AdoptedCluster,
   images: 'checked' | 'unchecked' = 'unchecked',
 ): Promise<PolicyDocument> {
@@ -24,6 +24,7 @@ export async function policyFor(
   const policy = adoptedPolicy({
     ...place,
     stateBucket,
+    stateBucketOwner,
     site,
     groups,
     ...alarmScope(checks),

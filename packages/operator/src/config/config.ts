@@ -48,6 +48,8 @@ export interface Config {
   readonly clients?: readonly string[];
   /** The S3 bucket for Terraform state and journals. Default: the account's bucket, which `infra/setup` creates. */
   readonly stateBucket?: string;
+  /** The id of the account that owns the state bucket. Default: the account of the credentials. */
+  readonly stateBucketOwner?: string;
   readonly strategy?: 'swap' | 'replace';
   readonly dataVolumeGiB?: number;
   /** The AMI to use instead of searching by the release's image name and version; `by-name` restores the search. */
@@ -204,6 +206,10 @@ export const configSchema: z.ZodType<Config> = z.strictObject({
     .exactOptional(),
   clients: clients.exactOptional(),
   stateBucket: z.string().min(3).exactOptional(),
+  stateBucketOwner: z
+    .string()
+    .regex(/^\d{12}$/, 'must be the twelve digits of an AWS account')
+    .exactOptional(),
   strategy: z.enum(['swap', 'replace'], 'must be swap or replace').exactOptional(),
   dataVolumeGiB: number.pipe(z.int('must be a whole number').min(1).max(16_384)).exactOptional(),
   imageId: z

@@ -202,6 +202,8 @@ export interface ClusterOptions {
   readonly keyPair?: string;
   /** The S3 bucket for state and journals. Default: the one that `moult infra-setup create` creates. */
   readonly stateBucket?: string;
+  /** The id of the account that owns `stateBucket`, if that is another account. */
+  readonly stateBucketOwner?: string;
   /** A bastion (`user@host:port`) or an EC2 Instance Connect Endpoint. */
   readonly via?: string;
   /** The CIDR block that may open SSH. Default: the address of the machine that runs the command. */

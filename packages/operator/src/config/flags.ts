@@ -25,6 +25,8 @@ export const meanings: Readonly<Record<keyof Config, string>> = {
   operatorCidr:
     'CIDR block with SSH access; default: the public address of this machine, or the private address of the --via host; auto restores the default',
   stateBucket: 'S3 bucket for Terraform state, journal and lease',
+  stateBucketOwner:
+    'ID of the AWS account that must own the state bucket; default: the account of the credentials',
   strategy: 'swap: a new instance boots before the old one stops; replace: afterwards',
   dataVolumeGiB: 'size of a data volume in GiB',
   imageId: 'image to use instead of the newest one; by-name returns to the newest',
@@ -42,6 +44,7 @@ export const accessKeys: readonly (keyof Config)[] = [
   'cloud',
   'region',
   'stateBucket',
+  'stateBucketOwner',
   'keyPair',
   'identityFile',
   'via',

@@ -21,6 +21,7 @@ export const sources: Readonly<Record<keyof Config, { readonly flag: string; rea
   operatorCidr: { flag: '--operator-cidr', variable: 'MOULT_OPERATOR_CIDR' },
   clients: { flag: '--clients', variable: 'MOULT_CLIENTS' },
   stateBucket: { flag: '--state-bucket', variable: 'MOULT_STATE_BUCKET' },
+  stateBucketOwner: { flag: '--state-bucket-owner', variable: 'MOULT_STATE_BUCKET_OWNER' },
   strategy: { flag: '--strategy', variable: 'MOULT_STRATEGY' },
   dataVolumeGiB: { flag: '--data-volume-gib', variable: 'MOULT_DATA_VOLUME_GIB' },
   imageId: { flag: '--image-id', variable: 'MOULT_IMAGE_ID' },

@@ -34,6 +34,8 @@ export interface CopySource {
   readonly cloud: CloudAccess;
   readonly region: string;
   readonly stateBucket: string;
+  /** The account that owns the state bucket, if the environment names one. */
+  readonly stateBucketOwner?: string | undefined;
 }
 
 /**
@@ -69,6 +71,7 @@ export async function readCopySource(cluster: DefinedCluster, session: ClusterSe
     cloud,
     region: config.region,
     stateBucket,
+    stateBucketOwner: config.stateBucketOwner,
   };
 }
 

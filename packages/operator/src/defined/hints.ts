@@ -16,7 +16,7 @@ export interface CommandLine {
 
 /** Maps the commands of a ready-made release to their equivalents for a defined cluster. */
 const verbs: Readonly<Record<string, string>> = { create: 'apply', upgrade: 'apply' };
-const locating: readonly (keyof Config)[] = ['cloud', 'region', 'stateBucket', 'keyPair'];
+const locating: readonly (keyof Config)[] = ['cloud', 'region', 'stateBucket', 'stateBucketOwner', 'keyPair'];
 const access: readonly (keyof Config)[] = ['identityFile', 'via'];
 
 /** Formats the commands in `next:` hints for a defined cluster in one environment. `adopted` formats those of `moult cluster`. Pure. */

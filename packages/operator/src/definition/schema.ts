@@ -86,6 +86,8 @@ const serviceOptions = {
 
 const ageMessage = "must be an age like '90m', '26h' or '7d', or false";
 
+const accountId = text.regex(/^\d{12}$/, 'must be the twelve digits of an AWS account');
+
 const options = {
   image: keys({
     base: keys({ name: text, owners: list(text).exactOptional() }).exactOptional(),
@@ -167,12 +169,13 @@ const options = {
   requireRehearsal: yesOrNo.exactOptional(),
   adopted: text.exactOptional(),
   region: text.exactOptional(),
-  account: text.regex(/^\d{12}$/, 'must be the twelve digits of an AWS account').exactOptional(),
+  account: accountId.exactOptional(),
   kmsKey: text
     .regex(/^arn:[\w-]+:kms:[\w-]+:\d{12}:key\/\S+$/, 'must be the ARN of a key, not an alias')
     .exactOptional(),
   keyPair: text.exactOptional(),
   stateBucket: text.exactOptional(),
+  stateBucketOwner: accountId.exactOptional(),
   via: text.exactOptional(),
   operatorCidr: text.exactOptional(),
   rollout: z.record(z.string(), z.unknown(), 'must be an object').exactOptional(),

@@ -13,6 +13,7 @@ export const accessOptionKeys = [
   'region',
   'rollout',
   'stateBucket',
+  'stateBucketOwner',
   'via',
 ] as const;
 
@@ -62,8 +63,8 @@ export function settingsOf(
 
 /** Converts a definition's access options (region, key pair and so on) to command settings, not yet validated. Pure. */
 export function accessSettings(access: AccessOptions): Readonly<Record<string, unknown>> {
-  const { region, keyPair, stateBucket, via, operatorCidr, rollout: settings } = access;
-  return withoutUndefined({ region, keyPair, stateBucket, via, operatorCidr, settings });
+  const { region, keyPair, stateBucket, stateBucketOwner, via, operatorCidr, rollout: settings } = access;
+  return withoutUndefined({ region, keyPair, stateBucket, stateBucketOwner, via, operatorCidr, settings });
 }
 
 /** A copy without the keys whose value is undefined, at any depth of plain objects. Pure. */

@@ -1,5 +1,6 @@
 import { callerIdentity, type Clients, ensureBucket, thisProcess } from '@moult/aws';
 import { type CloudAccess, CommandFailed, defaultStateBucket, throwawayName } from '@moult/cli';
+import { verifyBucketOwner } from '@moult/operator';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { tagBuildResources } from './tag-build-resources.js';
 import { type AccountParts, removeKilledRuns, removeRun } from './remove-run.js';
@@ -11,6 +12,7 @@ const usualLifeMs = 4 * 3_600_000;
 /** An AWS account, opened for one rehearsal. */
 export interface Account {
   readonly stateBucket: string;
+  readonly stateBucketOwner: string;
   /** Name of the rehearsal's environment. */
   readonly environment: string;
   /** The time after which any host may delete the rehearsal's resources (ISO 8601). */
@@ -28,23 +30,25 @@ export interface AccountAccess extends Pick<AccountParts, 'reportsFolder'> {
   readonly region: string;
   /** State bucket of the environment whose data is copied. */
   readonly stateBucket?: string | undefined;
+  readonly stateBucketOwner?: string | undefined;
   readonly variables: Readonly<Record<string, string | undefined>>;
   readonly say: (line: string) => void;
 }
 
 /**
  * Resolves the account id and the bucket for rehearsal records: the account's default state bucket, unless another is configured.
- * @throws {CommandFailed} if the credentials are invalid.
+ * @throws {CommandFailed} if the credentials are invalid, or the bucket has another owner.
  */
 export async function resolveAccountParts({
   access,
   clients,
   region,
   stateBucket: given,
+  stateBucketOwner: givenOwner,
   reportsFolder,
   variables,
   say,
-}: AccountAccess): Promise<AccountParts & { readonly account: string }> {
+}: AccountAccess): Promise<AccountParts & { readonly account: string; readonly stateBucketOwner: string }> {
   const { account } = await callerIdentity(clients.sts).catch((error: unknown) => {
     const because = errorMessage(error);
     throw CommandFailed.of(
@@ -55,9 +59,11 @@ export async function resolveAccountParts({
     );
   });
   const stateBucket = given ?? variables['MOULT_STATE_BUCKET'] ?? defaultStateBucket(account, region);
+  const stateBucketOwner = givenOwner ?? variables['MOULT_STATE_BUCKET_OWNER'] ?? account;
+  await verifyBucketOwner(clients, { name: stateBucket, owner: stateBucketOwner });
   // An AWS-compatible test endpoint starts without a bucket. A real account gets one from `moult setup`.
   if (access.kind === 'local') await ensureBucket(clients.s3, stateBucket);
-  return { clients, stateBucket, reportsFolder, say, account };
+  return { clients, stateBucket, stateBucketOwner, reportsFolder, say, account };
 }
 
 /**
@@ -66,7 +72,7 @@ export async function resolveAccountParts({
  */
 export async function openAccount(way: AccountAccess, lifeMs: number = usualLifeMs): Promise<Account> {
   const parts = await resolveAccountParts(way);
-  const { stateBucket } = parts;
+  const { stateBucket, stateBucketOwner } = parts;
   const { s3, ec2Reads } = way.clients;
   await removeKilledRuns(parts);
   const environment = throwawayName();
@@ -76,6 +82,7 @@ export async function openAccount(way: AccountAccess, lifeMs: number = usualLife
   let isKept = false;
   return {
     stateBucket,
+    stateBucketOwner,
     environment,
     expires,
     keep: async () => {

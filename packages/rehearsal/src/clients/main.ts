@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { setPriority } from 'node:os';
-import { closeClients, newClients } from '@moult/aws';
+import { closeClients, expectBucketOwner, newClients } from '@moult/aws';
 import { openForObservation, type ObservedCluster, sshRoute } from '@moult/operator';
 import { errorMessage } from '@moult/rolling-upgrade';
 import type { ServiceDefinition } from '@moult/service';
@@ -36,6 +36,7 @@ async function begin(order: ClientsOrder): Promise<void> {
   raisePriority();
   const { service, workload } = await loadWorkload(way);
   const clients = newClients(way.client);
+  if (way.stateBucketOwner !== undefined) expectBucketOwner(clients.s3, way.stateBucketOwner);
   await using cluster: ObservedCluster = openForObservation({
     ...way,
     ...sshRoute(way.asked),

@@ -25,6 +25,8 @@ export interface ClusterRoute extends Omit<ClusterTarget, 'clients' | 'login' | 
   /** The instance and credentials of the clients; null if they connect with the operator's credentials. */
   readonly application: Application | null;
   readonly client: CloudAccess['client'];
+  /** The account that must own the state bucket, from which the process reads the pinned host keys. */
+  readonly stateBucketOwner?: string | undefined;
 }
 
 /** The instructions that a rehearsal sends to the child process that generates client traffic. */

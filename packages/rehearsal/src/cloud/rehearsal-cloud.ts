@@ -14,7 +14,9 @@ export interface CloudRequest {
   /** How far the local cloud's EC2 reads lag behind writes (ms). Overrides the value of the simulated latency profile. */
   readonly staleReadsMs?: number | undefined;
   /** With `--data-from`: the account of the copied environment, and how long (ms) the copy may live. */
-  readonly copy?: (Pick<CopySource, 'cloud' | 'stateBucket'> & { readonly lifeMs: number }) | undefined;
+  readonly copy?:
+    | (Pick<CopySource, 'cloud' | 'stateBucket' | 'stateBucketOwner'> & { readonly lifeMs: number })
+    | undefined;
   readonly say: (line: string) => void;
 }
 
@@ -62,6 +64,7 @@ async function openAccountOrClose(
       clients,
       region,
       stateBucket: copy?.stateBucket,
+      stateBucketOwner: copy?.stateBucketOwner,
       reportsFolder,
       variables: process.env,
       say,

@@ -82,6 +82,7 @@ export async function watchCluster(
     reach,
     way: {
       ...there,
+      stateBucketOwner: config.stateBucketOwner ?? session.account,
       asked,
       service: service.name,
       listedAs: service.name,

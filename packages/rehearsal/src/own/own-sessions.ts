@@ -39,7 +39,9 @@ export function hintsOf(
 ): CommandHints {
   if (own === undefined) return commandHints(from.name, command, 'nx');
   const bucket = copy === undefined ? '' : `MOULT_STATE_BUCKET=${copy.stateBucket} `;
-  const cleanUp = `${bucket}${rehearseAs(process.env)} --clean-up --cloud aws --region ${request.region}`;
+  const owner =
+    copy?.stateBucketOwner === undefined ? '' : `MOULT_STATE_BUCKET_OWNER=${copy.stateBucketOwner} `;
+  const cleanUp = `${bucket}${owner}${rehearseAs(process.env)} --clean-up --cloud aws --region ${request.region}`;
   return ownHints(formatCommand(request), request.cloud === 'aws' ? cleanUp : undefined);
 }
 
@@ -70,8 +72,12 @@ async function defineKept(
   { environment, identity }: KeptEnvironment,
 ): Promise<KeptEnvironment['commands']> {
   const folder = dirname(identity);
-  const { region, keyPair } = config;
-  const definition = { name, service, environments: { [environment]: { region, keyPair, stateBucket } } };
+  const { region, keyPair, stateBucketOwner } = config;
+  const definition = {
+    name,
+    service,
+    environments: { [environment]: { region, keyPair, stateBucket, stateBucketOwner } },
+  };
   await writeFile(
     join(folder, 'moult.config.ts'),
     `import { defineCluster } from '@moult/moult';\n\nexport default defineCluster(${JSON.stringify(definition, null, 2)});\n`,

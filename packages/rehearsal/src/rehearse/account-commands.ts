@@ -35,10 +35,14 @@ export async function confirmCost(
   say: (line: string) => void,
 ): Promise<void> {
   await withRehearsalAccount(request, variables, say, async (way, interrupts) => {
-    const { account, stateBucket } = await resolveAccountParts(way);
+    const { account, stateBucket, stateBucketOwner } = await resolveAccountParts(way);
     for (const line of estimateLines(request, account)) say(line);
     const refused: Finding[] = [];
-    for (const finding of await runPreflight(request, { way, stateBucket, interrupts })) {
+    for (const finding of await runPreflight(request, {
+      way,
+      bucket: { stateBucket, stateBucketOwner },
+      interrupts,
+    })) {
       if (ownSubjects.includes(finding.subject)) continue;
       say(findingLine(finding));
       if (finding.state === 'refused') refused.push(finding);
@@ -86,8 +90,8 @@ async function withRehearsalAccount(
   using interrupts = onSignals(say);
   const clients = newClients(access.client);
   try {
-    const stateBucket = copy?.stateBucket;
-    await work({ access, clients, region, stateBucket, reportsFolder, variables, say }, interrupts);
+    const bucket = { stateBucket: copy?.stateBucket, stateBucketOwner: copy?.stateBucketOwner };
+    await work({ access, clients, region, ...bucket, reportsFolder, variables, say }, interrupts);
   } finally {
     closeClients(clients);
   }
@@ -95,13 +99,21 @@ async function withRehearsalAccount(
 
 async function runPreflight(
   request: RehearsalRequest,
-  { way, stateBucket, interrupts }: { way: AccountAccess; stateBucket: string; interrupts: Interrupts },
+  {
+    way,
+    bucket,
+    interrupts,
+  }: {
+    way: AccountAccess;
+    bucket: Record<'stateBucket' | 'stateBucketOwner', string>;
+    interrupts: Interrupts;
+  },
 ): Promise<readonly Finding[]> {
   const service = request.own?.service ?? (await loadRehearsal(request.service, request));
   const scenario = requireScenario(request.scenario);
   let found: readonly Finding[] = [];
   const parts = {
-    config: { ...configOf(request, scenario, request.own?.service), stateBucket },
+    config: { ...configOf(request, scenario, request.own?.service), ...bucket },
     // A derived starting image has the target's base image, so the first release's own base need not exist.
     release: service.olderImage === undefined ? service.from : service.to,
     cloud: way.access,

@@ -41,7 +41,10 @@ function buildSessionOptions(
   // Summarizes journal entries from the run watcher, because it also sees the entries of an upgrade that runs in another process.
   watch.onEntry = ({ fact }) => summarize(summary.recorded(fact));
   return {
-    config: account === null ? config : { ...config, stateBucket: account.stateBucket },
+    config:
+      account === null
+        ? config
+        : { ...config, stateBucket: account.stateBucket, stateBucketOwner: account.stateBucketOwner },
     cloud: access,
     environment: process.env,
     interrupts,

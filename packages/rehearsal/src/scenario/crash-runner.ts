@@ -99,6 +99,7 @@ function startRunner(
       MOULT_KEY_PAIR: config.keyPair,
       MOULT_IDENTITY_FILE: identity,
       MOULT_STATE_BUCKET: stateBucket,
+      MOULT_STATE_BUCKET_OWNER: config.stateBucketOwner,
       MOULT_HOME: home,
       MOULT_NODES: String(config.nodes),
       MOULT_STRATEGY: config.strategy,

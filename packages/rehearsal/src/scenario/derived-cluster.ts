@@ -33,7 +33,12 @@ export type ThrowawayAccess = Pick<
   | 'say'
   | 'stateBucket'
   | 'typed'
-> & { readonly config: Pick<Config, 'cloud' | 'environment' | 'keyPair' | 'region' | 'settings'> };
+> & {
+  readonly config: Pick<
+    Config,
+    'cloud' | 'environment' | 'keyPair' | 'region' | 'settings' | 'stateBucketOwner'
+  >;
+};
 
 /**
  * Describes the cluster of a throwaway environment as `moult.config.ts` would. Safety rule: nothing that locates a real environment comes
@@ -43,7 +48,7 @@ export async function deriveCluster(
   { definition, contents, imageId, variant, isolation, described }: DerivedDefinition,
   { config, account = '', stateBucket, checks, typed, folder }: ThrowawayAccess,
 ): Promise<DefinedCluster> {
-  const { cloud, environment, region, keyPair, settings: rollout = {} } = config;
+  const { cloud, environment, region, keyPair, stateBucketOwner, settings: rollout = {} } = config;
   const home = dirname(dirname(folder));
   return {
     definition,
@@ -53,6 +58,7 @@ export async function deriveCluster(
       region,
       keyPair,
       stateBucket,
+      ...(stateBucketOwner === undefined ? {} : { stateBucketOwner }),
       rollout,
       ...(checks === undefined ? {} : { checks }),
     } as DefinedCluster['access'],

@@ -13,9 +13,8 @@ import type { Entry } from '@moult/rolling-upgrade';
 import type { Config } from '../../config/config.js';
 import type { CloudAccess } from '../../account/cloud-access.js';
 import { loginToExisting } from '../../account/login.js';
-import { defaultStateBucket } from '../../account/default-state-bucket.js';
 import { credentialsFailed } from '../../account/credentials-failed.js';
-import { requireBucket } from '../../account/state-bucket.js';
+import { chooseStateBucket, requireBucket } from '../../account/state-bucket.js';
 import type { Interrupts } from '../../program/interrupts.js';
 import { type Frontend, frontendOf } from '../../program/frontend.js';
 import { readSettings, withCloud } from '../../account/command-setup.js';
@@ -35,6 +34,8 @@ export interface Account {
   /** The twelve-digit AWS account id. */
   readonly id: string;
   readonly stateBucket: string;
+  /** The account that owns the state bucket. Default: `id`. */
+  readonly stateBucketOwner?: string;
   /** Cache of journal entries. They are immutable, so only newer ones are fetched. */
   readonly entries: Map<string, readonly Entry[]>;
   /** Overrides of the engine's settings. */
@@ -123,14 +124,13 @@ export async function withAccount<Code extends number>(
 
 /** Resolves the caller's account id and the state bucket. */
 async function identifyAccount(
-  { stateBucket, region }: Config,
+  config: Config,
   { cloud, clients }: { readonly cloud: CloudAccess; readonly clients: Clients },
-): Promise<Pick<Account, 'id' | 'stateBucket'>> {
+): Promise<Pick<Account, 'id' | 'stateBucket' | 'stateBucketOwner'>> {
   const { account: id } = await callerIdentity(clients.sts).catch((error: unknown) => {
     throw credentialsFailed(error, cloud);
   });
-  const name = stateBucket ?? defaultStateBucket(id, region);
-  const from = stateBucket === undefined ? 'account' : 'given';
-  await requireBucket(clients, { name, region, cloud: cloud.kind, from });
-  return { id, stateBucket: name };
+  const bucket = chooseStateBucket(config, id, cloud.kind);
+  await requireBucket(clients, bucket);
+  return { id, stateBucket: bucket.name, stateBucketOwner: bucket.owner };
 }

@@ -43,7 +43,15 @@ export async function policy(
   const account = given ?? (await accountOf(parts));
   const { region, environment, keyPair, stateBucket = defaultStateBucket(account, region) } = config;
   const inside = networkScope(config, null, await vpcOf(parts));
-  const scope = { account, region, environment, keyPair, stateBucket, ...inside };
+  const scope = {
+    account,
+    region,
+    environment,
+    keyPair,
+    stateBucket,
+    stateBucketOwner: config.stateBucketOwner,
+    ...inside,
+  };
   const partition = partitionOf(region);
   const whole = operatorPolicy({
     ...scope,

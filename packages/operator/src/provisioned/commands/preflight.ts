@@ -12,10 +12,9 @@ import { readStackState } from '../session/stack-state.js';
 import { type ClusterSession, stateLocation, clusterId } from '../session/cluster-session.js';
 import { chooseZonesForType, createInstanceTypeLookup } from '../session/instance-type.js';
 import { loginFor } from '../../account/login.js';
-import { defaultStateBucket } from '../../account/default-state-bucket.js';
 import { credentialsFailed } from '../../account/credentials-failed.js';
 import type { SessionOptions } from '../session/open-session.js';
-import { requireBucket } from '../../account/state-bucket.js';
+import { chooseStateBucket, requireBucket, type StateBucket } from '../../account/state-bucket.js';
 import { type Finding, findingLine } from '../preflight/finding.js';
 import { type Need, needBeside, needHere } from '../preflight/need.js';
 import { alarmScope } from '../../checks/runner-checks.js';
@@ -55,21 +54,16 @@ export async function runPreflightChecks(
     const { message: says, next } = identity;
     return [{ subject: 'credentials', state: 'refused', says, ...(next === undefined ? {} : { next }) }];
   }
-  const name = config.stateBucket ?? defaultStateBucket(identity.account, config.region);
+  const bucket = chooseStateBucket(config, identity.account, cloud.kind);
+  // This check comes first, because nothing may be read from another owner's bucket.
+  const bucketFinding = await checkStateBucket(clients, bucket);
   const named = config.imageId === undefined || config.imageId === 'by-name' ? null : config.imageId;
-  const from = config.stateBucket === undefined ? 'account' : 'given';
-  const need = await readCapacityNeed({ ...parts, clients, stateBucket: name });
+  const need = await readCapacityNeed({ ...parts, clients, stateBucket: bucket.name });
   const [account, ...own] = await Promise.all([
     runAccountChecks(
       { ...accountCheckOf({ ...parts, clients }), ...alarmScope(parts.checks), identity, now: Date.now },
       need,
     ),
-    runCheck('state bucket', async () => {
-      // The state bucket is required only on AWS. On a local cloud, the first command that changes something creates it.
-      if (cloud.kind === 'aws')
-        await requireBucket(clients, { name, from, region: config.region, cloud: cloud.kind });
-      return { subject: 'state bucket', state: 'fine', says: name };
-    }),
     runCheck('key pair', async () => {
       const { kind } = await loginFor(config, clients, environment);
       return {
@@ -113,7 +107,15 @@ export async function runPreflightChecks(
       return { subject: 'base image', state: 'warning', says };
     }),
   ]);
-  return [...account, ...own];
+  return [...account, bucketFinding, ...own];
+}
+
+function checkStateBucket(clients: Clients, bucket: StateBucket): Promise<Finding> {
+  return runCheck('state bucket', async () => {
+    // The state bucket is required only on AWS. On a local cloud, the first command that changes something creates it.
+    if (bucket.cloud === 'aws') await requireBucket(clients, bucket);
+    return { subject: 'state bucket', state: 'fine', says: bucket.name };
+  });
 }
 
 /** Determines how many VPCs and instances the cluster still needs. Resources that cannot be read count as missing. */

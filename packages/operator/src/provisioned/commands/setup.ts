@@ -2,7 +2,6 @@ import { mkdir, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { GetBucketEncryptionCommand, GetBucketLifecycleConfigurationCommand } from '@aws-sdk/client-s3';
 import {
-  bucketExists,
   callerIdentity,
   type Clients,
   closeClients,
@@ -14,6 +13,7 @@ import { type AccountSpec, defaultProfile, synthesiseAccount } from '@moult/clus
 import type { CloudAccess } from '../../account/cloud-access.js';
 import { readStackState } from '../session/stack-state.js';
 import { defaultStateBucket } from '../../account/default-state-bucket.js';
+import { verifyBucketOwner } from '../../account/state-bucket.js';
 import type { Interrupts } from '../../program/interrupts.js';
 import { shellWord } from '../../render/shell-word.js';
 import { changeLines } from '../stack/change-lines.js';
@@ -51,7 +51,7 @@ export async function setup(parts: SetupParts): Promise<0> {
   try {
     const { account } = await callerIdentity(clients.sts);
     const bucket = parts.stateBucket ?? defaultStateBucket(account, region);
-    const exists = await bucketExists(clients.s3, bucket);
+    const exists = (await verifyBucketOwner(clients, { name: bucket, owner: account })) === 'exists';
     const state = exists ? await readStackState(clients.s3, { bucket, key: 'terraform/setup' }) : null;
     const { permissionsBoundary } = parts;
     const bounded = permissionsBoundary === undefined ? {} : { permissionsBoundary };

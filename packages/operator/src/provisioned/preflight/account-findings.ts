@@ -108,6 +108,7 @@ async function checkPermissions(parts: Parts, { description }: Need): Promise<Fi
   const scope = { account: identity.account, region, keyPair, stateBucket, image: image.name };
   const policy = operatorPolicy({
     ...scope,
+    stateBucketOwner: config.stateBucketOwner,
     partition: partitionOf(region),
     ...parts.id,
     ...(parts.readsAlarms === true ? { readsAlarms: true } : {}),

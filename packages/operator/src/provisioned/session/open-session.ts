@@ -22,11 +22,10 @@ import type { CommandHints } from '../../render/command-hints.js';
 import { type DesiredDeployment, requireProvisioning } from '../release/desired-deployment.js';
 import { type CloudAccess, commandVariables } from '../../account/cloud-access.js';
 import { type ClusterSession, clusterId, storesOf } from './cluster-session.js';
-import { defaultStateBucket } from '../../account/default-state-bucket.js';
 import { createInstanceTypeLookup } from './instance-type.js';
 import { lifetimeOf } from './lifetime.js';
 import { loginFor } from '../../account/login.js';
-import { requireBucket } from '../../account/state-bucket.js';
+import { chooseStateBucket, requireBucket } from '../../account/state-bucket.js';
 import { memoize } from '../../program/memoize.js';
 import { refuseOtherService } from './cluster-owner.js';
 import { SshPools } from '../engine/open-cluster.js';
@@ -82,13 +81,8 @@ export async function openAccountSession(parts: SessionOptions): Promise<Cluster
     closeClients(clients);
     throw credentialsFailed(error, cloud);
   });
-  const stateBucket = config.stateBucket ?? defaultStateBucket(account, config.region);
-  await requireBucket(clients, {
-    name: stateBucket,
-    region: config.region,
-    cloud: cloud.kind,
-    from: config.stateBucket === undefined ? 'account' : 'given',
-  });
+  const bucket = chooseStateBucket(config, account, cloud.kind);
+  await requireBucket(clients, bucket);
   const lifetime = parts.lifetime ?? (await lifetimeOf(clients, clusterId(parts), config.expires));
   let login: Promise<SshAuth> | undefined;
   const sshPools = new SshPools();
@@ -96,7 +90,7 @@ export async function openAccountSession(parts: SessionOptions): Promise<Cluster
     ...parts,
     clients,
     account,
-    stateBucket,
+    stateBucket: bucket.name,
     lifetime,
     login: () =>
       (login ??=

@@ -10,6 +10,7 @@ const locationKeys: readonly (keyof Config)[] = [
   'cloud',
   'region',
   'stateBucket',
+  'stateBucketOwner',
   'keyPair',
   'identityFile',
   'via',

@@ -7,6 +7,7 @@ import { checkOut, definingCommits, recordCloud, recordFixture, root, scrub } fr
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { terraformVariables } from '../own-cluster/small-cluster.js';
 import { TeamFolder } from '../own-cluster/team-folder.js';
+import { applyRoleDenial, expectOnlyRoleDenial } from './role-denial.js';
 
 // The timeout of each test (ms). The tests of a commit depend on each other, and run in order.
 const stepMs = 900_000;
@@ -42,7 +43,7 @@ describe.each(definingCommits)('a cluster that was defined with %s', (commit) =>
     expect(await team.moult('status dev --json')).toMatch(
       /"ageSeconds": ?\d+,\s*"isOverdue": ?true[^]*"daysLeft": ?\d/,
     );
-    await team.moult('plan dev');
+    expectOnlyRoleDenial(await team.moult('plan dev', 2));
     await team.edit(key, '');
   }
 
@@ -83,8 +84,7 @@ describe.each(definingCommits)('a cluster that was defined with %s', (commit) =>
     'today’s apply finishes the saved plan that the released one was killed in',
     async () => {
       await released.moult('apply dev --yes');
-      // Exit code 0: today's plan for the released cluster is empty.
-      await team.moult('plan dev');
+      expectOnlyRoleDenial(await team.moult('plan dev', 2));
       await write(backedUp);
       await released.moult('backup dev');
       await write(later);
@@ -108,7 +108,7 @@ describe.each(definingCommits)('a cluster that was defined with %s', (commit) =>
       expect(await team.moult('status dev')).not.toContain('3.5.16');
       expect(await lab.volumes()).toEqual(volumes);
       expect(await missing(new Map([...backedUp, ...later]))).toEqual([]);
-      await team.moult('plan dev');
+      await applyRoleDenial(team, lab);
     },
     stepMs,
   );
@@ -186,7 +186,7 @@ describe.each(definingCommits)('a cluster that was defined with %s', (commit) =>
       expect(said).toMatch(/--format vol-/);
       const volumes = Object.values(await lab.volumes('stuck'));
       await team.moult(`resume stuck --because unused --format ${volumes.join(' ')}`);
-      await team.moult('plan stuck');
+      await applyRoleDenial(team, lab, 'stuck');
     },
     stepMs,
   );

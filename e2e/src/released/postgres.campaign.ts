@@ -17,6 +17,7 @@ import { loadService } from '../own-cluster/load-service.js';
 import { LogicalConsumer } from '../own-cluster/logical-consumer.js';
 import { terraformVariables } from '../own-cluster/small-cluster.js';
 import { TeamFolder } from '../own-cluster/team-folder.js';
+import { applyRoleDenial, expectOnlyRoleDenial } from './role-denial.js';
 
 // The timeout of each test (ms). The tests in this file share one cluster, and run in order.
 const timeout = 1_500_000;
@@ -82,16 +83,21 @@ async function moult(line: string, code = 0) {
 
 const onPrimary = async (sql: string) => askPostgres(lab, await leaderOfPostgres(lab), sql);
 
-test('its plan is empty, build keeps its image, and status advises a new one', { timeout }, async () => {
-  const readLockFile = () => readFile(join(team.path, 'moult.lock.json'), 'utf8');
-  const pinned = await readLockFile();
-  await moult(build);
-  expect(await readLockFile()).toBe(pinned);
-  await moult('plan dev');
-  const status = await moult('status dev');
-  expect(status).toContain('build --refresh');
-  expect(status).toContain('3.5.16');
-});
+test(
+  'its plan changes only the role, build keeps its image, and status advises a new one',
+  { timeout },
+  async () => {
+    const readLockFile = () => readFile(join(team.path, 'moult.lock.json'), 'utf8');
+    const pinned = await readLockFile();
+    await moult(build);
+    expect(await readLockFile()).toBe(pinned);
+    expectOnlyRoleDenial(await team.moult('plan dev', 2));
+    await applyRoleDenial(team, lab);
+    const status = await moult('status dev');
+    expect(status).toContain('build --refresh');
+    expect(status).toContain('3.5.16');
+  },
+);
 
 test('it issues access, and reloads a parameter and the timeouts', { timeout }, async () => {
   await moult('access dev issue billing --json');

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { defineSmallCluster } from '../own-cluster/small-cluster.js';
 import { TeamFolder } from '../own-cluster/team-folder.js';
+import { applyRoleDenial } from './role-denial.js';
 
 /** The last commit whose runs do not record the operation that began them. */
 const commit = '5c8f9523';
@@ -72,8 +73,7 @@ async function finishAsAdvised(kind: string, size = 3): Promise<void> {
   const members = nodes.map(() => ({ answer: { healthy: true, voters: nodes, version: newVersion } }));
   expect(await opened.eyes.driver.look(nodes)).toMatchObject({ members, unsafe: [] });
   expect(await etcdService.members(opened.reach).missing(kept)).toEqual([]);
-  // Exit code 0: the plan is empty.
-  await moult('plan dev');
+  await applyRoleDenial(team, lab);
 }
 
 /** Begins a rotation, and freezes its first new member so that the run halts. Returns the output, and a function that thaws the member. */

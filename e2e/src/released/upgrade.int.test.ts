@@ -101,6 +101,10 @@ describe.each(releasedCommits)('%s', (commit) => {
     const resumed = await lab.type([scripts.consul.v2, 'upgrade']);
     expect(resumed.code, resumed.said).toBe(0);
     expect((await progressOf(run)).phase).toEqual({ kind: 'finished', outcome: 'done', left: [] });
+    // A resumed run applies no Terraform, so the next upgrade adds the denial that the released role lacks.
+    const finished = await lab.instances();
+    expect((await lab.type([scripts.consul.v2, 'upgrade'])).code).toBe(0);
+    expect(await lab.instances()).toEqual(finished);
     // `plan` exits with 0 only if neither Terraform nor the rollout has a change left.
     const planned = await lab.type([scripts.consul.v2, 'plan']);
     expect(planned.code, planned.said).toBe(0);

@@ -68,6 +68,8 @@ export interface ClusterSpec extends StackExtras {
   readonly choices?: ClusterChoices;
   /** The bucket for the Terraform state and lock, the journal and the lease. */
   readonly stateBucket: string;
+  /** The id of the account that must own that bucket for the instances to use their archive. Omit to accept any. */
+  readonly stateBucketOwner?: string;
 }
 
 /** Validates the ARN of a customer managed or AWS managed policy. */
@@ -164,6 +166,10 @@ const fields = z.strictObject({
     .exactOptional(),
   isolation: z.strictObject({ endpoints: z.array(z.enum(['ec2', 'ssm'])) }).exactOptional(),
   stateBucket: z.string().regex(/^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/, 'must be the name of an S3 bucket'),
+  stateBucketOwner: z
+    .string()
+    .regex(/^\d{12}$/, 'must be the twelve digits of an AWS account')
+    .exactOptional(),
 });
 
 /** Validates an untrusted spec. Every issue names its field. */

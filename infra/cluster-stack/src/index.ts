@@ -21,6 +21,7 @@ export type { DescribedNetwork, ExistingNetwork } from './existing-network.js';
 export { ClusterStack } from './cluster-stack.js';
 export { type AccountSpec, defaultProfile } from './account-stack.js';
 export { regionalRole } from './instance-role.js';
+export { parameterDenialId } from './parameter-denial.js';
 export { partitionOf, regionSchema } from './region.js';
 export { consulPeerPorts, type PeerPort } from './peer-ports.js';
 export { listStayingNodes, parseNodeNumber, type StackResize } from './resize.js';

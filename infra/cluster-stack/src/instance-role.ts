@@ -4,7 +4,10 @@ import { IamRolePolicy } from '@cdktf/provider-aws/lib/iam-role-policy/index.js'
 import { IamRolePolicyAttachment } from '@cdktf/provider-aws/lib/iam-role-policy-attachment/index.js';
 import { Construct } from 'constructs';
 import { ignoredChanges } from './left-as-found.js';
+import { buildParameterDenial } from './parameter-denial.js';
 import { partitionOf, trustEc2 } from './region.js';
+
+type ClusterPlace = Readonly<Record<'cluster' | 'environment' | 'region', string>>;
 
 /** The role name of a new cluster. It includes the region, because IAM names are global, and fits IAM's limit of 64 characters. */
 export function regionalRole({
@@ -33,6 +36,7 @@ export class InstanceRole extends Construct {
       region: string;
       permissionsBoundary?: string;
       stateBucket: string;
+      stateBucketOwner?: string;
       archiveAccess?: true;
       rolePolicies?: readonly string[];
     },
@@ -53,6 +57,7 @@ export class InstanceRole extends Construct {
       ? buildArchiveStatements(
           `arn:${partitionOf(region)}:s3:::${props.stateBucket}`,
           `${own.slice(1)}archive`,
+          props.stateBucketOwner,
         )
       : [];
     new IamRolePolicy(this, 'policy', {
@@ -60,7 +65,11 @@ export class InstanceRole extends Construct {
       role: role.id,
       policy: JSON.stringify({
         Version: '2012-10-17',
-        Statement: [...instanceStatements(props), ...archive],
+        Statement: [
+          ...instanceStatements(props),
+          ...archive,
+          ...buildParameterDenial(ownParameters(props), region),
+        ],
       }),
     });
     for (const policyArn of props.rolePolicies ?? [])
@@ -75,12 +84,17 @@ export class InstanceRole extends Construct {
 }
 
 /** Safety rule: instances can neither list nor read anything else in the state bucket, nor delete earlier versions of their objects. */
-function buildArchiveStatements(bucket: string, folder: string): readonly object[] {
-  const Condition = { StringLike: { 's3:prefix': `${folder}/*` } };
+function buildArchiveStatements(
+  bucket: string,
+  folder: string,
+  owner: string | undefined,
+): readonly object[] {
+  const owned = owner === undefined ? undefined : { StringEquals: { 'aws:ResourceAccount': owner } };
+  const Condition = { StringLike: { 's3:prefix': `${folder}/*` }, ...owned };
   const Action = ['s3:GetObject', 's3:PutObject', 's3:DeleteObject'];
   return [
     { Sid: 'ListOwnArchive', Effect: 'Allow', Action: 's3:ListBucket', Resource: bucket, Condition },
-    { Sid: 'UseOwnArchive', Effect: 'Allow', Action, Resource: `${bucket}/${folder}/*` },
+    { Sid: 'UseOwnArchive', Effect: 'Allow', Action, Resource: `${bucket}/${folder}/*`, Condition: owned },
   ];
 }
 
@@ -88,12 +102,8 @@ function buildArchiveStatements(bucket: string, folder: string): readonly object
  * The IAM statements of the instance role. DescribeInstances is allowed on resource `*`, because it has no resource-level permission (AWS,
  * "Actions defined by Amazon EC2").
  */
-export function instanceStatements({
-  environment,
-  cluster,
-  region,
-}: Readonly<Record<'cluster' | 'environment' | 'region', string>>): readonly object[] {
-  const parameters = `arn:${partitionOf(region)}:ssm:${region}:*:parameter/moult/${environment}/${cluster}`;
+export function instanceStatements(place: ClusterPlace): readonly object[] {
+  const parameters = ownParameters(place);
   return [
     { Sid: 'FindPeers', Effect: 'Allow', Action: 'ec2:DescribeInstances', Resource: '*' },
     {
@@ -103,4 +113,9 @@ export function instanceStatements({
       Resource: [parameters, `${parameters}/*`],
     },
   ];
+}
+
+/** The ARN of the folder with the secrets of a cluster's nodes. */
+function ownParameters({ environment, cluster, region }: ClusterPlace): string {
+  return `arn:${partitionOf(region)}:ssm:${region}:*:parameter/moult/${environment}/${cluster}`;
 }

@@ -26,7 +26,7 @@ test('isolated members may connect only to each other, and over HTTPS to the end
 test('the endpoints have the usual DNS names, avoid the service addresses, and allow only what the role may do', async () => {
   const { resources } = await synthesise(isolated);
   const [role] = Object.values(resources['aws_iam_role_policy'] ?? {});
-  const { Statement } = JSON.parse(String(role?.['policy'])) as { Statement: object[] };
+  const { Statement } = JSON.parse(String(role?.['policy'])) as { Statement: { Effect: string }[] };
   const common = {
     vpc_endpoint_type: 'Interface',
     private_dns_enabled: true,
@@ -34,7 +34,10 @@ test('the endpoints have the usual DNS names, avoid the service addresses, and a
     depends_on: spec.zones.map((): unknown => expect.stringContaining('aws_ec2_subnet_cidr_reservation')),
     policy: JSON.stringify({
       Version: '2012-10-17',
-      Statement: Statement.map((one) => ({ ...one, Principal: '*' })),
+      Statement: Statement.filter(({ Effect }) => Effect === 'Allow').map((one) => ({
+        ...one,
+        Principal: '*',
+      })),
     }),
   };
   expect(values(resources['aws_vpc_endpoint'])).toMatchObject([

@@ -147,7 +147,7 @@ describe('the synthesised stack', () => {
     const statements = z
       .object({
         Statement: z.array(
-          z.object({ Action: z.union([z.string(), z.array(z.string())]), Resource: z.unknown() }),
+          z.object({ Action: z.union([z.string(), z.array(z.string())]), Resource: z.unknown().optional() }),
         ),
       })
       .parse(JSON.parse(z.string().parse(policy?.['policy']))).Statement;

@@ -110,7 +110,7 @@ export async function chooseSpec(
   };
   refuseMalformed(spec, session);
   return {
-    spec: addArchive(spec, release, existing),
+    spec: addBucketOwner(addArchive(spec, release, existing), session),
     image,
     strategy,
     changes,
@@ -179,6 +179,12 @@ function namesIn(session: ClusterSession, existing: ClusterDescription | null): 
 /** Returns the spec's `clients` field. It is omitted if clients were never allowed, because an older release's stack does not know it. */
 function clientsIn({ clients }: ResolvedSettings): Pick<ClusterSpec, 'clients'> {
   return clients === undefined ? {} : { clients };
+}
+
+/** Only the archive's permissions need the bucket's owner. The field is omitted otherwise, because an older release's stack does not know it. */
+function addBucketOwner(spec: ClusterSpec, { config, account }: ClusterSession): ClusterSpec {
+  const stateBucketOwner = config.stateBucketOwner ?? account;
+  return spec.archiveAccess === true && stateBucketOwner !== undefined ? { ...spec, stateBucketOwner } : spec;
 }
 
 /** Returns the spec's `permissionsBoundary` field. It is omitted unless configured, because an older release's stack does not know it. */

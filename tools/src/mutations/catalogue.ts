@@ -27,6 +27,7 @@ import { loginInvariants } from './data/logins.js';
 import { logicalSlotInvariants } from './data/logical-slots.js';
 import { membershipInvariants } from './data/membership.js';
 import { mongodbInvariants } from './data/mongodb.js';
+import { isolationInvariants } from './data/isolation.js';
 import { kafkaInvariants } from './data/kafka.js';
 import { roleInvariants } from './data/roles.js';
 import { newNodeInvariants } from './data/new-nodes.js';
@@ -124,6 +125,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...diagnosisInvariants,
   ...distanceInvariants,
   ...kafkaInvariants,
+  ...isolationInvariants,
   ...roleInvariants,
   ...newNodeInvariants,
   ...archiveInvariants,

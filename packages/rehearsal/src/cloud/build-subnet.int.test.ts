@@ -55,6 +55,7 @@ test('an account without a default VPC gets a public subnet for the builds, unle
     environment: 'test-01',
     expires: '2030-01-02T03:04:05Z',
     stateBucket: '',
+    stateBucketOwner: '123456789012',
     keep: nothing,
     end: nothing,
   };

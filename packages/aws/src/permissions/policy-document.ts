@@ -6,7 +6,8 @@ export interface PolicyDocument {
 
 /** Actions that are allowed on these resources, under these conditions. */
 export interface Statement {
-  readonly Sid: string;
+  /** A label. A policy that would exceed IAM's size limit is printed without labels. */
+  readonly Sid?: string;
   readonly Effect: 'Allow';
   readonly Action: readonly string[];
   /** ARNs; `*` in them stands for any characters. */

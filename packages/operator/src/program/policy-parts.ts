@@ -28,12 +28,12 @@ export function policyToPrint(policy: PolicyDocument, part: number | undefined):
   const flags = parts.map((_, index) => `--part ${String(index + 1)}`);
   if (part === undefined) {
     if (parts.length <= 1) return policy;
-    // Statement IDs are only labels, so a policy that is slightly too large gets numbers instead of being split.
-    const numbered = {
+    // Statement IDs are only labels, so a policy that is slightly too large loses them instead of being split.
+    const unlabelled = {
       ...policy,
-      Statement: policy.Statement.map((one, at) => ({ ...one, Sid: String(at) })),
+      Statement: policy.Statement.map(({ Sid: _, ...statement }) => statement),
     };
-    if (sizeOf(numbered) <= managedPolicyLimit) return numbered;
+    if (sizeOf(unlabelled) <= managedPolicyLimit) return unlabelled;
     throw CommandFailed.of(
       'policy-too-large',
       1,

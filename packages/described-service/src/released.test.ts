@@ -40,3 +40,14 @@ test.each(released)(
     expect([undefined, current.checksStop]).toContain(planned.checksStop);
   },
 );
+
+test.each(['kafka', 'zookeeper'])(
+  'a copy of the description of %s from before create.usesNodeRole loads unchanged, and so replaces no node',
+  (name) => {
+    const read = (path: string) => git('show', `653ffbfd:packages/described-service/descriptions/${path}`);
+    const old = parseDescription({ name, path: '' }, read(`${name}.moult.yaml`), read);
+    expect(old.description.create).not.toHaveProperty('usesNodeRole');
+    const today = shippedDescriptions().find((one) => one.name === name) ?? { name, path: '' };
+    expect(succeeds(today, old.digest)).toBe(true);
+  },
+);

@@ -12,6 +12,7 @@ import { CallRefused } from './members/answer.js';
 import { DescribedMember } from './members/member.js';
 import { listOnlyCopies } from './members/only-copies.js';
 import { listNeeds } from './members/needs.js';
+import { buildDataProtections } from './members/protections.js';
 import { type MemberTrace, type QueryContext, queryMembers, statusOnly } from './members/query.js';
 import { probeOf } from './probe.js';
 import { queryMsOf, rulesOf } from './rules.js';
@@ -47,7 +48,11 @@ export function describedService(
       finalization: buildFinalization(description.finalize, contextFor),
     }),
     ...probeOf(description, queryMsOf(description)),
-    ...buildCreationCapabilities(loaded, (context, layout) => listOnlyCopies(description, context, layout)),
+    ...buildCreationCapabilities(
+      loaded,
+      (context, layout) => listOnlyCopies(description, context, layout),
+      buildDataProtections(description),
+    ),
     ...buildScriptedWorkload(description),
     adoption: {
       ...discoveryOf(description),

@@ -1,13 +1,12 @@
 import { basename } from 'node:path';
 import { createExpirySupport, createServerRotation } from '@moult/member-probe/certificates';
-import type { Port, Provisioning, Rebuild, ServiceDefinition } from '@moult/service';
+import type { DataProtection, Port, Provisioning, Rebuild, ServiceDefinition } from '@moult/service';
 import type { Creation } from '../format/creation.js';
 import type { LoadedDescription } from '../format/load.js';
 import { listUsedSecrets } from '../format/placeholders.js';
 import { buildAccess, buildClient } from './applications.js';
 import { buildBackup } from './backup.js';
 import { buildDiagnostics } from './diagnostics.js';
-import { buildDataProtections } from './protections.js';
 import { buildRebuild } from './rebuild.js';
 import { createSecretGenerator, listSecrets } from './secrets.js';
 
@@ -20,6 +19,7 @@ type Capabilities = Pick<
 export function buildCreationCapabilities(
   { name, path, description }: LoadedDescription,
   listOnlyCopies: NonNullable<Rebuild['listOnlyCopies']>,
+  dataProtections: readonly DataProtection[],
 ): Capabilities {
   const { create, server } = description;
   const file = basename(path);
@@ -30,6 +30,7 @@ export function buildCreationCapabilities(
   return {
     provisioning: {
       ...buildProvisioning(name, create),
+      dataProtections,
       warnings: listWarnings(file, create, listUsedSecrets(description)),
       ...(rotation !== undefined && { certificates: createExpirySupport(rotation, name) }),
     },
@@ -57,7 +58,6 @@ function buildProvisioning(name: string, create: Creation): Provisioning {
     ...(clients.length > 0 && { clientPorts: toPorts('client', clients) }),
     ...(create.allNodesVote === true && { allNodesVote: true }),
     awsCalls: ['ssm'],
-    dataProtections: buildDataProtections(create),
     instanceTags: ({ nodes }) => ({
       'moult:peers': nodes.map(({ serviceAddress }) => serviceAddress).join(','),
     }),

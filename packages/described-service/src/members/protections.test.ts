@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ClusterConnection } from '@moult/service';
 import { expect, onTestFinished, test } from 'vitest';
+import { environmentFile } from '../create/node-files.js';
 import { loadDescription } from '../format/load.js';
 import { describedService } from '../service.js';
-import { environmentFile } from './node-files.js';
 
 /** The states of a shipped service's protections, if its client prints this and exits with this code. */
 async function check(name: string, output: string, code = 0): Promise<readonly string[]> {

@@ -1,6 +1,6 @@
 import type { DataProtection } from '@moult/service';
-import type { Creation } from '../format/creation.js';
-import { buildCommand } from '../members/command.js';
+import type { Description } from '../format/description.js';
+import { buildCommand } from './command.js';
 
 /** The limit of a test (ms), which may start a JVM. */
 const deadlineMs = 30_000;
@@ -9,8 +9,8 @@ const deadlineMs = 30_000;
 const missingExitCode = 3;
 
 /** Builds the checks of a description's `create.protections`. */
-export function buildDataProtections({ protections = {} }: Creation): readonly DataProtection[] {
-  return Object.values(protections).map(({ test, risk, command }) => ({
+export function buildDataProtections({ create }: Description): readonly DataProtection[] {
+  return Object.values(create?.protections ?? {}).map(({ test, risk, command }) => ({
     risk,
     command: command.trim(),
     check: async ({ run }, node) => {

@@ -1,4 +1,4 @@
-import { builtInServices } from '@moult/cli';
+import { listServices } from '@moult/cli';
 import type { LoadedDefinition, ServiceImages } from '@moult/image-builder';
 import { BuildLog, obtainAll, provision, readPublisherKey, upload } from '@moult/image-builder/build-steps';
 import { checkDefinition, definedCluster, imageDefinition } from '@moult/operator';
@@ -13,7 +13,9 @@ export type Downloaded = Pick<Parameters<typeof upload>[1], 'loaded' | 'sources'
 
 /** Loads the recipe that `moult init` uses for a service. */
 export async function loadRecipe(service: string): Promise<ServiceImages> {
-  const images = await builtInServices.find(({ name }) => name === service)?.images?.();
+  const images = await listServices(import.meta.dirname)
+    .find(({ name }) => name === service)
+    ?.images?.();
   if (images === undefined) throw new Error(`${service} has no recipe.`);
   return images;
 }
@@ -24,7 +26,7 @@ export async function defineImage(
   { substitute = false }: { readonly substitute?: boolean } = {},
 ): Promise<LoadedDefinition> {
   const folder = await createFolder();
-  const invocation = { args: [], options: {}, environment: {}, services: builtInServices, folder };
+  const invocation = { args: [], options: {}, environment: {}, services: listServices(folder), folder };
   const written = checkDefinition({ name: service.name, service, environments: { prod: {} } });
   const cluster = await definedCluster(invocation, written, 'prod');
   return imageDefinition(cluster, await loadRecipe(service.name), { folder, substitute });

@@ -59,7 +59,7 @@ export const archiveInvariants: readonly DataInvariant[] = [
       repair('the primary stays protected', 'blocksRepairOf.includes(node)', 'false', 'still blocks'),
       role('nodes reach no state', '${bucket}/${folder}/*', '${bucket}/*', 'own archive'),
       grant('a copy only reads', "['s3:GetObject']", "['s3:*']", 'only read'),
-      grant('a grant expires', 'Condition: expiry', 'Condition: {}', 'only read'),
+      grant('a grant expires', 'Condition: limits', 'Condition: {}', 'only read'),
       judge('a lag is a problem', 'lagMs <= maxLagMs', 'true', 'is reported'),
     ],
     callSites: [

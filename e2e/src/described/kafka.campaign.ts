@@ -127,7 +127,6 @@ test(
   { timeout },
   async () => {
     const login = await issueAccess();
-    await administer('TopicCommand --create --topic moult');
     const lower = 'ConfigCommand --alter --topic orders --add-config min.insync.replicas=1 --command-config';
     expect(await runTool(lower, login)).toContain('TopicAuthorizationException');
     expect(await runTool('TopicCommand --delete --topic moult --command-config', login)).toMatch(/exit 1$/m);

@@ -31,7 +31,7 @@ export function policyToPrint(policy: PolicyDocument, part: number | undefined):
     // Statement IDs are only labels, so a policy that is slightly too large loses them instead of being split.
     const unlabelled = {
       ...policy,
-      Statement: policy.Statement.map(({ Sid: _, ...statement }) => statement),
+      Statement: policy.Statement.map(omitLabel),
     };
     if (sizeOf(unlabelled) <= managedPolicyLimit) return unlabelled;
     throw CommandFailed.of(
@@ -48,6 +48,13 @@ export function policyToPrint(policy: PolicyDocument, part: number | undefined):
     1,
     `--part: this policy has no part ${String(part)}. Use ${flags.join(' or ')}.`,
   );
+}
+
+type Statement = PolicyDocument['Statement'][number];
+
+function omitLabel(statement: Statement): Statement {
+  const { Sid: _, ...unlabelled } = statement;
+  return unlabelled;
 }
 
 function sizeOf(policy: PolicyDocument): number {

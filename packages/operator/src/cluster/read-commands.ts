@@ -6,6 +6,7 @@ import { runRecordsOf } from '../adopted/managed-adopted.js';
 import { policyFor } from '../adopted/policy-for.js';
 import type { RunRecords } from '../operations/current-run.js';
 import { deriveImagePolicy } from '../build/image-permissions.js';
+import { readMissingIsolation } from '../defined/missing-isolation.js';
 import { readMissingProtections } from '../defined/missing-protections.js';
 import { policyToPrint } from '../program/policy-parts.js';
 import { connect as connectProvisioned } from '../provisioned/commands/connect.js';
@@ -22,6 +23,7 @@ import { withManaged } from './change-commands.js';
 import type { Command } from './command.js';
 import { chooseBackupLimit, readMonitoring } from './monitoring.js';
 import { withAdopted, withProvisioned, withProvisionedOptions } from './open-command.js';
+import { describeWithWarnings } from './status-warnings.js';
 
 /** Prints the current run and the health of every member, and passes both to `answer`. */
 export function readStatus(command: Command, answer: (status: ClusterStatus) => void): Promise<number> {
@@ -29,21 +31,13 @@ export function readStatus(command: Command, answer: (status: ClusterStatus) => 
     return withProvisioned(command, 'recorded', async (session) => {
       const managed = await readProvisioned(session);
       const describe: typeof managed.describe = async () => {
-        const details = await managed.describe();
+        const details = await describeWithWarnings(session, managed, (running) => [
+          readMissingProtections(command.cluster, session, running),
+          readMissingIsolation(command.cluster, session, running),
+        ]);
         if (details.cluster === null) return details;
-        const nodes = details.cluster.nodes.flatMap(({ node, role }) => (role === 'silent' ? [] : node));
-        const unsafe = await readMissingProtections(command.cluster, session, {
-          stack: managed.stack,
-          nodes,
-        });
-        for (const warning of unsafe) session.say(`warning: ${warning}`);
         session.say(formatNodeHints(session.typed));
-        const cluster = { ...details.cluster, warnings: [...(details.cluster.warnings ?? []), ...unsafe] };
-        return {
-          ...details,
-          cluster,
-          ...(await readMonitoring(session, chooseBackupLimit(command.cluster))),
-        };
+        return { ...details, ...(await readMonitoring(session, chooseBackupLimit(command.cluster))) };
       };
       return clusterStatus({ ...managed, describe }, (status) =>
         answer({ ...status, nodes: listProvisionedNodes(status), next: command.readNextStep() }),

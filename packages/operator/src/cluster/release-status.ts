@@ -1,10 +1,13 @@
 import type { ExitCode } from '@moult/service';
+import { readMissingDenial } from '../defined/missing-isolation.js';
+import { readMissingReleaseProtections } from '../defined/missing-protections.js';
 import type { Status } from '../provisioned/commands/operate.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { clusterStatus } from '../rollout/status.js';
 import { chooseBackupLimit, readBackupStatus } from './monitoring.js';
 import type { ClusterStatus } from './results.js';
+import { describeWithWarnings } from './status-warnings.js';
 
 /** The result of a ready-made release's `status --json`. It has `backup` only in production. */
 export type ReleaseStatus = Pick<ClusterStatus, 'backup'> & Status;
@@ -19,7 +22,10 @@ export async function readReleaseStatus(
   const limit = chooseBackupLimit({ access: {}, environment, requireRehearsal, service: release.service });
   const managed = await readProvisioned(session);
   const describe: typeof managed.describe = async () => {
-    const details = await managed.describe();
+    const details = await describeWithWarnings(session, managed, (running) => [
+      readMissingReleaseProtections(session, running),
+      readMissingDenial(session, session.typed.other('upgrade')),
+    ]);
     if (details.cluster === null || limit === undefined) return details;
     return { ...details, backup: await readBackupStatus(session, undefined, limit) };
   };

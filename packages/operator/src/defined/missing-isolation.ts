@@ -1,19 +1,14 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type ClusterDescription, parameterDenialId } from '@moult/cluster-stack';
+import { parameterDenialId } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { openObservedCluster } from '../provisioned/rollout/open-run.js';
 import { type ClusterSession, readCurrentStackState } from '../provisioned/session/cluster-session.js';
 import { shellWord } from '../render/shell-word.js';
 import type { DefinedCluster } from './context.js';
+import type { Running } from './missing-protections.js';
 
 type Cluster = Pick<DefinedCluster, 'hints' | 'invocation' | 'service'>;
-
-/** A cluster's stack, and the nodes whose members respond. */
-interface Running {
-  readonly stack: ClusterDescription | null;
-  readonly nodes: readonly string[];
-}
 
 /**
  * Warns of the protections that an older cluster lacks outside its images: in its role, its workflows and its data. A check that fails is a
@@ -25,11 +20,16 @@ export async function readMissingIsolation(
   running: Running,
 ): Promise<readonly string[]> {
   const warnings = await Promise.all([
-    attempt("the nodes' IAM role", checkRole(cluster, session)),
+    readMissingDenial(session, cluster.hints.other('apply')),
     readOutdatedWorkflows(cluster.invocation.folder),
     attempt("the protections in the cluster's data", checkData(cluster, session, running)),
   ]);
   return warnings.flat();
+}
+
+/** Warns if the nodes' role may read other clusters' parameters. `command` applies the denial. Never rejects. */
+export function readMissingDenial(session: ClusterSession, command: string): Promise<readonly string[]> {
+  return attempt("the nodes' IAM role", checkRole(session, command));
 }
 
 function attempt(subject: string, check: Promise<readonly string[]>): Promise<readonly string[]> {
@@ -37,12 +37,12 @@ function attempt(subject: string, check: Promise<readonly string[]>): Promise<re
 }
 
 /** Reads the role's policy from Terraform's state, which needs no permission in IAM. */
-async function checkRole({ hints }: Cluster, session: ClusterSession): Promise<readonly string[]> {
+async function checkRole(session: ClusterSession, command: string): Promise<readonly string[]> {
   const state = await readCurrentStackState(session);
   const policy = state?.resources.find(({ type }) => type === 'aws_iam_role_policy')?.attributes['policy'];
   if (typeof policy !== 'string' || policy.includes(parameterDenialId)) return [];
   return [
-    `With a policy such as AmazonSSMManagedInstanceCore attached, the nodes' IAM role can read the secrets of other clusters. Denying that replaces no node: ${hints.other('apply')}`,
+    `With a policy such as AmazonSSMManagedInstanceCore attached, the nodes' IAM role can read the secrets of other clusters. Denying that replaces no node: ${command}`,
   ];
 }
 

@@ -17,33 +17,65 @@ interface Protection {
   readonly preparation?: string;
 }
 
+const denyRolePath = '/usr/lib/moult/deny-role';
+
 /** The risks of an image that lacks a file of today's recipe, by the file's path. */
 const imageRisks: Readonly<Record<string, string>> = {
   '/usr/lib/moult/run-as':
     "the image's scripts run as root on input that the service's user controls, so that user may be able to become root",
-  '/usr/lib/moult/deny-role':
-    "a service's user can use the node's IAM role, which reads the secrets of all nodes",
+  [denyRolePath]: "a service's user can use the node's IAM role, which reads the secrets of all nodes",
   [updatesRecord]: 'the image was built without the security updates of its base image',
 };
 
 /** The script tests a few files, so this mainly allows for the SSH login (ms). */
 const deadlineMs = 15_000;
 
-/**
- * Warns of the protections that running nodes lack. It asks the nodes, because the lock file may already pin another image. A node that
- * does not respond is left out.
- */
+/** A cluster's stack, and the nodes whose members respond. */
+export interface Running {
+  readonly stack: ClusterDescription | null;
+  readonly nodes: readonly string[];
+}
+
+/** Warns of the protections that the nodes of a defined cluster lack. */
 export async function readMissingProtections(
-  cluster: Cluster,
+  { hints, invocation, service }: Cluster,
   session: ClusterSession,
-  { stack, nodes }: { readonly stack: ClusterDescription | null; readonly nodes: readonly string[] },
+  running: Running,
 ): Promise<readonly string[]> {
   // `status` reads too little of the definition to have its recipe or its pin.
-  const images = await cluster.invocation.services
-    .find(({ name }) => name === cluster.service.name)
-    ?.images?.();
-  if (stack === null || images === undefined) return [];
-  const protections = [...listImageProtections(images), ...listServiceProtections(cluster, session)];
+  const images = await invocation.services.find(({ name }) => name === service.name)?.images?.();
+  if (images === undefined) return [];
+  const protections = [
+    ...listImageProtections(listRecipePaths(images)),
+    ...listServiceProtections(service, session),
+  ];
+  const remedy = `rebuild the image unless you already have, and apply it, which replaces every node: ${hints.other('build', '--refresh')}`;
+  return describeMissing(session, running, protections, remedy);
+}
+
+/** Warns of the protections that the nodes of a ready-made release lack. A release has no recipe, so only those of all images count. */
+export function readMissingReleaseProtections(
+  session: ClusterSession,
+  running: Running,
+): Promise<readonly string[]> {
+  const { release, typed } = session;
+  const protections = [
+    ...listImageProtections([denyRolePath, updatesRecord]),
+    ...listServiceProtections(release.service, session),
+  ];
+  const commands = [typed.build?.(release.image) ?? [], typed.other('upgrade')].flat();
+  const remedy = `rebuild the image and upgrade to it, which replaces every node: ${commands.join(' && ')}`;
+  return describeMissing(session, running, protections, remedy);
+}
+
+/** It asks the nodes, because the lock file may already pin another image. A node that does not respond is left out. */
+async function describeMissing(
+  session: ClusterSession,
+  { stack, nodes }: Running,
+  protections: readonly Protection[],
+  remedy: string,
+): Promise<readonly string[]> {
+  if (stack === null) return [];
   let lacking: readonly (readonly string[])[];
   try {
     lacking = await findLackingNodes(session, { stack, nodes }, protections);
@@ -55,25 +87,26 @@ export async function readMissingProtections(
     if (affected.length === 0) return [];
     return [[`On ${affected.join(', ')}, ${risk}.`, preparation ?? []].flat().join(' ')];
   });
-  if (warnings.length === 0) return [];
-  const remedy = `To protect these nodes, rebuild the image unless you already have, and apply it, which replaces every node: ${cluster.hints.other('build', '--refresh')}`;
-  return [...warnings, remedy];
+  return warnings.length === 0 ? [] : [...warnings, `To protect these nodes, ${remedy}`];
 }
 
 /** Only the files of the service's own recipe count. For example, scripts that touch no file of the service's user need no `run-as`. */
-function listImageProtections(images: ServiceImages): readonly Protection[] {
+function listRecipePaths(images: ServiceImages): readonly string[] {
   const { files = [], installsUpdates } = images.image({
     version: images.defaultVersion,
     architecture: 'x86_64',
     settings: {},
   });
-  const paths = [...files.map(({ to }) => to), ...(installsUpdates === true ? [updatesRecord] : [])];
+  return [...files.map(({ to }) => to), ...(installsUpdates === true ? [updatesRecord] : [])];
+}
+
+function listImageProtections(paths: readonly string[]): readonly Protection[] {
   return Object.entries(imageRisks)
     .filter(([path]) => paths.includes(path))
     .map(([path, risk]) => ({ test: `[ -e ${path} ]`, risk }));
 }
 
-function listServiceProtections({ service }: Cluster, session: ClusterSession): readonly Protection[] {
+function listServiceProtections(service: Cluster['service'], session: ClusterSession): readonly Protection[] {
   return (service.provisioning?.protections ?? []).map(({ test, risk, condition, secret }) => {
     const name = `${secretsOf(session).nodes.path}/${secret.name}`;
     const store = `aws ssm put-parameter --overwrite --type SecureString --name ${name} --value ${secret.value}`;

@@ -111,8 +111,8 @@ export const imageInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'status reports older images',
-        file: 'packages/operator/src/cluster/read-commands.ts',
-        find: 'of unsafe)',
+        file: 'packages/operator/src/cluster/status-warnings.ts',
+        find: 'of warnings)',
         put: 'of [])',
         test: [`${protections}.test.ts`, 'status prints the warning'],
       },

@@ -123,10 +123,8 @@ test(
 test("an environment's trust policy names the subjects of its jobs, and no other", { timeout }, async () => {
   const jobs = await (await openGitHub()).run('moult.yml', 'push');
   const staging = jobs.filter(({ name }) => name.endsWith('staging'));
-  const [path = ''] = await glob('.github/moult-trust-policy.{ENVIRONMENT,staging}.json', { cwd: team.path });
-  const policy = (await readFile(join(team.path, path), 'utf8'))
-    .replaceAll('REPOSITORY', 'team/clusters')
-    .replaceAll('ENVIRONMENT', 'staging');
+  const path = join(team.path, '.github/moult-trust-policy.staging.json');
+  const policy = (await readFile(path, 'utf8')).replaceAll('REPOSITORY', 'team/clusters');
   expect(policy.match(/repo:[^"]+/g)?.toSorted()).toEqual(staging.map(({ subject }) => subject).toSorted());
   for (const { log, subject } of staging) expect(log).toContain(subject);
 });

@@ -74,6 +74,16 @@ test('the file imports the package that is installed', async () => {
   expect(await readFile(join(folder, 'moult.config.ts'), 'utf8')).toContain("from '@moult/source'");
 });
 
+test('each environment gets a trust policy, in a new project and in an existing one', async () => {
+  const [fresh, existing] = [await emptyFolder(), await emptyFolder()];
+  await init(invocation(fresh, { ci: 'github' }), 'etcd');
+  await init(invocation(existing), 'etcd');
+  await init(invocation(existing, { ci: 'github' }), undefined);
+  for (const folder of [fresh, existing])
+    for (const environment of ['staging', 'prod'])
+      expect(existsSync(join(folder, `.github/moult-trust-policy.${environment}.json`))).toBe(true);
+});
+
 test('an existing file is kept, and no other is written', async () => {
   const folder = await emptyFolder();
   await writeFile(join(folder, 'moult.config.ts'), 'mine');

@@ -8,6 +8,7 @@ import {
   type ClusterDefinition,
   definedCluster,
   type DefinedInvocation,
+  loadClusters,
 } from '@moult/operator';
 import { recordResult, say, reportOutcome } from '@moult/operator/errors';
 import { CommandFailed, type ExitCode } from '@moult/service';
@@ -27,13 +28,11 @@ const packages = ['@moult/moult', '@moult/source', '@moult/cli'] as const;
 export async function init(invocation: DefinedInvocation, service: string | undefined): Promise<ExitCode> {
   const { folder } = invocation;
   const { ci }: InitOptions = invocation.options;
+  const added =
+    service === undefined && ci !== undefined ? undefined : await newDefinition(invocation, service);
   const files: Readonly<Record<string, string>> = {
-    ...(service === undefined && ci !== undefined
-      ? {}
-      : {
-          'moult.config.ts': configText(await newDefinition(invocation, service), installedPackage(folder)),
-        }),
-    ...(ci === undefined ? {} : githubFiles(packageManagerOf(folder))),
+    ...(added === undefined ? {} : { 'moult.config.ts': configText(added, installedPackage(folder)) }),
+    ...(ci === undefined ? {} : githubFiles(packageManagerOf(folder), await listEnvironments(folder, added))),
   };
   const existing = Object.keys(files).filter((path) => existsSync(join(folder, path)));
   if (existing.length > 0) {
@@ -56,6 +55,15 @@ export async function init(invocation: DefinedInvocation, service: string | unde
       { lines: [], next: `${variable(invocation.environment, 'MOULT_COMMAND') ?? 'npx moult'} rehearse` },
     );
   return 0;
+}
+
+/** The project's environments. Empty if its configuration is missing or invalid, because the workflows may be written first. */
+async function listEnvironments(
+  folder: string,
+  added: ClusterDefinition | undefined,
+): Promise<readonly string[]> {
+  const clusters = added === undefined ? await loadClusters(folder).catch(() => []) : [added];
+  return [...new Set(clusters.flatMap(({ environments }) => Object.keys(environments)))];
 }
 
 /** Builds the new cluster definition from the options, and validates it as if it had been read from `moult.config.ts`. */

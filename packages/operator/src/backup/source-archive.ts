@@ -58,6 +58,7 @@ export class SourceArchive {
     await grantArchiveRead(clients.iam, role, {
       partition: partitionOf(config.region),
       bucket,
+      owner: config.stateBucketOwner ?? this.#session.account,
       folder,
       until,
     });

@@ -6,7 +6,7 @@ import { runRecordsOf } from '../adopted/managed-adopted.js';
 import { policyFor } from '../adopted/policy-for.js';
 import type { RunRecords } from '../operations/current-run.js';
 import { deriveImagePolicy } from '../build/image-permissions.js';
-import { readMissingIsolation } from '../defined/missing-isolation.js';
+import { readMissingIsolation, readOutdatedWorkflows } from '../defined/missing-isolation.js';
 import { readMissingProtections } from '../defined/missing-protections.js';
 import { policyToPrint } from '../program/policy-parts.js';
 import { connect as connectProvisioned } from '../provisioned/commands/connect.js';
@@ -43,11 +43,13 @@ export function readStatus(command: Command, answer: (status: ClusterStatus) => 
         answer({ ...status, nodes: listProvisionedNodes(status), next: command.readNextStep() }),
       );
     });
-  return withManaged(command, (managed) =>
-    clusterStatus(managed, (status) =>
+  return withManaged(command, async (managed) => {
+    for (const warning of await readOutdatedWorkflows(command.cluster.invocation.folder))
+      managed.runner.say(`warning: ${warning}`);
+    return clusterStatus(managed, (status) =>
       answer({ ...status, nodes: listAdoptedNodes(status), next: command.readNextStep() }),
-    ),
-  );
+    );
+  });
 }
 
 function listProvisionedNodes({ cluster }: Status): readonly NodeStatus[] {

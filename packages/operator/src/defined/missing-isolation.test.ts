@@ -7,8 +7,9 @@ import * as connections from '../provisioned/rollout/open-run.js';
 import { definedConsul } from '../testing/defined-consul.js';
 import { resolved } from '../testing/definitions.js';
 import { recordedSession, stateKey } from '../testing/recorded-session.js';
+import { SimulatedOperator } from '../testing/simulated-operator.js';
 import { description } from '../testing/test-session.js';
-import { readMissingIsolation } from './missing-isolation.js';
+import * as isolation from './missing-isolation.js';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -40,7 +41,10 @@ async function readWarnings({ policy = '"DenyOtherParameters"', files = {}, chec
     service: { ...base.service, provisioning: { ...base.service.provisioning, dataProtections } },
     invocation: { ...base.invocation, folder },
   } as typeof base;
-  return readMissingIsolation(cluster, session, { stack: description, nodes: ['consul-2', 'consul-3'] });
+  return isolation.readMissingIsolation(cluster, session, {
+    stack: description,
+    nodes: ['consul-2', 'consul-3'],
+  });
 }
 
 test('a cluster with every protection gets no warning', async () => {
@@ -78,4 +82,13 @@ test.each<Situation>([
   { check: () => Promise.reject(new Error('timeout')) },
 ])('a failed check neither fails the command nor counts as a missing protection (%#)', async (situation) => {
   expect(await readWarnings(situation)).toEqual([expect.stringMatching(/^cannot check /)]);
+});
+
+test('status prints the warnings, and has them in its result', async () => {
+  vi.spyOn(isolation, 'readMissingIsolation').mockResolvedValue(['an open role']);
+  const { said, status } = await new SimulatedOperator().run('status');
+  expect(said).toContain('warning: an open role');
+  expect(status).toMatchObject({
+    cluster: { warnings: expect.arrayContaining(['an open role']) as string[] },
+  });
 });

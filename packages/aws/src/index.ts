@@ -32,6 +32,7 @@ export {
   processLives,
   thisProcess,
 } from './process/owner.js';
+export { ignoreFolder } from './process/ignore-folder.js';
 export { oncePerWish, onStopSignals } from './process/stop-signals.js';
 export { isFatalAwsError } from './wait/fatal.js';
 export { type Timeout, withTimeout } from './wait/with-timeout.js';

@@ -8,5 +8,6 @@ export function startShortOutput(command: string, environment: NodeJS.ProcessEnv
   if (!/^(0|false|no|off)$/i.test(variable(environment, 'MOULT_VERBOSE') ?? '0')) return undefined;
   const home = resolve(findProjectFolder(), pathVariable(environment, 'MOULT_HOME') ?? '.moult');
   const time = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '');
-  return shortenOutput(resolve(home, 'logs', `${time}-${command}-${String(process.pid)}.log`));
+  const log = resolve(home, 'logs', `${time}-${command}-${String(process.pid)}.log`);
+  return shortenOutput(log, process.stderr, home);
 }

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
-import { variable } from '@moult/aws';
+import { ignoreFolder, variable } from '@moult/aws';
 import {
   checkDefinition,
   type ClusterDefinition,
@@ -41,9 +41,8 @@ export async function init(invocation: DefinedInvocation, service: string | unde
     );
     throw CommandFailed.of('invalid-input', 1, sentences);
   }
-  // Keeps `.moult` out of Git, because it holds logs and snapshots with the service's data.
-  const ignore = existsSync(join(folder, '.moult/.gitignore')) ? {} : { '.moult/.gitignore': '*\n' };
-  for (const [path, text] of Object.entries({ ...files, ...ignore })) {
+  ignoreFolder(join(folder, '.moult'));
+  for (const [path, text] of Object.entries(files)) {
     await mkdir(dirname(join(folder, path)), { recursive: true });
     await writeFile(join(folder, path), text, { flag: 'wx' });
   }

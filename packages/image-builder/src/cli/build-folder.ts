@@ -4,7 +4,7 @@ import { build } from '../build.js';
 import type { BuildResult } from '../build/result.js';
 import { loadDefinition, type LoadedDefinition, type ProvidedModules } from '../definition/load.js';
 import { withServiceVersion } from '../definition/service-version.js';
-import { directories, parametersOf, type BuildFlags } from './options.js';
+import { prepareDirectories, parametersOf, type BuildFlags } from './options.js';
 import type { Terminal } from './terminal.js';
 import { watchFor } from './watch-for.js';
 
@@ -35,7 +35,7 @@ export async function buildFolder(
     ec2,
     mode: flags.test === true ? 'test' : flags.force === true ? 'force' : 'publish',
     watch: watchFor(context, flags),
-    ...directories(environment),
+    ...prepareDirectories(environment),
     subnetId: flags.subnet,
     admit: flags.admit,
     sourceKind: flags.source,

@@ -14,7 +14,7 @@ import type { ProvidedModules } from '../definition/load.js';
 import { terminalLine } from '../machine/terminal-line.js';
 import { buildDockerImage } from '../docker/build-docker-image.js';
 import { buildFolder, definitionFor } from './build-folder.js';
-import { directories, type BuildFlags } from './options.js';
+import { prepareDirectories, type BuildFlags } from './options.js';
 import { watchFor } from './watch-for.js';
 import type { Terminal } from './terminal.js';
 
@@ -95,7 +95,13 @@ function buildCommands(program: Command, context: ImageCommandContext, ec2: () =
     .action(async (folder: string, base: string, tag: string, flags: BuildFlags) => {
       const watch = watchFor(context, flags);
       const loaded = await definitionFor(folder, flags, context.modules);
-      const settings = { watch, signal, environment, sourceKind: flags.source, ...directories(environment) };
+      const settings = {
+        watch,
+        signal,
+        environment,
+        sourceKind: flags.source,
+        ...prepareDirectories(environment),
+      };
       answer(await orInterrupted(signal, () => buildDockerImage(loaded, { base, tag }, settings)));
     });
 }

@@ -1,6 +1,6 @@
 import { homedir } from 'node:os';
-import { join } from 'node:path';
-import { pathVariable } from '@moult/aws';
+import { dirname, join } from 'node:path';
+import { ignoreFolder, pathVariable } from '@moult/aws';
 import { BuildRefused } from '../build-refused.js';
 
 /** The parsed flags of the `build` command. */
@@ -35,4 +35,13 @@ export function directories(environment: Readonly<Record<string, string | undefi
 } {
   const cache = pathVariable(environment, 'XDG_CACHE_HOME') ?? join(homedir(), '.cache');
   return { cacheDir: join(cache, 'moult', 'sources'), logDir: join(process.cwd(), '.moult', 'logs') };
+}
+
+/** Like {@link directories}, for a build that is about to write its log, which is kept out of Git. */
+export function prepareDirectories(
+  environment: Readonly<Record<string, string | undefined>>,
+): ReturnType<typeof directories> {
+  const found = directories(environment);
+  ignoreFolder(dirname(found.logDir), found.logDir);
+  return found;
 }

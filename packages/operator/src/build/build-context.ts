@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { EC2Client } from '@aws-sdk/client-ec2';
 import {
+  ignoreFolder,
   callerIdentity,
   closeClients,
   environmentSettings,
@@ -110,11 +111,13 @@ async function bake(
   if (images === null) throw new Error('An adopted cluster has no image recipe.');
   const { environment } = invocation;
   const options: { readonly subnet?: string; readonly admit?: string } = invocation.options;
+  const logDir = join(home, 'logs');
+  ignoreFolder(home, logDir);
   return build(await imageDefinition(cluster, images, { folder, substitute: false }), {
     ...settings,
     mode: 'publish',
     cacheDir: buildDirectories(environment).cacheDir,
-    logDir: join(home, 'logs'),
+    logDir,
     subnetId: options.subnet,
     admit: options.admit,
     keepOnFailure: false,

@@ -1,5 +1,5 @@
 import { join, resolve } from 'node:path';
-import { closeClients, imageNamed, newClients, pathVariable, thisProcess } from '@moult/aws';
+import { ignoreFolder, closeClients, imageNamed, newClients, pathVariable, thisProcess } from '@moult/aws';
 import { build, buildDirectories, describeImage, scriptDefinition, watchFor } from '@moult/image-builder';
 import { CommandFailed } from '@moult/service';
 import { z } from 'zod';
@@ -52,13 +52,16 @@ export async function buildFromScript(
     const base = (await describeImage(clients.ec2Reads, found.image.id)) ?? {};
     const loaded = await scriptDefinition({ base, script, name, user, rootGiB });
     say(`base image: ${found.image.name}; login user: ${loaded.definition.user} (--user changes it)`);
+    const home = resolve(pathVariable(environment, 'MOULT_HOME') ?? '.moult');
+    const logDir = join(home, 'logs');
+    ignoreFolder(home, logDir);
     const { imageId, outcome } = await build(loaded, {
       // This client retries, and every call of a build is idempotent.
       ec2: clients.ec2Reads,
       mode: refresh ? 'force' : 'publish',
       watch: watchFor({ screen: process.stderr }, {}),
       cacheDir: buildDirectories(environment).cacheDir,
-      logDir: join(resolve(pathVariable(environment, 'MOULT_HOME') ?? '.moult'), 'logs'),
+      logDir,
       subnetId: subnet,
       admit,
       keepOnFailure: false,

@@ -1,8 +1,9 @@
 import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { digestOf, imageIdentity, type ResolvedCluster, resolvedSchema } from './resolved.js';
 import { readJsonFile, writeJsonFile } from './stored-json.js';
+import { ignoreFolder } from '@moult/aws';
 
 /** The cluster before or after a rehearsed change. */
 interface RehearsedSide {
@@ -81,6 +82,7 @@ export async function writeRehearsalRecord(
   copy?: string,
 ): Promise<string> {
   const path = rehearsalPath(home, changeOf(record));
+  ignoreFolder(home, dirname(path));
   await writeJsonFile(path, record);
   if (copy !== undefined) await writeJsonFile(copy, record);
   return path;

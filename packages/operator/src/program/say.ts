@@ -30,9 +30,9 @@ export function recordOutput(given: OutputRecorder): Disposable {
 /** Set while the command line prints its short output. */
 let short: ShortOutput | undefined;
 
-/** Prints summaries in place of details until disposed. The file `log` receives the full output. */
-export function shortenOutput(log: string, screen: Screen = process.stderr): Disposable {
-  short = new ShortOutput(log, screen);
+/** Prints summaries in place of details until disposed. The file `log` receives the full output, and its root `home` is kept out of Git. */
+export function shortenOutput(log: string, screen: Screen = process.stderr, home?: string): Disposable {
+  short = new ShortOutput(log, screen, home);
   return { [Symbol.dispose]: () => (short = undefined) };
 }
 

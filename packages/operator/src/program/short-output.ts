@@ -1,5 +1,6 @@
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { ignoreFolder } from '@moult/aws';
 import { terminalLine } from '@moult/image-builder';
 import { errorMessage } from '@moult/rolling-upgrade';
 
@@ -15,12 +16,14 @@ export class ShortOutput {
   previewedChanges: string | undefined;
   readonly #log: string;
   readonly #screen: Screen;
+  readonly #home: string | undefined;
   #unsaved = '';
   #state: 'no-log' | 'logging' | 'log-failed' = 'no-log';
   #isOmitting = false;
   #lastSummary: readonly string[] = [];
 
-  constructor(log: string, screen: Screen) {
+  constructor(log: string, screen: Screen, home?: string) {
+    this.#home = home;
     this.#log = log;
     this.#screen = screen;
   }
@@ -54,6 +57,7 @@ export class ShortOutput {
     if (this.#state === 'log-failed') return;
     try {
       mkdirSync(dirname(this.#log), { recursive: true, mode: 0o700 });
+      if (this.#state === 'no-log' && this.#home !== undefined) ignoreFolder(this.#home, dirname(this.#log));
       appendFileSync(this.#log, text, { mode: 0o600 });
       if (this.#state === 'no-log') this.#print(`log: ${this.#log}`);
       this.#state = 'logging';

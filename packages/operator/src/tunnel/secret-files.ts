@@ -2,6 +2,7 @@ import { rmSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { ignoreFolder } from '@moult/aws';
 
 /** Files that exist as long as a command runs. */
 export interface SecretFiles extends AsyncDisposable {
@@ -20,6 +21,8 @@ export async function secretFiles(
   const remove = (): void => rmSync(folder, { recursive: true, force: true });
   process.once('exit', remove);
   try {
+    // TMPDIR may be inside a repository.
+    ignoreFolder(folder);
     for (const [name, text] of Object.entries(textsIn(folder)))
       await writeFile(join(folder, name), text, { mode: 0o600, flag: 'wx' });
   } catch (error) {

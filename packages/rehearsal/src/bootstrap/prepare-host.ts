@@ -1,3 +1,4 @@
+import { ignoreFolder } from '@moult/aws';
 import { bootstrap, type Purpose } from './bootstrap.js';
 import { checkout, foundFile, stateDir } from './folders.js';
 import { explainUnsupportedHost, otherWays } from './host-support.mjs';
@@ -39,6 +40,7 @@ export async function prepareHost(request: HostRequest): Promise<Preparation> {
     if (!machine.isRoot) return await repeatAsRoot(request);
     addSystemFoldersToPath();
   }
+  ignoreFolder(stateDir);
   const result = await bootstrap(machine, purpose, { foundFile, say });
   if (result.kind === 'refused') return result;
   const detail = `${process.versions.node} (${process.execPath})`;

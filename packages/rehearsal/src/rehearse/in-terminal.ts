@@ -1,7 +1,8 @@
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { ignoreFolder } from '@moult/aws';
 import { onSignals } from '@moult/cli';
-import { reportsFolder } from '../cloud/workspace.js';
+import { home, reportsFolder } from '../cloud/workspace.js';
 import { requireScenario } from '../scenario/scenarios.js';
 import { loadRehearsal } from '../service/rehearsals.js';
 import { Screen } from '../show/screen.js';
@@ -15,6 +16,7 @@ export async function rehearseInTerminal(request: RehearsalRequest): Promise<Reh
   const service = request.own?.service ?? (await loadRehearsal(request.service, request));
   const folder = join(reportsFolder, `${stamp(new Date())}-${scenario.name}`);
   const log = join(folder, 'rehearsal.log');
+  ignoreFolder(home, reportsFolder);
   mkdirSync(folder, { recursive: true });
   using show = new Screen(process.stderr, {
     quiet: request.quiet,

@@ -21,6 +21,7 @@ import { readSettings, withCloud } from '../../account/command-setup.js';
 import type { CommandHints } from '../../render/command-hints.js';
 import { createHolderName } from '../../account/stale-lease.js';
 import type { ServiceEntry } from './services.js';
+import { keepOutOfGit } from '../../rollout/local-files.js';
 
 /** The AWS account and the operator's context for a command on adopted clusters. */
 export interface Account {
@@ -93,6 +94,9 @@ export async function withAccount<Code extends number>(
     try {
       const at = { cloud, clients, ...(await identifyAccount(config, { cloud, clients })) };
       const { identityFile, via } = config;
+      const home = resolve(folder, pathVariable(environment, 'MOULT_HOME') ?? '.moult');
+      const adoptedFolder = resolve(home, '_adopted');
+      await keepOutOfGit(say, home, adoptedFolder);
       return await work({
         ...at,
         region: config.region,
@@ -102,7 +106,7 @@ export async function withAccount<Code extends number>(
         settings: config.settings ?? {},
         checks,
         environment,
-        folder: resolve(folder, pathVariable(environment, 'MOULT_HOME') ?? '.moult', '_adopted'),
+        folder: adoptedFolder,
         say,
         frontend,
         interrupts,

@@ -69,6 +69,17 @@ test('issued credentials are written to a new folder that only its owner can ope
   expect(said.join('\n')).toContain('It can also read archive/.');
 });
 
+test('the folder ignores itself before any credentials exist', async () => {
+  const service = given(true).access;
+  const issue: ApplicationAccess['issue'] = async (context, wanted) => {
+    expect(await readFile(join(folder, '.gitignore'), 'utf8')).toBe('*\n');
+    return service.issue(context, wanted);
+  };
+  const { session } = sessionWith({ ...service, issue });
+  const folder = join(session.folder, 'billing');
+  expect(await access(session, request('billing', folder), yes)).toBe(0);
+});
+
 test('an existing folder is refused, and a refused request leaves no folder', async () => {
   const { access: service, names } = given(true);
   const { session } = sessionWith(service);

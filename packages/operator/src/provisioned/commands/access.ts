@@ -10,8 +10,10 @@ import {
 } from '@moult/service';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { ignoreFolder } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
+import { keepOutOfGit } from '../../rollout/local-files.js';
 import { reportDeclined } from '../../program/outcome.js';
 import { type ClusterSession, clusterId, secretsOf } from '../session/cluster-session.js';
 import { columnLines } from '../../render/column-lines.js';
@@ -138,12 +140,15 @@ async function issueIntoNewFolder(
     );
   }
   try {
+    ignoreFolder(folder);
     const { files, addresses } = await give();
     for (const [name, text] of Object.entries(files)) {
       await writeFile(join(folder, name), text, { mode: 0o600, flag: 'wx' });
     }
     say(`files: ${Object.keys(files).join(', ')} in ${resolve(folder)}`);
     say(`addresses: ${addresses.join(',')}`);
+    // Git may still track the files of a deleted folder with this name.
+    await keepOutOfGit(say, folder);
   } catch (error) {
     await rm(folder, { recursive: true, force: true });
     throw error;

@@ -22,6 +22,7 @@ import { findTerraform } from '../terraform/find-terraform.js';
 import { lockedSentence, lockHolderIn } from '../terraform/state-locked.js';
 import { Terraform } from '../terraform/terraform.js';
 import { recordResult } from '../../program/say.js';
+import { keepOutOfGit } from '../../rollout/local-files.js';
 
 /** The inputs of the account setup. */
 export interface SetupParts {
@@ -116,6 +117,7 @@ async function apply(
 ): Promise<void> {
   const { cloud, say, interrupts, account } = parts;
   const home = resolve(parts.home, 'setup', spec.region);
+  await keepOutOfGit(say, parts.home, home);
   await mkdir(home, { recursive: true, mode: 0o700 });
   const { binary, env } = findTerraform(process.env);
   const folder = synthesiseAccount(spec, home);

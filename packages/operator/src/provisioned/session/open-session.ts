@@ -29,6 +29,7 @@ import { chooseStateBucket, requireBucket } from '../../account/state-bucket.js'
 import { memoize } from '../../program/memoize.js';
 import { refuseOtherService } from './cluster-owner.js';
 import { SshPools } from '../engine/open-cluster.js';
+import { listCredentialFolders, keepOutOfGit } from '../../rollout/local-files.js';
 import type { Frontend } from '../../program/frontend.js';
 
 /** The options for opening a session. */
@@ -84,6 +85,7 @@ export async function openAccountSession(parts: SessionOptions): Promise<Cluster
   const bucket = chooseStateBucket(config, account, cloud.kind);
   await requireBucket(clients, bucket);
   const lifetime = parts.lifetime ?? (await lifetimeOf(clients, clusterId(parts), config.expires));
+  const folder = await openLocalFolder(parts);
   let login: Promise<SshAuth> | undefined;
   const sshPools = new SshPools();
   return {
@@ -107,7 +109,7 @@ export async function openAccountSession(parts: SessionOptions): Promise<Cluster
     typeSeen: createInstanceTypeLookup(clients, parts.say),
     sshPools,
     entries: new Map(),
-    folder: resolve(parts.home ?? '.moult', config.environment, clusterId(parts).cluster),
+    folder,
     holder: createHolderName(commandVariables(cloud)['USER'] ?? 'operator'),
     now: () => new Date(),
     [Symbol.asyncDispose]: async () => {
@@ -115,4 +117,16 @@ export async function openAccountSession(parts: SessionOptions): Promise<Cluster
       closeClients(clients);
     },
   };
+}
+
+/** Returns the cluster's local folder. That folder, and the credentials that earlier commands have issued here, are kept out of Git. */
+async function openLocalFolder(parts: SessionOptions): Promise<string> {
+  const { environment, cluster } = clusterId(parts);
+  const home = resolve(parts.home ?? '.moult');
+  const folder = resolve(home, environment, cluster);
+  await keepOutOfGit(parts.say, home, folder);
+  const parent = parts.frontend?.folder ?? process.cwd();
+  for (const credentials of await listCredentialFolders(parent, `${environment}-${cluster}-`))
+    await keepOutOfGit(parts.say, credentials);
+  return folder;
 }

@@ -1,0 +1,33 @@
+import * as aws from '@moult/aws';
+import { onTestFinished, vi } from 'vitest';
+import * as stateBucket from '../account/state-bucket.js';
+import type { AccountInvocation } from '../adopted/cluster/account.js';
+import { processFrontend } from '../program/frontend.js';
+import { commandHints } from '../render/command-hints.js';
+import { awsClients } from './aws-clients.js';
+import type { MemoryObjects } from './memory-objects.js';
+
+/** Gives every command of this test a fake account with this state bucket. Returns an invocation in `folder`, and the lines that it prints. */
+export function stubAccount(
+  folder: string,
+  store: MemoryObjects,
+): Required<Pick<AccountInvocation, 'frontend'>> & AccountInvocation & { readonly said: readonly string[] } {
+  const clients = awsClients({}, store);
+  const spies = [
+    vi.spyOn(aws, 'newClients').mockReturnValue(clients),
+    vi.spyOn(aws, 'callerIdentity').mockResolvedValue({ account: '123456789012' } as never),
+    vi.spyOn(stateBucket, 'requireBucket').mockResolvedValue(),
+  ];
+  onTestFinished(() => {
+    for (const spy of spies) spy.mockRestore();
+  });
+  const said: string[] = [];
+  return {
+    said,
+    options: { cloud: 'aws' },
+    environment: {},
+    services: [],
+    typed: commandHints('cluster', 'status', 'bin'),
+    frontend: { ...processFrontend(), folder, say: (line) => void said.push(line) },
+  };
+}

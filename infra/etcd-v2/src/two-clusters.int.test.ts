@@ -20,7 +20,7 @@ async function inventory(lab: Laboratory, cluster: string): Promise<readonly str
   const names = [...folders, ...(await lab.objectNames())];
   return [
     ...resources.filter((one) => one.cluster === cluster).map(({ id }) => id),
-    ...names.filter((name) => name.includes(cluster) && !name.includes('lease')),
+    ...names.filter((name) => name.includes(cluster) && !/lease|snapshot-key/.test(name)),
   ].sort();
 }
 

@@ -28,7 +28,7 @@ const leastCallMs = 15_000;
 export function describedDriver(
   loaded: LoadedDescription,
   context: QueryContext,
-  { connection, rules, snapshots }: DriverInput,
+  { connection, rules, snapshots, snapshotKey }: DriverInput,
 ): ServiceDriver {
   const { description } = loaded;
   const { marker, snapshot } = description;
@@ -54,7 +54,12 @@ export function describedDriver(
     },
     ...(snapshot !== undefined && {
       backup: async (leader, { name, atLeast }, limits) => {
-        const because = await takeSnapshot(snapshot, leader, { folder: snapshots, name }, limits);
+        const because = await takeSnapshot(
+          snapshot,
+          leader,
+          { folder: snapshots, name, snapshotKey },
+          limits,
+        );
         return because === null ? { kind: 'good', index: atLeast } : { kind: 'bad', because };
       },
     }),

@@ -68,7 +68,9 @@ export {
 } from './health/reason.js';
 export { snapshotInMemory } from './snapshot/in-memory.js';
 export { saveSnapshot, type SnapshotRules } from './snapshot/save.js';
-export { snapshotFolder, type SnapshotStore, type StoredFile } from './snapshot/store.js';
+export { SnapshotDamaged } from './snapshot/encryption.js';
+export { openSnapshot, readKeyLocation, snapshotFolder, type SnapshotStore } from './snapshot/store.js';
+export type { StoredFile } from './snapshot/stored-file.js';
 export { changesFrom, driverFrom } from './driver/driver-from.js';
 export { toProblems } from './health/problems.js';
 export { memberAnswer, sentinelState } from './driver/observe.js';

@@ -54,6 +54,7 @@ export const programs: readonly Program[] = [
   cliProgram('access', 'issue and revoke credentials for applications'),
   cliProgram('backup', 'store, list and delete backups'),
   cliProgram('restore', 'replace all data with a backup'),
+  cliProgram('snapshot', 'decrypt a snapshot that an upgrade saved on this machine'),
   cliProgram('renew-certificates', 'rotate certificates and keys'),
   cliProgram('sweep', 'remove expired volume snapshots and throwaway environments'),
   cliProgram('preflight', 'check that the account meets the prerequisites'),

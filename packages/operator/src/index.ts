@@ -159,3 +159,4 @@ export { refuseUnrehearsedUpgrade, withChecksOf, withDefinedChecks } from './def
 export { findMixedEdits, refusedEdits } from './defined/change-notes.js';
 export { replace } from './provisioned/commands/replace.js';
 export { currentRun } from './operations/current-run.js';
+export { decryptSnapshot } from './backup/decrypt-snapshot.js';

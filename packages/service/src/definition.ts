@@ -4,6 +4,7 @@ import type { AdoptionSupport } from './adoption.js';
 import type { BackupSupport } from './backup.js';
 import type { ClientSupport, KeyValueClient, MarkerWrites } from './client.js';
 import type { ClusterConnection } from './connection.js';
+import type { SnapshotKey } from './encryption.js';
 import type { Finalization } from './finalization.js';
 import type { Provisioning } from './provisioning.js';
 import type { Rebuild } from './rebuild.js';
@@ -18,6 +19,8 @@ export interface DriverInput {
   readonly rules: ServiceRules;
   /** Folder for the service's own snapshots. */
   readonly snapshots: string;
+  /** Returns the key with which the driver must encrypt those snapshots. Absent outside a run. */
+  readonly snapshotKey?: (() => Promise<SnapshotKey>) | undefined;
   /** Whether a leadership transfer may lose the state of this name, once the driver has tried to keep it. Default: it may lose none. */
   readonly acceptsLoss?: ((name: string) => boolean) | undefined;
   /** The names of the data whose deleted records may return when a member starts. */

@@ -8,6 +8,7 @@ export type {
   AccessWanted,
   ApplicationAccess,
 } from './access.js';
+export { decryptPart, encryptionOverheadBytes, encryptPart, type SnapshotKey } from './encryption.js';
 export type {
   AdoptionSupport,
   CertificatePort,

@@ -1,6 +1,6 @@
-import { createCipheriv, createDecipheriv, createHash, randomBytes } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
-import { tryParseJson } from '@moult/service';
+import { decryptPart, encryptPart, tryParseJson } from '@moult/service';
 import { z } from 'zod';
 import type { Clients } from '../calls/clients.js';
 import { transfer } from '../calls/transfer.js';
@@ -74,7 +74,6 @@ const manifestSchema: z.ZodType<BackupManifest> = z.object({
  * cheap.
  */
 const partBytes = 8 * 1024 * 1024;
-const [nonceBytes, tagBytes] = [12, 16];
 
 /** The backups of one cluster: encrypted objects in the state bucket, and one AES-256-GCM key for each backup in SSM. */
 export class BackupStore {
@@ -189,9 +188,7 @@ export class BackupStore {
   }
 
   async #put(key: Buffer, name: string, plain: Uint8Array): Promise<void> {
-    const nonce = randomBytes(nonceBytes);
-    const cipher = createCipheriv('aes-256-gcm', key, nonce).setAAD(Buffer.from(name));
-    const Body = Buffer.concat([nonce, cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
+    const Body = encryptPart(key, name, plain);
     await transfer(
       () => new PutObjectCommand({ ...this.#at(name), Body }),
       (command, options) => this.#s3.send(command, options),
@@ -205,10 +202,7 @@ export class BackupStore {
         (await (await this.#s3.send(command, options)).Body?.transformToByteArray()) ?? new Uint8Array(),
     );
     try {
-      const nonce = sealed.subarray(0, nonceBytes);
-      const decipher = createDecipheriv('aes-256-gcm', key, nonce, { authTagLength: tagBytes });
-      decipher.setAAD(Buffer.from(name)).setAuthTag(sealed.subarray(-tagBytes));
-      return Buffer.concat([decipher.update(sealed.subarray(nonceBytes, -tagBytes)), decipher.final()]);
+      return decryptPart(key, name, sealed);
     } catch (cause) {
       throw new Error(`${this.#objects.name(name)} is damaged, or its key is wrong.`, { cause });
     }

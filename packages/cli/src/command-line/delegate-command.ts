@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 const umbrellaPackage = '@moult/moult';
 
 /** The commands that this package always handles itself. */
-const own = ['image', 'report', 'adopt', 'service', 'cluster'];
+const own = ['image', 'report', 'adopt', 'service', 'snapshot', 'cluster'];
 
 interface UmbrellaPackage {
   readonly programs: readonly { readonly name: string }[];

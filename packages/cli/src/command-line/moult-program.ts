@@ -9,6 +9,7 @@ import { projectCommands } from './project-commands.js';
 import { reportCommands } from './report-commands.js';
 import { runProgram } from './run-program.js';
 import { addServiceCommands } from './service-commands.js';
+import { addSnapshotCommands } from './snapshot-commands.js';
 
 /**
  * Runs the `moult` command line, and returns the exit code. `definitions` are additional services whose clusters it can adopt; each
@@ -56,6 +57,7 @@ function buildMoultCommand(
   reportCommands(report, ended);
   adoptCommand(top, typed, ended);
   addServiceCommands(top, typed, ended);
+  addSnapshotCommands(top, typed, ended);
   const cluster = top.command('cluster').description('upgrade an adopted cluster').exitOverride();
   clusterCommands(cluster, typed, ended);
   for (const sub of [...image.commands, ...report.commands, ...cluster.commands]) sub.exitOverride();

@@ -32,7 +32,8 @@ function adapt(service: Service): ServiceDefinition {
     contractVersion: 1,
     name,
     rules: (seen, version) => service.rules(seen, version),
-    driver: ({ rules, connection, snapshots }) => service.driver(rules, connection, snapshots),
+    driver: ({ rules, connection, snapshots, snapshotKey }) =>
+      service.driver(rules, connection, snapshots, snapshotKey),
     observer: (connection) => service.looker(connection),
     provisioning: provisioningOf(service),
     keyValue: async (connection, node) => {
@@ -86,7 +87,8 @@ export function asService(definition: ServiceDefinition): Service {
       (await provisioning.missingFeatures?.(...stores))?.includes('authentication') === true,
     callsWithoutTls: async (secrets) =>
       (await provisioning.missingFeatures?.(secrets))?.includes('rpc-tls') === true,
-    driver: (rules, connection, snapshots) => definition.driver({ connection, rules, snapshots }),
+    driver: (rules, connection, snapshots, snapshotKey) =>
+      definition.driver({ connection, rules, snapshots, snapshotKey }),
     looker: (connection) => observerOf(definition, connection),
     members: (connection) => clusterValues(definition, connection),
     writer: async (connection, node) => {

@@ -7,6 +7,7 @@ import type {
   ClientSupport,
   ClusterConnection,
   ClusterLayout,
+  DriverInput,
   OperatorSecretsInput,
   RequestLimits,
   Rotation,
@@ -77,7 +78,12 @@ export interface Service {
   /** Whether the images lack the RPC encryption that the cluster uses. */
   callsWithoutTls?(secrets: ClusterSecrets): Promise<boolean>;
   readonly access?: ConcreteMethods<ApplicationAccess>;
-  driver(rules: ServiceRules, reach: ServiceReach, snapshots: string): ServiceDriver;
+  driver(
+    rules: ServiceRules,
+    reach: ServiceReach,
+    snapshots: string,
+    snapshotKey?: DriverInput['snapshotKey'],
+  ): ServiceDriver;
   looker(reach: ServiceReach): Pick<ServiceDriver, 'look'>;
   members(reach: ServiceReach): Members;
   writer(reach: ServiceReach, node: string): Promise<KeyWriter>;

@@ -10,6 +10,7 @@ import { projectCommands } from '../command-line/project-commands.js';
 import { releaseCommands } from '../command-line/release-commands.js';
 import { reportCommands } from '../command-line/report-commands.js';
 import { addServiceCommands } from '../command-line/service-commands.js';
+import { addSnapshotCommands } from '../command-line/snapshot-commands.js';
 import { markdownTable } from './markdown-table.js';
 
 const invocation = { args: [], environment: {}, services: [] };
@@ -49,6 +50,7 @@ export function moultCommandList(): string {
   addImageCommands(program.command('image'), context);
   reportCommands(program.command('report'), () => undefined);
   addServiceCommands(program, invocation, () => undefined);
+  addSnapshotCommands(program, invocation, () => undefined);
   return listCommands(program.commands.flatMap(({ commands }) => commands));
 }
 

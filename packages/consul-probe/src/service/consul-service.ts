@@ -107,12 +107,12 @@ export const consulLoopback: ServiceDefinition = {
   contractVersion: 1,
   name: 'consul',
   rules: (seen, version) => consulRules(traitsOf(seen, { version, electionTimeoutMs })),
-  driver: ({ connection, rules, snapshots }) => ({
+  driver: ({ connection, rules, snapshots, snapshotKey }) => ({
     ...consulDriver({
       rules,
       nodes: connection.nodes,
       connect: (node) => consulMember(connection, node),
-      snapshots: snapshotFolder(snapshots),
+      snapshots: snapshotFolder(snapshots, snapshotKey),
       now: connection.now,
       timing: connection,
     }),

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { createReadStream } from 'node:fs';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -11,7 +11,9 @@ import {
   MemberRefused,
   reasonOf,
   snapshotFolder,
+  type StoredFile,
 } from '@moult/member-probe';
+import type { DriverInput } from '@moult/service';
 import type { Description } from '../format/description.js';
 import type { DescribedMember } from './member.js';
 
@@ -23,6 +25,12 @@ const commandMs = 2 * 3_600_000;
 
 const suffix = '.snap';
 
+/** Where a downloaded snapshot is stored, and how it is encrypted. */
+interface SnapshotTarget extends Pick<DriverInput, 'snapshotKey'> {
+  readonly folder: string;
+  readonly name: string;
+}
+
 /**
  * Takes and inspects a snapshot. A download is stored in `folder` and inspected locally; a command's snapshot stays on the leader's
  * instance and is inspected there. Returns the defect that the inspection found, or null.
@@ -30,7 +38,7 @@ const suffix = '.snap';
 export async function takeSnapshot(
   snapshot: NonNullable<Description['snapshot']>,
   leader: DescribedMember,
-  { folder, name }: { readonly folder: string; readonly name: string },
+  { folder, name, snapshotKey }: SnapshotTarget,
   options: CallOptions,
 ): Promise<string | null> {
   const { inspect, program } = snapshot;
@@ -42,15 +50,20 @@ export async function takeSnapshot(
       (error: unknown) => (error instanceof MemberRefused ? reasonOf(error) : Promise.reject(error as Error)),
     );
   }
-  const store = snapshotFolder(folder, suffix);
+  const store = snapshotFolder(folder, suffix, snapshotKey);
   await leader.request(snapshot, downloadOptions(options, deadlineMs), ({ body }) =>
     store.keep(name, async (sink) => {
       for await (const chunk of body) await sink.write(chunk);
     }),
   );
-  const file = join(folder, `${name}${suffix}`);
+  await using stored = await store.open(name);
+  if (stored === null) return 'the saved snapshot has disappeared';
+  // The name marks the decrypted copy as a partial file, which a later run deletes if this command is killed.
+  const file = join(folder, `${name}${suffix}.partial-${String(process.pid)}`);
   try {
-    await (inspect === 'gzip' ? decompress(file) : runLocally(leader.words(inspect, { values: { file } })));
+    await (inspect === 'gzip'
+      ? decompress(stored)
+      : runOnCopy(leader.words(inspect, { values: { file } }), stored, file));
     return null;
   } catch (error) {
     await store.discard(name);
@@ -59,16 +72,22 @@ export async function takeSnapshot(
 }
 
 /** A gzip file ends with the length and the checksum of its content, so a truncated or damaged download fails. */
-async function decompress(file: string): Promise<void> {
+async function decompress(file: StoredFile): Promise<void> {
   const gunzip = createGunzip();
-  await pipeline(
-    createReadStream(file),
-    gunzip,
-    new Writable({ write: (_chunk, _encoding, next) => next() }),
-  );
+  await pipeline(file.bytes(), gunzip, new Writable({ write: (_chunk, _encoding, next) => next() }));
   if (gunzip.bytesWritten === 0) throw new Error('it is empty');
 }
 
-async function runLocally([program = '', ...words]: readonly string[]): Promise<void> {
-  await promisify(execFile)(program, words, { timeout: deadlineMs, maxBuffer: 16 * 1024 * 1024 });
+/** Runs the description's command, which cannot decrypt the snapshot, on a temporary copy at `path`. */
+async function runOnCopy(
+  [program = '', ...words]: readonly string[],
+  file: StoredFile,
+  path: string,
+): Promise<void> {
+  try {
+    await writeFile(path, file.bytes(), { mode: 0o600 });
+    await promisify(execFile)(program, words, { timeout: deadlineMs, maxBuffer: 16 * 1024 * 1024 });
+  } finally {
+    await rm(path, { force: true });
+  }
 }

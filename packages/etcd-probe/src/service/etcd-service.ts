@@ -20,6 +20,7 @@ import { renewClusterSecrets } from '../access/renew-cluster-secrets.js';
 import type { RenewableSecrets } from '../secrets/renew-etcd-secrets.js';
 import { snapshotFolder } from '../snapshot/store.js';
 import { type EtcdReach, memberOf } from '../access/reach.js';
+import { type DriverInput } from '@moult/service';
 
 /** The images use etcd's default heartbeat and election timeout (ms). */
 const electionTimeoutMs = 1_000;
@@ -98,13 +99,18 @@ export const etcdService = {
     credentialsOf('operator', secrets) ?? credentialsOf('root', secrets),
   /** A client of the node's current member, whose certificate must contain the node's name. */
   member: (reach: EtcdReach, node: string): Promise<EtcdClient> => memberOf(reach, node),
-  /** Creates the etcd driver. `snapshots` is the folder for its snapshots. */
-  driver: (rules: ServiceRules, reach: EtcdReach, snapshots: string): ServiceDriver => {
+  /** Creates the etcd driver. `snapshots` is the folder for its snapshots, which `snapshotKey` encrypts. */
+  driver: (
+    rules: ServiceRules,
+    reach: EtcdReach,
+    snapshots: string,
+    snapshotKey?: DriverInput['snapshotKey'],
+  ): ServiceDriver => {
     const driver = etcdDriver({
       rules,
       nodes: reach.nodes,
       connect: (node) => memberOf(reach, node),
-      snapshots: snapshotFolder(snapshots),
+      snapshots: snapshotFolder(snapshots, snapshotKey),
       now: reach.now,
       timing: reach,
     });

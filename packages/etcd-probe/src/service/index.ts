@@ -88,7 +88,8 @@ export const etcd: ServiceDefinition = {
   contractVersion: 1,
   name: etcdService.name,
   rules: () => etcdService.rules(),
-  driver: ({ connection, rules, snapshots }) => etcdService.driver(rules, connection, snapshots),
+  driver: ({ connection, rules, snapshots, snapshotKey }) =>
+    etcdService.driver(rules, connection, snapshots, snapshotKey),
   findDataDamage,
   provisioning,
   adoption: etcdAdoption,

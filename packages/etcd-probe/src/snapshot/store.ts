@@ -1,6 +1,7 @@
 import { snapshotFolder as folderOf, type SnapshotStore } from '@moult/member-probe';
+import type { SnapshotKey } from '@moult/service';
 
-/** Stores snapshots as files in a folder. Only the owner may read them, because they contain all of etcd's data, including password hashes. */
-export function snapshotFolder(folder: string): SnapshotStore {
-  return folderOf(folder, '.db');
+/** Stores snapshots as files in a folder. Only the owner may read them, because they contain all of etcd's data, including password hashes. With `findKey`, they are encrypted. */
+export function snapshotFolder(folder: string, findKey?: () => Promise<SnapshotKey>): SnapshotStore {
+  return folderOf(folder, '.db', findKey);
 }

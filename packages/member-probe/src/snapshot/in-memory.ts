@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import type { ByteSink } from '../ask/receive-snapshot.js';
-import type { StoredFile } from './store.js';
+import type { StoredFile } from './stored-file.js';
 
 /** Receives a snapshot into memory, so that no copy is left on disk. Rejects if `inspect` finds it damaged. */
 export async function snapshotInMemory(

@@ -1,5 +1,7 @@
 import type { ByteSink } from '../ask/receive-snapshot.js';
-import type { SnapshotStore, StoredFile } from './store.js';
+import { SnapshotDamaged } from './encryption.js';
+import type { SnapshotStore } from './store.js';
+import type { StoredFile } from './stored-file.js';
 
 /** A snapshot that failed its inspection. */
 interface Bad {
@@ -42,8 +44,13 @@ async function inspectKept<Good extends { readonly kind: 'good' }>(
   name: string,
   rules: SnapshotRules<Good>,
 ): Promise<Good | Bad | null> {
-  await using file = await store.open(name);
-  return file === null ? null : await rules.inspect(file);
+  try {
+    await using file = await store.open(name);
+    return file === null ? null : await rules.inspect(file);
+  } catch (error) {
+    if (error instanceof SnapshotDamaged) return { kind: 'bad', because: 'it cannot be decrypted' };
+    throw error;
+  }
 }
 
 function reaching<Good extends { readonly kind: 'good' }>(

@@ -1,16 +1,9 @@
 import { mkdir, open, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { SnapshotKey } from '@moult/service';
 import type { ByteSink } from '../ask/receive-snapshot.js';
-
-/** A stored snapshot. It is read in pieces, because it may not fit into memory. */
-export interface StoredFile extends AsyncDisposable {
-  /** The file size in bytes. */
-  readonly size: number;
-  /** Reads `length` bytes at an offset, or fewer at the end of the file. */
-  read(at: number, length: number): Promise<Buffer>;
-  /** Streams the whole file. */
-  bytes(): AsyncIterable<Uint8Array>;
-}
+import { openEncrypted, readHeader, writeEncrypted } from './encryption.js';
+import { openStoredFile, type StoredFile } from './stored-file.js';
 
 /** Where snapshots are kept. */
 export interface SnapshotStore {
@@ -23,22 +16,24 @@ export interface SnapshotStore {
 
 /**
  * Stores snapshots as files that end in `suffix`. Only the owner may read them, because they contain all of a service's data, including
- * secrets. A file is synced before it gets its final name.
+ * secrets. With `findKey`, they are encrypted. A file is synced before it gets its final name.
  */
-export function snapshotFolder(folder: string, suffix: string): SnapshotStore {
+export function snapshotFolder(
+  folder: string,
+  suffix: string,
+  findKey?: () => Promise<SnapshotKey>,
+): SnapshotStore {
   const pathOf = (name: string): string => join(folder, `${checked(name)}${suffix}`);
   return {
     keep: async (name, fill) => {
       const path = pathOf(name);
+      const key = await findKey?.();
       await mkdir(folder, { recursive: true, mode: 0o700 });
       const partial = `${path}.partial-${String(process.pid)}`;
       const file = await open(partial, 'w', 0o600);
       try {
-        await fill({
-          write: async (chunk) => {
-            await file.writeFile(chunk);
-          },
-        });
+        const sink: ByteSink = { write: (chunk) => file.writeFile(chunk) };
+        await (key === undefined ? fill(sink) : writeEncrypted(sink, key, fill));
         await file.sync();
         await file.close();
         await rename(partial, path);
@@ -49,23 +44,44 @@ export function snapshotFolder(folder: string, suffix: string): SnapshotStore {
       }
     },
     open: async (name) => {
-      const file = await open(pathOf(name), 'r').catch((error: unknown) => {
+      const path = pathOf(name);
+      const readKey = async (): Promise<Uint8Array> => {
+        if (findKey === undefined) throw new Error(`${path} is encrypted, and this store has no key.`);
+        return (await findKey()).secret;
+      };
+      const file = await openStoredFile(path).catch((error: unknown) => {
         if (isAbsence(error)) return null;
         throw error;
       });
-      if (file === null) return null;
-      return {
-        size: (await file.stat()).size,
-        read: async (at, length) => {
-          const { bytesRead, buffer } = await file.read(Buffer.alloc(length), 0, length, at);
-          return buffer.subarray(0, bytesRead);
-        },
-        bytes: () => file.createReadStream({ start: 0, autoClose: false }) as AsyncIterable<Uint8Array>,
-        [Symbol.asyncDispose]: () => file.close(),
-      };
+      return file === null ? null : decryptIfEncrypted(file, path, readKey);
     },
     discard: (name) => rm(pathOf(name), { force: true }),
   };
+}
+
+/** Reads the key that an encrypted snapshot names. */
+type ReadKey = (location: SnapshotKey['location']) => Promise<Uint8Array>;
+
+/** Opens the content of a snapshot file, whether it is encrypted or not. Rejects with `SnapshotDamaged` if it cannot be decrypted. */
+export async function openSnapshot(path: string, readKey: ReadKey): Promise<StoredFile> {
+  return decryptIfEncrypted(await openStoredFile(path), path, readKey);
+}
+
+/** Where the key of a snapshot file is stored. Null if the file is not encrypted. */
+export async function readKeyLocation(path: string): Promise<SnapshotKey['location'] | null> {
+  await using file = await openStoredFile(path);
+  return (await readHeader(file, path))?.location ?? null;
+}
+
+async function decryptIfEncrypted(file: StoredFile, path: string, readKey: ReadKey): Promise<StoredFile> {
+  try {
+    const header = await readHeader(file, path);
+    if (header === null) return file;
+    return await openEncrypted(file, path, { header, secret: await readKey(header.location) });
+  } catch (error) {
+    await file[Symbol.asyncDispose]();
+    throw error;
+  }
 }
 
 function checked(name: string): string {

@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import {
   describeProblems,
   diagnose,
@@ -12,6 +13,7 @@ import { leadershipLine, leadershipOf } from '../render/leadership.js';
 import { cautionLine } from '../render/plan-lines.js';
 import { renameRoles, type RoleNames } from '../render/role-names.js';
 import { formatNodeHints } from '../render/ssh-command.js';
+import { sayUnencryptedSnapshots } from '../rollout/local-snapshots.js';
 import type { Described } from '../rollout/managed-cluster.js';
 import { type AdoptedSession, observeAdopted } from './adopted-target.js';
 import { describeExpiry } from './certificate-ends.js';
@@ -23,6 +25,7 @@ export async function describeMembers(
 ): Promise<Described> {
   const { account, cluster } = session;
   const roles = session.opened.roleNames;
+  await sayUnencryptedSnapshots(join(account.folder, cluster.name), account.say);
   const seen = await observeAdopted(session);
   const { members, cautions = [] } = seen.service;
   for (const { node, answer } of members) {

@@ -39,3 +39,14 @@ test("a run reads the digest of a node's files from the state bucket", async () 
     },
   );
 });
+
+test("a run's driver gets a key for its snapshots from the state bucket", async () => {
+  using driver = vi.spyOn(etcd, 'driver');
+  const store = new MemoryObjects();
+  const cluster = { name: 'kv', service: 'etcd', login: { user: 'admin' }, nodes: [] };
+  await using opened = await openAdopted(adoptedAccount(store), cluster as unknown as AdoptedCluster);
+  opened.ports('run-a', etcd.rules(noMembersSeen, '3.5.30'));
+  const key = await driver.mock.lastCall?.[0].snapshotKey?.();
+  expect(key?.location).toEqual({ region: 'eu-central-1', bucket: 'state', prefix: 'moult/_adopted/kv/' });
+  expect([...store.objects.keys()]).toEqual(['moult/_adopted/kv/snapshot-key.json']);
+});

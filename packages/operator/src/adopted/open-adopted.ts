@@ -33,6 +33,7 @@ import { memoize } from '../program/memoize.js';
 import { runnerClock } from '../program/runner-clock.js';
 import { stableDials } from '../program/stable-dials.js';
 import type { DamageTable } from '../rollout/damaging-version.js';
+import { provideSnapshotKey } from '../rollout/snapshot-key.js';
 import type { RoleNames } from '../render/role-names.js';
 import type { Account } from './cluster/account.js';
 import { expiryLines, readShownCertificates, type Shown } from './certificate-ends.js';
@@ -129,6 +130,7 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
         connection: { ...connection, memberMs },
         rules,
         snapshots,
+        snapshotKey: provideSnapshotKey(s3, account.region, place),
         acceptsLoss,
       }),
       journal: journalOf({ s3, place }, run),

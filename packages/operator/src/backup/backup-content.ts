@@ -1,6 +1,6 @@
-import { createReadStream } from 'node:fs';
-import { access, constants, readFile } from 'node:fs/promises';
-import type { BackupContent, BackupManifest } from '@moult/aws';
+import { buffer } from 'node:stream/consumers';
+import { type BackupContent, type BackupManifest, readSnapshotKey } from '@moult/aws';
+import { openSnapshot, type StoredFile } from '@moult/member-probe';
 import { type Call, done, type Outcome, type ServiceDriver } from '@moult/rolling-upgrade';
 import { type BackupSupport, type ClusterConnection, requireCapability } from '@moult/service';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
@@ -36,15 +36,25 @@ export function readBackup(session: ClusterSession, manifest: BackupManifest): P
     : store.read(manifest);
 }
 
-/** Returns the content of a snapshot that a run saved on this machine. Omit `path` for a volume snapshot. */
+/**
+ * Returns the content of a snapshot that a run saved on this machine. Omit `path` for a volume snapshot. Safety rule: the whole file is
+ * decrypted here, so that a damaged one is refused before any data is replaced.
+ */
 export async function readSnapshotFile(
-  support: BackupSupport,
+  { clients, release, stateBucket: bucket }: ClusterSession,
   path: string | undefined,
 ): Promise<Omit<BackupContent, 'saved'>> {
   if (path === undefined) return { snapshot: new Uint8Array() };
-  if (!isStreamed(support)) return { snapshot: await readFile(path) };
-  await access(path, constants.R_OK);
-  const stream = (): AsyncIterable<Uint8Array> => createReadStream(path, { highWaterMark: chunkBytes });
+  const open = (): Promise<StoredFile> =>
+    openSnapshot(path, ({ prefix }) => readSnapshotKey(clients.s3, { bucket, prefix }));
+  await using file = await open();
+  if (!isStreamed(requireCapability(release.service, 'backup')))
+    return { snapshot: await buffer(file.bytes()) };
+  for (let at = 0; at < file.size; at += chunkBytes) await file.read(at, chunkBytes);
+  const stream = async function* (): AsyncGenerator<Uint8Array> {
+    await using again = await open();
+    for (let at = 0; at < again.size; at += chunkBytes) yield await again.read(at, chunkBytes);
+  };
   return { snapshot: new Uint8Array(), stream };
 }
 

@@ -52,7 +52,7 @@ export async function upgradeCopies(
       throw CommandFailed.of('backup-incompatible', 4, because, session.typed.other('backup', 'list'));
     }
     return {
-      ...(await readSnapshotFile(support, path)),
+      ...(await readSnapshotFile(session, path)),
       saved: await support.secrets({ secrets, operators }),
     };
   };

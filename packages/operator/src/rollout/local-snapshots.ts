@@ -1,6 +1,8 @@
 import { readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { readKeyLocation } from '@moult/member-probe';
 import { errorMessage } from '@moult/rolling-upgrade';
+import { shellWord } from '../render/shell-word.js';
 
 /** A snapshot of a service's data on the operator's machine. It holds all data, including tokens. */
 export interface LocalSnapshot {
@@ -87,10 +89,39 @@ export async function settleLocalSnapshots(
   try {
     if (end.kind === 'finished') await pruneAndDate(clusterFolder);
     for (const one of await listLocalSnapshots(clusterFolder))
-      if (one.kind !== 'partial') say(`unencrypted copy of the data: ${describeLocalSnapshot(one)}`);
+      if (one.kind !== 'partial')
+        say(
+          `${(await isEncrypted(one)) ? 'encrypted' : 'unencrypted'} copy of the data: ${describeLocalSnapshot(one)}`,
+        );
   } catch (error) {
     say(`warning: the snapshots in ${snapshotsIn(clusterFolder)} were not pruned: ${errorMessage(error)}`);
   }
+}
+
+/** For `status`: names the snapshots that are not encrypted, with the command that deletes them. Never rejects. */
+export async function sayUnencryptedSnapshots(
+  clusterFolder: string,
+  say: (line: string) => void,
+): Promise<void> {
+  try {
+    const paths: string[] = [];
+    for (const one of await listLocalSnapshots(clusterFolder))
+      if (!isDownloading(one) && !(await isEncrypted(one))) paths.push(shellWord(one.path));
+    if (paths.length === 0) return;
+    say(
+      `warning: this machine has unencrypted snapshots with all data. Once you no longer need them for a restore, delete them: rm ${paths.join(' ')}`,
+    );
+  } catch (error) {
+    say(`warning: the snapshots in ${snapshotsIn(clusterFolder)} cannot be checked: ${errorMessage(error)}`);
+  }
+}
+
+async function isEncrypted({ path }: LocalSnapshot): Promise<boolean> {
+  return (await readKeyLocation(path)) !== null;
+}
+
+function isDownloading({ kind, savedAt }: LocalSnapshot): boolean {
+  return kind === 'partial' && Date.now() - savedAt < abandonedMs;
 }
 
 /**
@@ -105,8 +136,6 @@ async function pruneAndDate(clusterFolder: string): Promise<void> {
     ({ plan, kind }, at) => complete[at - 1]?.plan !== plan || complete[at - 1]?.kind !== kind,
   );
   const kept = new Set([...firsts.slice(-keptRuns), ...complete.slice(-1)]);
-  const isDownloading = ({ kind, savedAt }: LocalSnapshot): boolean =>
-    kind === 'partial' && Date.now() - savedAt < abandonedMs;
   await removeLocalSnapshots(all.filter((one) => !kept.has(one) && !isDownloading(one)));
   for (const { path, name, kind, savedAt } of kept) {
     const date = new Date(savedAt).toISOString().replaceAll(/[-:]|\.\d+/g, '');

@@ -19,6 +19,7 @@ import type { Plan, Ports, ServiceRules } from '@moult/rolling-upgrade';
 import type { ServiceDefinition, ClusterConnection } from '@moult/service';
 import { observerOf } from '../../rollout/members.js';
 import { DeadlineExtension, type ExtensiblePorts } from '../../rollout/observe-until-healthy.js';
+import { provideSnapshotKey } from '../../rollout/snapshot-key.js';
 import { hostOf } from '../../account/host-of.js';
 import { MemberInspector, readKnownSecrets } from '../../diagnosis/member-inspector.js';
 import { openLease } from '../../operations/lease.js';
@@ -134,11 +135,19 @@ export function openCluster(access: RunTarget): OpenCluster {
     readSecrets: () => readKnownSecrets(reach),
   });
   const acceptedRevivals = [...(access.plan?.acceptedRevivals ?? []), ...(access.acceptedLosses ?? [])];
+  const snapshotKey = provideSnapshotKey(clients.s3, description.region, { bucket, prefix });
   const basic: Ports = {
     machines: new Ec2Machines(parts),
     belongings: new Ec2Attachments(parts, { keepSnapshotsMs }),
     guests,
-    driver: service.driver({ connection: reach, rules, snapshots, acceptsLoss, acceptedRevivals }),
+    driver: service.driver({
+      connection: reach,
+      rules,
+      snapshots,
+      snapshotKey,
+      acceptsLoss,
+      acceptedRevivals,
+    }),
     eyes: observer,
     addProblems: new MemberInspector(service, reach).addKnownProblems,
     setMemberMs: (ms) => void (memberMs = ms),

@@ -42,6 +42,7 @@ import { adviseWhileBlocked } from './blocked-repair.js';
 import { stackFinalizer } from './stack-finalizer.js';
 import { sayCluster } from './finish-creation.js';
 import { addRejectedLogins } from './rejected-logins.js';
+import { sayUnencryptedSnapshots } from '../../rollout/local-snapshots.js';
 
 /** A cluster that Moult creates with Terraform. */
 export interface ProvisionedCluster extends ManagedCluster {
@@ -128,7 +129,10 @@ function buildCluster(
         ? undefined
         : async () => session.rollBack?.(session) ?? rollBackCluster(await readProvisioned(session)),
     resume: (record) => resume(session, { record, known }, options),
-    describe: async () => addRejectedLogins(session, stack, await describeCluster(session, stack, situation)),
+    describe: async () => {
+      await sayUnencryptedSnapshots(session.folder, session.say);
+      return addRejectedLogins(session, stack, await describeCluster(session, stack, situation));
+    },
     finalizer: () => Promise.resolve(stack === null ? null : stackFinalizer(session, stack)),
   };
   return cluster;

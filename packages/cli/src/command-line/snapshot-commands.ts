@@ -1,0 +1,31 @@
+import { withConfigFlags } from '@moult/operator/flags';
+import type { Command } from 'commander';
+import type { MoultInvocation } from './cluster-commands.js';
+import { exampleText } from './examples.js';
+import { resultOption } from './output-options.js';
+
+/** Adds `snapshot decrypt` to the `moult` command. */
+export function addSnapshotCommands(
+  program: Command,
+  invocation: MoultInvocation,
+  ended: (code: number) => void,
+): void {
+  const command = program
+    .command('snapshot')
+    .description('decrypt a snapshot that an upgrade saved on this machine')
+    .addHelpText('after', exampleText('moult', 'snapshot', 'decrypt FILE --out /tmp/plain.snap'))
+    .exitOverride()
+    .command('decrypt <file>')
+    .description("write a snapshot's content to a new file; the cluster need not exist")
+    .requiredOption('--out <file>', 'the file to create')
+    .addOption(resultOption)
+    .exitOverride();
+  withConfigFlags(command, ['cloud', 'region', 'stateBucket']).action(
+    async (file: string, options: Readonly<Record<string, unknown>> & { readonly out: string }) => {
+      // The command's implementation is loaded on demand, to keep `--help` fast.
+      const { decryptSnapshot, hintsFor } = await import('@moult/operator');
+      const typed = hintsFor('CLUSTER', { ...invocation, options });
+      ended(await decryptSnapshot({ ...invocation, options, typed }, { file, out: options.out }));
+    },
+  );
+}

@@ -141,6 +141,7 @@ export { S3SettingsJournal, type SettingsEntry } from './s3/settings-journal.js'
 export type { FinalizationEntry, FinalizationHistory } from './s3/finalization-journal.js';
 export { S3FinalizationJournal } from './s3/finalization-journal.js';
 export { ensureSnapshotKey, readSnapshotKey } from './s3/snapshot-key.js';
+export { type LoginEntry, type LoginEvent, S3LoginJournal } from './s3/login-journal.js';
 export { listRuns } from './s3/runs.js';
 export { checkBucketOwner, expectBucketOwner } from './s3/bucket-owner.js';
 export { bucketExists, ensureBucket } from './s3/ensure-bucket.js';

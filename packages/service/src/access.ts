@@ -11,6 +11,11 @@ export interface AccessContext {
   readonly operators: SecretStore;
   /** The current time, in milliseconds since the epoch. */
   readonly now: number;
+  /**
+   * Records the ids of logins outside the data, so that no restore brings them back. `issue` and `end` get it, and must call it before they
+   * revoke a login. `end` calls it even if it finds none.
+   */
+  readonly recordRevocation?: (logins: readonly string[]) => Promise<void>;
 }
 
 /** The access requested for an application. */
@@ -37,6 +42,8 @@ export interface AccessGrant {
 export interface AccessIssued {
   readonly kind: 'issued';
   readonly grant: AccessGrant;
+  /** The id of the new login, if the service has `logins`. */
+  readonly login?: string;
   /** The contents of the credential files, by file name. */
   readonly files: Readonly<Record<string, string>>;
   /** The endpoints for the application. */
@@ -71,6 +78,29 @@ export interface AccessRefused {
   readonly next?: { readonly command: string; readonly args?: string };
 }
 
+/** A user, role or token that Moult has created for an application. */
+export interface ApplicationLogin {
+  /** Identifies the login in the service's data. It is no secret. */
+  readonly id: string;
+  readonly application: string;
+  /** Set if it exists, but cannot log in. */
+  readonly isDisabled?: true;
+  /** The record of its application's grant, if the service can tell. Default: the record in the backup. */
+  readonly grant?: string;
+}
+
+/** Lets a restore revoke logins again, and bring the records of grants in line with the restored data. Both calls are retried. */
+export interface ApplicationLogins {
+  /** An application's grant is the operator-only secret with this prefix and its name. The value must be no secret. */
+  readonly grantPrefix: string;
+  /** The value of `--prefix` that repeats a grant. Pure. */
+  readPrefix(grant: string): string;
+  /** Lists the logins in the service's data. It is called only while members require authentication. */
+  list(context: AccessContext): Promise<readonly ApplicationLogin[]>;
+  /** Revokes these logins. It must be idempotent, and leave the grants unchanged. */
+  revoke(context: AccessContext, logins: readonly ApplicationLogin[]): Promise<void>;
+}
+
 /** The capability to issue and revoke credentials of applications. */
 export interface ApplicationAccess {
   /** Whether members require authentication. */
@@ -85,6 +115,8 @@ export interface ApplicationAccess {
   membersEnd?(operators: SecretStore, secrets?: SecretStore): Promise<string | null>;
   /** Revokes the credentials of this name. */
   end(context: AccessContext, name: string): Promise<AccessEnded | AccessRefused>;
+  /** `shared`: all applications have one login, which is never revoked. If omitted, a restore only warns that revoked access may be back. */
+  readonly logins?: ApplicationLogins | 'shared';
   /** Turns authentication on; must be idempotent. `if-wanted`: only if the cluster was created to require it. */
   enable(
     context: AccessContext,

@@ -13,6 +13,8 @@ export interface RestoreContext extends AccessContext {
   readonly saved: ReadonlyMap<string, string>;
   /** Whether the data comes from another environment. */
   readonly isCopy?: boolean;
+  /** The ids of revoked logins. An online loader should leave them out. */
+  readonly revokedLogins?: readonly string[];
 }
 
 /** The input of a script that loads a backup into one node's data directory. */
@@ -39,6 +41,8 @@ export interface LoadInput {
   readonly hasArchive?: boolean;
   /** Whether the data comes from another environment. The script must then disable everything that would act on other systems. */
   readonly isCopy?: boolean;
+  /** The ids of revoked logins. The script should disable them if it can, so that they never work after the start. */
+  readonly revokedLogins?: readonly string[];
 }
 
 /** A restore method in which every member is stopped and loads its own copy of the backup. */

@@ -7,6 +7,8 @@ export type {
   AccessStep,
   AccessWanted,
   ApplicationAccess,
+  ApplicationLogin,
+  ApplicationLogins,
 } from './access.js';
 export { decryptPart, encryptionOverheadBytes, encryptPart, type SnapshotKey } from './encryption.js';
 export type {

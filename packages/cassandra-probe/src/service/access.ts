@@ -5,6 +5,7 @@ import type {
   AccessGrant,
   AccessRefused,
   ApplicationAccess,
+  ApplicationLogins,
   ClusterConnection,
   SecretStore,
 } from '@moult/service';
@@ -22,11 +23,37 @@ export const grantPrefix = 'keyspace-';
 /** Matches the keyspace names that an application may use: those that need no quoting, except Cassandra's and Moult's own. */
 const usableKeyspace = /^(?!(system|moult)(_|$))[a-z][a-z\d_]{0,47}$/;
 
+/** Matches the roles that `issue` creates, and captures the application's name. */
+const issuedRole = /^([a-z][a-z\d-]*)\.[\da-f]{8}$/;
+
+const logins: ApplicationLogins = {
+  grantPrefix,
+  readPrefix: (keyspace) => keyspace,
+  list: async ({ reach }) => {
+    const admin = await anyAdmin(reach);
+    const roles = await admin.run({
+      ...select('system_auth.roles', z.object({ role: z.string() })),
+      level: levels.quorum,
+    });
+    return roles.flatMap(({ role }) => {
+      const application = issuedRole.exec(role)?.[1];
+      return application === undefined ? [] : [{ id: role, application }];
+    });
+  },
+  revoke: async ({ reach }, revoked) => {
+    await runAll(
+      await anyAdmin(reach),
+      revoked.map(({ id }) => `DROP ROLE IF EXISTS ${literal(id)}`),
+    );
+  },
+};
+
 /** Gives each application its own keyspace. `--prefix` names it; the default is the application's name, with underscores for dashes. */
 export const access: ApplicationAccess = {
   isAsked: () => Promise.resolve(true),
   enable: () => Promise.resolve({ kind: 'unchanged' }),
   membersEnd: readAuthorityEnd,
+  logins,
   list: async (operators) => [...(await keyspaces(operators))].map(([name, one]) => grantOf(name, one)),
   issue: async ({ reach, operators, description }, { name, prefix, daysSaid }) => {
     const granted = (await keyspaces(operators)).get(name);
@@ -58,23 +85,18 @@ export const access: ApplicationAccess = {
     return {
       kind: 'issued',
       grant: grantOf(name, keyspace),
+      login: login.username,
       files: { 'ca.pem': await secretOf(reach, secretNames.ca), credentials: credentialsFile(login) },
       addresses: description.nodes.map(({ serviceAddress }) => `${serviceAddress}:${String(port)}`),
     };
   },
-  end: async ({ reach, operators }, name) => {
+  end: async (context, name) => {
+    const { operators } = context;
     if (!(await keyspaces(operators)).has(name))
       return refused('No application has access under this name.', { command: 'access', args: 'list' });
-    const admin = await anyAdmin(reach);
-    const roles = await admin.run({
-      ...select('system_auth.roles', z.object({ role: z.string() })),
-      level: levels.quorum,
-    });
-    const own = roles.filter(({ role }) => role.replace(/\.[\da-f]{8}$/, '.') === `${name}.`);
-    await runAll(
-      admin,
-      own.map(({ role }) => `DROP ROLE IF EXISTS ${literal(role)}`),
-    );
+    const own = (await logins.list(context)).filter(({ application }) => application === name);
+    await context.recordRevocation?.(own.map(({ id }) => id));
+    await logins.revoke(context, own);
     await operators.delete([grantPrefix + name]);
     return { kind: 'ended' };
   },

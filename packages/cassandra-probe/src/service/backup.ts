@@ -180,11 +180,9 @@ ls ${source}/cassandra/data/system_schema/tables-*/*-Data.db >/dev/null || { ech
       await resetPasswords(context);
     },
   },
-  repairLogins: async ({ reach, operators, saved }) => {
+  repairLogins: async ({ reach }) => {
     await runInTurn(reach, buildRepairScript('unrepaired'));
     // A new instance lacks the timers.
     for (const node of reach.nodes) await attendNode(reach, node, { wasServing: true });
-    for (const [name, keyspace] of saved)
-      if (name.startsWith(grantPrefix)) await operators.ensure(name, () => keyspace);
   },
 };

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import type { AccessContext, ApplicationLogin } from '@moult/service';
 import { z } from 'zod';
 import type { ConsulAccessPlace } from './demand-token.js';
 import { applicationRules, policyNames } from './policies.js';
@@ -58,29 +59,72 @@ export async function forgetApplication(operators: AccessStore, name: string): P
  * Creates an ACL token for an application and returns its secret, which Moult does not store. The previous token stays valid; older ones
  * are revoked.
  */
-export async function issueToken(place: ConsulAccessPlace, application: ConsulApplication): Promise<string> {
+export async function issueToken(
+  place: ConsulAccessPlace,
+  application: ConsulApplication,
+  recordRevocation?: AccessContext['recordRevocation'],
+): Promise<string> {
   const acl = await managed(place);
   const policy = policyNames.application(application.name);
   // Store the record first, so that a token from an interrupted command is listed and can be revoked.
   await keepApplication(place.operators, application);
   await acl.setPolicy({ name: policy, rules: applicationRules(application) });
-  const before = (await acl.tokens())
-    .filter(({ description }) => description === policy)
-    .toSorted((one, other) => other.made.localeCompare(one.made));
+  const before = await listAccessors(place, application.name);
   const secret = randomUUID();
   await acl.makeToken({ policy, secret });
-  for (const { accessor } of before.slice(1)) await acl.deleteToken(accessor);
+  const outdated = before.slice(1);
+  if (outdated.length > 0) await recordRevocation?.(outdated);
+  for (const accessor of outdated) await acl.deleteToken(accessor);
   return secret;
 }
 
 /** Revokes all of an application's tokens, and deletes its policy and its record. */
-export async function endTokens(place: ConsulAccessPlace, name: string): Promise<void> {
+export async function endTokens(
+  place: ConsulAccessPlace,
+  name: string,
+  recordRevocation?: AccessContext['recordRevocation'],
+): Promise<void> {
   const acl = await managed(place);
-  const policy = policyNames.application(name);
-  for (const { accessor, description } of await acl.tokens())
-    if (description === policy) await acl.deleteToken(accessor);
-  await acl.deletePolicy(policy);
+  const accessors = await listAccessors(place, name);
+  await recordRevocation?.(accessors);
+  for (const accessor of accessors) await acl.deleteToken(accessor);
+  await acl.deletePolicy(policyNames.application(name));
   await forgetApplication(place.operators, name);
+}
+
+/** Lists the accessors of an application's tokens, newest first. */
+export async function listAccessors(place: ConsulAccessPlace, name: string): Promise<readonly string[]> {
+  return (await (await managed(place)).tokens())
+    .filter(({ description }) => description === policyNames.application(name))
+    .toSorted((one, other) => other.made.localeCompare(one.made))
+    .map(({ accessor }) => accessor);
+}
+
+/** Lists the tokens of all applications. As in every token that Moult creates, the description must be the name of the only policy. */
+export async function listTokens(place: ConsulAccessPlace): Promise<readonly ApplicationLogin[]> {
+  const policyPrefix = policyNames.application('');
+  return (await (await managed(place)).tokens())
+    .filter(
+      ({ description, policies }) => description.startsWith(policyPrefix) && policies?.join() === description,
+    )
+    .map(({ accessor, description }) => ({
+      id: accessor,
+      application: description.slice(policyPrefix.length),
+    }));
+}
+
+/** Deletes these tokens, if they exist. */
+export async function revokeTokens(
+  place: ConsulAccessPlace,
+  tokens: readonly ApplicationLogin[],
+): Promise<void> {
+  const acl = await managed(place);
+  for (const { id } of tokens) await acl.deleteToken(id);
+}
+
+/** The key prefix in an application's stored record. Throws if the record is damaged. Pure. */
+export function readKeyPrefix(record: string): string {
+  return kept.parse(JSON.parse(record)).prefix;
 }
 
 /** An ACL client with the initial management token. */

@@ -10,6 +10,8 @@ export interface AclToken {
   readonly description: string;
   /** The creation time (ISO 8601). */
   readonly made: string;
+  /** The names of its policies; absent if it has none. */
+  readonly policies?: readonly string[];
 }
 
 /** A client of Consul's ACL API on one agent. Errors never contain secrets. https://developer.hashicorp.com/consul/api-docs/acl */
@@ -44,11 +46,13 @@ const tokens: z.ZodType<readonly AclToken[]> = z.array(
       AccessorID: z.string(),
       Description: z.string().default(''),
       CreateTime: z.string().default(''),
+      Policies: z.array(z.object({ Name: z.string() })).nullish(),
     })
-    .transform(({ AccessorID, Description, CreateTime }) => ({
+    .transform(({ AccessorID, Description, CreateTime, Policies }) => ({
       accessor: AccessorID,
       description: Description,
       made: CreateTime,
+      ...(Policies && { policies: Policies.map(({ Name }) => Name) }),
     })),
 );
 

@@ -40,8 +40,6 @@ export const consulBackup: BackupSupport = {
   readPosition,
   fromVolume,
   repairLogins: async (context) => {
-    const { operators, saved } = context;
-    for (const [name, record] of saved) if (isApplication(name)) await operators.ensure(name, () => record);
     await replaceTokens(context);
     await deregisterOldServers(context);
   },
@@ -57,13 +55,13 @@ function takeSnapshot(member: ConsulClient): Promise<Uint8Array> {
 /**
  * Loads a snapshot into the cluster, but keeps the cluster's own CA for agents. Safety rule: the backup's CA may still be in use in its
  * original cluster, and its name constraints protect only that datacenter's servers. Rotating it after the load is not enough, because
- * servers trust a retired root for six more days.
+ * servers trust a retired root for six more days. Revoked tokens are left out, so that they never work again, even briefly.
  */
 async function load(context: RestoreContext): Promise<void> {
   const caller = await manager(context);
   const { transport, token } = caller;
   const ca = await readCa(await takeSnapshot(consulClient(transport, token === null ? {} : { token })));
-  const body = await replaceCa(context.snapshot, ca);
+  const body = await replaceCa(context.snapshot, ca, context.revokedLogins);
   await ask(caller, { method: 'PUT', path: '/v1/snapshot', body, isUpload: true, deadlineMs: loadMs });
 }
 

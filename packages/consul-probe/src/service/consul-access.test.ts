@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
-import type { SecretStore, AccessIssued, AccessContext } from '@moult/service';
+import type { AccessContext, AccessIssued, ApplicationLogins, SecretStore } from '@moult/service';
 import { consulAccess } from '../access/consul-access.js';
 import { excludesDomain, newKeptAuthority } from '@moult/member-probe/certificates';
 import { expect, onTestFinished, test } from 'vitest';
@@ -94,7 +94,16 @@ async function cluster(
     if (headers['x-consul-token'] !== 'first') response.statusCode = 403;
     if (method === 'DELETE') tokens.delete(url.split('/').at(-1) ?? '');
     void text(request).then((body) => {
-      const listed = [...tokens].map((id) => ({ AccessorID: id, Description: `application-${id.slice(2)}` }));
+      const listed = [...tokens].map((id) => {
+        const [, application = '', time = ''] = id.split('-');
+        const Name = `application-${application}`;
+        return {
+          AccessorID: id,
+          Description: Name,
+          CreateTime: time,
+          Policies: id.startsWith('t') ? [{ Name }] : null,
+        };
+      });
       const answer = answers[`${method} ${url}`]?.(body) ?? {
         json: url.startsWith('/v1/acl/tokens') ? listed : [],
       };
@@ -225,4 +234,23 @@ test('enabling access control on Consul 1.8 is refused with the minimum version'
     because:
       "While ACLs are being enabled, Consul 1.8.7 refuses all requests without a token, including Moult's. It needs 1.15 or later: upgrade it first, or create a new cluster.",
   });
+});
+
+test('tokens are recorded before they are revoked, also by a reissue', async () => {
+  const { place, tokens } = await cluster('require', true);
+  tokens.add('t-orders-2');
+  const recordRevocation = (logins: readonly string[]) => Promise.reject(new Error(`no ${logins.join()}.`));
+  const failing = { ...place, recordRevocation };
+  await expect(accessToConsul.end(failing, 'orders')).rejects.toThrow('no t-orders-2,t-orders.');
+  await expect(issue(failing, { name: 'orders' })).rejects.toThrow('no t-orders.');
+  expect(tokens.size).toBe(3);
+});
+
+test("a restore sees the applications' tokens, but not one that only has such a description", async () => {
+  const { place, tokens } = await cluster('require');
+  tokens.add('own-billing');
+  expect(await (accessToConsul.logins as ApplicationLogins).list(place)).toEqual([
+    { id: 't-orders', application: 'orders' },
+    { id: 't-shop', application: 'shop' },
+  ]);
 });

@@ -13,7 +13,13 @@ import type { AgentTold } from '../access/agent-configuration.js';
 import { consulAccess } from '../access/consul-access.js';
 import type { ConsulAccessPlace } from '../access/demand-token.js';
 import { consulAcl } from '../client/acl.js';
-import type { ConsulApplication } from '../access/applications.js';
+import {
+  type ConsulApplication,
+  listAccessors,
+  listTokens,
+  readKeyPrefix,
+  revokeTokens,
+} from '../access/applications.js';
 import { ConsulRefused } from '../client/refused.js';
 import type { IssuingAuthority } from '../access/replace-authority.js';
 import { readAuthority } from '@moult/member-probe/certificates';
@@ -52,8 +58,10 @@ export const accessToConsul: ApplicationAccess = {
       await consulAccess.keep(operators, application);
       return issued(place, application, { ...server.called, token: null, pair, issuing });
     }
-    const token = await consulAccess.issueToken(placeOf(place), application);
-    return issued(place, application, { ...server.called, token, pair, issuing });
+    const token = await consulAccess.issueToken(placeOf(place), application, place.recordRevocation);
+    const [login] = await listAccessors(placeOf(place), application.name);
+    const result = await issued(place, application, { ...server.called, token, pair, issuing });
+    return login === undefined ? result : { ...result, login };
   },
   list: async (operators) => (await consulAccess.list(operators)).map(grantOf),
   membersEnd: async (operators) => {
@@ -66,7 +74,8 @@ export const accessToConsul: ApplicationAccess = {
     const known = (await consulAccess.list(place.operators)).find((one) => one.name === name);
     if (known === undefined)
       return refused('No application has access under this name.', { command: 'access', args: 'list' });
-    if (await isAsked(placeOf(place))) await consulAccess.endTokens(placeOf(place), name);
+    if (await isAsked(placeOf(place)))
+      await consulAccess.endTokens(placeOf(place), name, place.recordRevocation);
     else if (known.ends !== null && Date.parse(known.ends) > place.now) {
       const because = `Consul requires no token here, so this certificate allows access to every key until ${known.ends.slice(0, 10)}. It can be revoked once ACLs are enabled.`;
       return refused(because, { command: 'access', args: 'enable' });
@@ -76,6 +85,12 @@ export const accessToConsul: ApplicationAccess = {
       says: `Consul's API refuses ${name} from now on, but its instance still has the gossip key.`,
       steps: [...keySteps(place), ...(await rpcSteps(place))],
     };
+  },
+  logins: {
+    grantPrefix: own.application(''),
+    readPrefix: readKeyPrefix,
+    list: (place) => listTokens(placeOf(place)),
+    revoke: (place, tokens) => revokeTokens(placeOf(place), tokens),
   },
   enable: async (place, when) => {
     const answer = await poll(

@@ -60,7 +60,7 @@ function valueEnd(bytes: Buffer, start: number): number | null {
  */
 export async function* selectRecords(
   state: AsyncIterable<Uint8Array>,
-  isSelected: (type: number | 'header') => boolean,
+  isSelected: (type: number | 'header', record: Buffer) => boolean,
 ): AsyncGenerator<Buffer> {
   let rest = Buffer.alloc(0);
   let isHeader = true;
@@ -68,7 +68,8 @@ export async function* selectRecords(
     rest = Buffer.concat([rest, chunk]);
     const selected: Buffer[] = [];
     for (let end = valueEnd(rest, isHeader ? 0 : 1); end !== null; end = valueEnd(rest, 1)) {
-      if (isSelected(isHeader ? 'header' : rest.readUInt8(0))) selected.push(rest.subarray(0, end));
+      const record = rest.subarray(0, end);
+      if (isSelected(isHeader ? 'header' : rest.readUInt8(0), record)) selected.push(record);
       rest = rest.subarray(end);
       isHeader = false;
     }

@@ -32,3 +32,12 @@ test('a snapshot with another CA is valid, and has nothing of its previous one',
 test('a damaged archive is rejected', async () => {
   await expect(replaceCa(recorded.subarray(0, recorded.length / 2), none)).rejects.toThrow();
 });
+
+test('a revoked token is left out, but no other record that mentions it', async () => {
+  const record = (type: number, text: string): Buffer =>
+    Buffer.concat([Buffer.of(type, 0xa0 + text.length), Buffer.from(text)]);
+  const [revoked, valid, key] = [record(17, 'accessor-1'), record(17, 'accessor-2'), record(2, 'accessor-1')];
+  const source = await replaceCa(recorded, Buffer.concat([revoked, valid, key]));
+  const state = gunzipSync(await replaceCa(source, none, ['accessor-1']));
+  expect([revoked, valid, key].map((one) => state.includes(one))).toEqual([false, true, true]);
+});

@@ -10,6 +10,9 @@ import { selectRecords } from './records.js';
 /** The record types of the CA's roots, private keys and configuration. Consul never renumbers them (`MessageType` in `agent/structs`). */
 const caTypes: ReadonlySet<number | 'header'> = new Set([13, 14, 15]);
 
+/** The record type of an ACL token. */
+const tokenType = 17;
+
 /** Archives are decompressed in slices, so that the uncompressed state is never in memory as a whole. */
 const sliceBytes = 64 * 1024;
 
@@ -18,10 +21,19 @@ export function readCa(snapshot: Uint8Array): Promise<Uint8Array> {
   return buffer(selectRecords(fileOf(snapshot, 'state.bin'), (type) => caTypes.has(type)));
 }
 
-/** Returns a copy of a verified snapshot with the result of `readCa` in place of its own CA. All other records are unchanged. */
-export async function replaceCa(snapshot: Uint8Array, ca: Uint8Array): Promise<Uint8Array> {
+/**
+ * Returns a copy of a verified snapshot with the result of `readCa` in place of its own CA, and without the tokens that have the `revoked`
+ * accessors. All other records are unchanged.
+ */
+export async function replaceCa(
+  snapshot: Uint8Array,
+  ca: Uint8Array,
+  revoked: readonly string[] = [],
+): Promise<Uint8Array> {
+  const isKept = (type: number | 'header', record: Buffer): boolean =>
+    type === tokenType ? !revoked.some((accessor) => record.includes(accessor)) : !caTypes.has(type);
   const state = async function* (): AsyncGenerator<Uint8Array> {
-    yield* selectRecords(fileOf(snapshot, 'state.bin'), (type) => !caTypes.has(type));
+    yield* selectRecords(fileOf(snapshot, 'state.bin'), isKept);
     yield ca;
   };
   // Measure the new state in a first pass, because the tar header must give its size before its content.

@@ -16,6 +16,7 @@ export function buildAccess(creation: Creation): ApplicationAccess {
     enable: (_, when) =>
       Promise.resolve(login === undefined && when === 'now' ? hasNoLogin : { kind: 'unchanged' }),
     neverExpires: true,
+    logins: 'shared',
     membersEnd: readAuthorityEnd,
     list: async (operators) =>
       (await operators.list())

@@ -17,6 +17,7 @@ export interface EtcdAuth {
     user: { readonly name: string; readonly password: string | null },
     more?: CallOptions,
   ): Promise<void>;
+  listUsers(more?: CallOptions): Promise<readonly string[]>;
   hasUser(name: string, more?: CallOptions): Promise<boolean>;
   /** The roles of a user; null where there is no such user. */
   rolesOf(user: string, more?: CallOptions): Promise<readonly string[] | null>;
@@ -37,6 +38,7 @@ export interface EtcdAuth {
 const defaultDeadlineMs = 10_000;
 
 const done = z.object({});
+const userList = z.object({ users: z.array(z.string()).default([]) });
 const userRead = z.object({ roles: z.array(z.string()).default([]) });
 
 /** As both start and end of a range, this value means all keys. https://etcd.io/docs/v3.5/learning/api/#key-ranges */
@@ -65,6 +67,8 @@ export function etcdAuth(
       const how = password === null ? { options: { no_password: true } } : { password };
       await ignoreIfApplied(tell('user/add', { name, ...how }, more), 'user name already exists');
     },
+    listUsers: async (more = {}) =>
+      (await askFor(caller, { ...more, path: '/v3/auth/user/list', body: {} }, userList)).users,
     hasUser: async (name, more = {}) => (await rolesOf(caller, name, more)) !== null,
     rolesOf: (name, more = {}) => rolesOf(caller, name, more),
     changePassword: ({ name, password }, more = {}) => tell('user/changepw', { name, password }, more),

@@ -1,3 +1,4 @@
+import { applicationLogins } from '../access/application-logins.js';
 import { type Grant, endOfGrant } from '../access/grant.js';
 import { etcdAccess } from '../access/etcd-access.js';
 import type { EtcdAccessRefusal } from '../access/place.js';
@@ -12,15 +13,16 @@ export const accessToEtcd: ApplicationAccess = {
     if (issued.kind !== 'issued') return refused(issued);
     const { files, endpoints, ends } = issued;
     const grant = { ...grantOf(issued.grant), ends: new Date(ends).toISOString() };
-    return { kind: 'issued', grant, files, addresses: endpoints };
+    return { kind: 'issued', grant, login: grant.name, files, addresses: endpoints };
   },
   list: async (operators) => (await etcdAccess.list(operators)).map(grantOf),
   end: async (place, name) => {
-    const ended = await etcdAccess.end(placeOf(place), name);
+    const ended = await etcdAccess.end(placeOf(place), name, place.recordRevocation);
     if (ended.kind !== 'ended') return refused(ended);
     // etcd checks permissions only when a watch starts.
     return { kind: 'ended', but: 'An open watch continues until its connection closes.' };
   },
+  logins: applicationLogins,
   enable: async (place, when) => {
     const answer = await etcdAccess.demandLogin(placeOf(place), when);
     if (answer.kind === 'switched-on') return { kind: 'enabled' };

@@ -105,7 +105,6 @@ mv -T ${volume}/etcd.restored ${volume}/etcd
 
 /** Changes the restored data's passwords to the stored ones, so that a rotated password does not become valid again. */
 async function repairLogins({ reach, secrets, operators, saved }: RestoreContext): Promise<void> {
-  for (const [name, grant] of saved) if (isGrant(name)) await operators.ensure(name, () => grant);
   const before = credentialsOf('root', saved);
   if (before === null) return;
   const stored = await operators.read(

@@ -2,6 +2,8 @@ import { connect } from 'node:net';
 import { validFrom } from '@moult/member-probe/certificates';
 import type { RestoreContext } from '@moult/service';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { applicationLogins } from '../access/application-logins.js';
+import { admit } from '../access/issue.js';
 import { demandLogin } from '../access/demand-login.js';
 import { ensureClusterSecrets } from '../access/ensure-cluster-secrets.js';
 import { authOf, type EtcdReach } from '../access/reach.js';
@@ -66,6 +68,16 @@ test('a restore resets passwords that Moult has never known', async () => {
   await changePasswords();
   await etcdBackup.repairLogins(openContext());
   expect(await tryAll()).toEqual([true, true]);
+});
+
+test("a restore lists and revokes an application's user, but none of Moult's own", async () => {
+  const context = openContext();
+  await admit(await authOf(context.reach), { name: 'shop', prefix: 'shop/', ends: {} });
+  const logins = await applicationLogins.list(context);
+  expect(logins).toEqual([{ id: 'shop', application: 'shop' }]);
+  await applicationLogins.revoke(context, logins);
+  await applicationLogins.revoke(context, logins);
+  expect(await applicationLogins.list(context)).toEqual([]);
 });
 
 test('the next password of an unfinished rotation counts', async () => {

@@ -5,6 +5,7 @@ import type {
   AccessGrant,
   AccessRefused,
   ApplicationAccess,
+  ApplicationLogins,
   ClusterConnection,
   SecretStore,
 } from '@moult/service';
@@ -38,11 +39,33 @@ export async function createApplicationUser(
   return login;
 }
 
+const usersReply = z.object({
+  users: z.array(z.object({ user: z.string(), customData: z.object({ moultApplication: z.string() }) })),
+});
+
+const logins: ApplicationLogins = {
+  grantPrefix,
+  readPrefix: (database) => database,
+  list: async ({ reach }) => {
+    const send = { usersInfo: 1, filter: { 'customData.moultApplication': { $type: 'string' } } };
+    const { users } = await (await primaryOf(reach, 'admin')).run({ send, reply: usersReply });
+    return users.map(({ user, customData }) => ({ id: user, application: customData.moultApplication }));
+  },
+  revoke: async (context, revoked) => {
+    const admin = await primaryOf(context.reach, 'admin');
+    // MongoDB refuses to drop a user that does not exist.
+    for (const { id } of await logins.list(context))
+      if (revoked.some((one) => one.id === id))
+        await admin.run({ send: { dropUser: id, writeConcern: majority }, reply: acknowledged });
+  },
+};
+
 /** Gives each application its own database. `--prefix` names it; the default is the application's name. */
 export const access: ApplicationAccess = {
   isAsked: () => Promise.resolve(true),
   enable: () => Promise.resolve({ kind: 'unchanged' }),
   membersEnd: readAuthorityEnd,
+  logins,
   list: async (operators) => [...(await databases(operators))].map(([name, one]) => grantOf(name, one)),
   issue: async ({ reach, operators, description }, { name, prefix, daysSaid }) => {
     const granted = (await databases(operators)).get(name);
@@ -64,18 +87,15 @@ export const access: ApplicationAccess = {
       'ca.pem': await secretOf(reach, secretNames.ca),
       uri: `mongodb://${username}:${password}@${addresses.join(',')}/${database}?${options}`,
     };
-    return { kind: 'issued', grant: grantOf(name, database), files, addresses };
+    return { kind: 'issued', grant: grantOf(name, database), login: username, files, addresses };
   },
-  end: async ({ reach, operators }, name) => {
+  end: async (context, name) => {
+    const { operators } = context;
     if (!(await databases(operators)).has(name))
       return refused('No application has access under this name.', { command: 'access', args: 'list' });
-    const admin = await primaryOf(reach, 'admin');
-    const { users } = await admin.run({
-      send: { usersInfo: 1, filter: { 'customData.moultApplication': name } },
-      reply: z.object({ users: z.array(z.object({ user: z.string() })) }),
-    });
-    for (const { user } of users)
-      await admin.run({ send: { dropUser: user, writeConcern: majority }, reply: acknowledged });
+    const own = (await logins.list(context)).filter(({ application }) => application === name);
+    await context.recordRevocation?.(own.map(({ id }) => id));
+    await logins.revoke(context, own);
     await operators.delete([grantPrefix + name]);
     return { kind: 'ended' };
   },

@@ -40,8 +40,7 @@ mv -T ${volume}/mongodb.restored ${volume}/mongodb`,
   readPosition,
   afterRestore: 'Restart the clients: drivers reject a primary from an earlier election.',
   repairLogins: async (context) => {
-    const { reach, operators, saved } = context;
-    for (const [name, database] of saved) await operators.ensure(name, () => database);
+    const { reach } = context;
     const members = await internalClients(context);
     if (members[0] !== undefined) await adoptAddresses(members[0], context);
     const primary = await findPrimary(members);

@@ -83,7 +83,10 @@ describe('a new replica set of five', () => {
     await client.db().collection('invoices').insertOne({ total: 1 });
     await expect(client.db('moult').collection('keys').findOne()).rejects.toMatchObject({ code: 13 });
     expect(await access.list(stores.operators)).toMatchObject([{ name: 'billing' }]);
-    expect(await access.end(context, 'billing')).toEqual({ kind: 'ended' });
+    const recorded: string[] = [];
+    const recordRevocation = (logins: readonly string[]) => Promise.resolve(void recorded.push(...logins));
+    expect(await access.end({ ...context, recordRevocation }, 'billing')).toEqual({ kind: 'ended' });
+    expect(recorded).toEqual([issued.login]);
     await expect(client.db().collection('invoices').findOne()).rejects.toMatchObject({ code: 13 });
     expect(await access.list(stores.operators)).toEqual([]);
   });

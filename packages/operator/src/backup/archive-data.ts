@@ -76,7 +76,7 @@ export class ArchiveData {
     }
   }
 
-  async load(): Promise<void> {
+  async load(revokedLogins: readonly string[]): Promise<void> {
     const nodes = this.#nodes;
     const { description: cluster, service } = nodes.target;
     for (const member of nodes.members) await nodes.stop(member);
@@ -88,7 +88,7 @@ export class ArchiveData {
     const input = { cluster, restore: this.#restore, ageMs: 0, volume: dataPath, source, hasArchive };
     for (const member of nodes.members) {
       const load = this.#support.buildLoadScript(
-        { ...input, node: member.name, isCopy: this.#source !== null },
+        { ...input, node: member.name, isCopy: this.#source !== null, revokedLogins },
         this.#recovery,
         member === seed.member,
       );

@@ -79,7 +79,7 @@ export class RestoreData {
   }
 
   /** Replaces every member's data, if the service loads it offline. */
-  async load(): Promise<void> {
+  async load(revokedLogins: readonly string[]): Promise<void> {
     const nodes = this.#nodes;
     const { manifest, survivor, kept = [] } = this.#job;
     const loader = chooseLoader(this.#support, manifest);
@@ -95,7 +95,8 @@ export class RestoreData {
     const load = async (member: Member): Promise<void> => {
       await nodes.mount(member);
       const source = await this.#openSource(member, loader, ageMs);
-      await loadSnapshot(nodes.scripts(member), { ...source, damaged: selectRebuilt(damage, member.name) });
+      const damaged = selectRebuilt(damage, member.name);
+      await loadSnapshot(nodes.scripts(member), { ...source, damaged, revokedLogins });
       session.say(`${member.name} has loaded the backup`);
     };
     // Safety rule: the survivor's own data is replaced only after all other nodes have loaded its snapshot.

@@ -94,10 +94,10 @@ export async function sayApplicationSteps(
     say(
       `This cluster has another CA than the backup's. Applications need its certificate, "authority" in: ${typed.other('outputs', '--json')}`,
     );
-    if (grants.length > 0)
-      say(`Issue new credentials to each application: ${typed.other('access', 'issue NAME')}`);
+    for (const { name } of grants)
+      say(`Issue new credentials to ${name}: ${typed.other('access', `issue ${name}`)}`);
   }
-  if (grants.length > 0)
+  if (grants.length > 0 && release.service.access?.logins === undefined)
     say(
       `The restore brought back access that was revoked after the backup. Revoke it again: ${typed.other('access', 'end NAME')}`,
     );

@@ -1,6 +1,8 @@
 import { dataPath, runAsRoot, volumeUseCommand } from '@moult/aws';
 import { type BackupSupport, requireCapability, type RestoreContext } from '@moult/service';
 import { describeCauses } from '../diagnosis/remedies.js';
+import { readRevokedLogins } from '../provisioned/logins/login-journal.js';
+import { RestoredLogins } from '../provisioned/logins/restored-logins.js';
 import { nodesOf } from '../provisioned/engine/release-of.js';
 import { secretsOf } from '../provisioned/session/cluster-session.js';
 import { accessContext } from '../provisioned/session/cluster-secrets.js';
@@ -30,16 +32,24 @@ export class RestoreStages {
   readonly #job: RestoreJob;
   readonly #data: ArchiveData | RestoreData;
   readonly #support: BackupSupport;
+  readonly #logins: RestoredLogins | null;
   #isStarted = false;
 
   constructor(nodes: RestoreNodes, job: RestoreJob) {
     this.#nodes = nodes;
     this.#job = job;
-    const { time, restore, manifest } = job;
+    const { time, restore, manifest, saved } = job;
+    const { environment } = manifest;
     this.#data =
       time === undefined
         ? new RestoreData(nodes, job)
-        : new ArchiveData(nodes, restore, { time, environment: manifest.environment });
+        : new ArchiveData(nodes, restore, { time, environment });
+    this.#logins = RestoredLogins.open(nodes.leased.session, {
+      restore,
+      environment,
+      at: time ?? manifest.at,
+      saved,
+    });
     this.#support = requireCapability(nodes.target.service, 'backup');
   }
 
@@ -52,7 +62,7 @@ export class RestoreStages {
   }
 
   async load(): Promise<void> {
-    await this.#data.load();
+    await this.#data.load(await this.#readRevokedLogins());
     const { members, target, serviceVersion } = this.#nodes;
     // Without a new tag, a volume that was created from a snapshot would still count as stale, and a repair could pick an older image.
     for (const { volumeId, image: imageId } of members) {
@@ -69,10 +79,17 @@ export class RestoreStages {
     const { admission } = this.#support;
     await this.#startMembers(admission?.closeScript);
     const loader = chooseLoader(this.#support, this.#job.manifest);
-    if (loader.kind === 'online')
-      await this.#nodes.retry('the backup to load', () => loader.load(this.#buildContext()));
-    if (admission !== undefined)
+    if (loader.kind === 'online') {
+      const revokedLogins = await this.#readRevokedLogins();
+      await this.#nodes.retry('the backup to load', () =>
+        loader.load({ ...this.#buildContext(), revokedLogins }),
+      );
+    }
+    if (admission !== undefined) {
       await this.#nodes.retry('the members to admit clients', () => admission.open(this.#buildContext()));
+      // `repairLogins` of such a service can take hours, during which clients are served.
+      await this.#revokeLogins();
+    }
     this.#nodes.leased.session.say('the members are running with the data of the backup');
     if (this.#data instanceof RestoreData) await this.#data.cleanUp();
   }
@@ -85,6 +102,12 @@ export class RestoreStages {
     if (!this.#isStarted) await this.#startMembers();
     await nodes.retry('the members to form the cluster', () =>
       this.#support.repairLogins(this.#buildContext()),
+    );
+    // A leader that the others clone may commit no change until the first of them has finished.
+    const loader = chooseLoader(this.#support, this.#job.manifest);
+    if (loader.kind === 'online' || loader.clonesLeader !== true) await this.#revokeLogins();
+    await nodes.retry('the grants of applications', async () =>
+      this.#logins?.addGrants(this.#buildContext()),
     );
     await nodes.perform('the original settings', (call) =>
       undoRunSettings(nodes.cluster.ports.driver, this.#job.manifest, call),
@@ -105,7 +128,21 @@ export class RestoreStages {
       ]);
       throw new Error([`not healthy: ${unhealthy.join(', ')}`, ...causes].join('; '));
     });
+    await this.#revokeLogins();
+    await nodes.retry('the grants of applications', async () =>
+      this.#logins?.settleGrants(this.#buildContext()),
+    );
     await this.#sayDisabled();
+  }
+
+  #readRevokedLogins(): Promise<readonly string[]> {
+    return readRevokedLogins(this.#nodes.leased.session, this.#job.manifest.environment);
+  }
+
+  #revokeLogins(): Promise<void> {
+    return this.#nodes.retry('the revocation of logins', async () =>
+      this.#logins?.revoke(this.#buildContext()),
+    );
   }
 
   /** It is part of the last stage, so that a restore which is killed before it has printed this prints it when it resumes. */

@@ -3,6 +3,7 @@ import { allows, type PolicyDocument } from '@moult/aws';
 import { type ArchiveSupport, type BackupSupport, requireCapability } from '@moult/service';
 import { expect, test, vi } from 'vitest';
 import { restoreDefined } from '../defined/restore.js';
+import { recordLoginEvent } from '../provisioned/logins/login-journal.js';
 import { archiveKey, openBackupKeys } from '../provisioned/stack/archive.js';
 import { ArchiveAccount } from '../testing/archive-account.js';
 import { stateKey, terraformState } from '../testing/recorded-session.js';
@@ -113,4 +114,21 @@ test("the archive's loader learns whether it loads a copy, and only a copy print
     expect(buildLoadScript.mock.calls.map(([input]) => input.isCopy)).toEqual([isCopy, isCopy, isCopy]);
     expect(said.includes('enable the feed;')).toBe(isCopy);
   }
+});
+
+test("the archive's loader learns which logins its source has revoked", async () => {
+  const { session } = await createAccount();
+  const buildLoadScript = vi.fn<ArchiveSupport['buildLoadScript']>(() => '#load');
+  const { service } = session.release;
+  Object.assign(service.backup ?? {}, { archive: { ...service.backup?.archive, buildLoadScript } });
+  const access = {
+    isAsked: () => Promise.resolve(false),
+    list: () => Promise.resolve([]),
+    logins: { grantPrefix: 'grant-' },
+  };
+  Object.assign(service, { access });
+  const live = { ...session, config: { ...session.config, environment: 'live' } };
+  await recordLoginEvent(live, { kind: 'revoked', application: 'shop', logins: ['shop.1'] });
+  await restore(session, request);
+  expect(buildLoadScript.mock.lastCall?.[0].revokedLogins).toEqual(['shop.1']);
 });

@@ -39,6 +39,8 @@ export const clusterRecords: readonly ClusterRecord[] = [
   // A destroyed cluster can be restored.
   { name: 'backups/', ...deleted, onDestroy: 'kept' },
   { name: 'archive/', ...deleted, onDestroy: 'kept' },
+  // A revocation must last as long as any backup that has the login.
+  { name: 'logins.json', ...deleted, onDestroy: 'kept' },
   // A copy of a local snapshot may outlive the cluster, and is useless without this key.
   { name: 'snapshot-key.json', onDestroy: 'kept', onRelease: 'kept' },
   { name: 'cluster.json', ...deleted },

@@ -1,13 +1,13 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { type AccessContext, type AccessIssued } from '@moult/service';
+import type { AccessContext, AccessIssued, ApplicationLogins } from '@moult/service';
 import { Client } from 'pg';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import * as sessions from '../client/session.js';
 import { createAccessContext } from '../test-support/access-context.js';
 import { Cluster } from '../test-support/cluster.js';
 import { type Member, password } from '../test-support/member.js';
-import { createAccess, restoreGrants } from './access.js';
+import { createAccess } from './access.js';
 
 const access = createAccess('sslmode=verify-ca');
 const stored = new Map<string, string>();
@@ -190,12 +190,17 @@ test('issuing and revoking can be repeated after a kill at each change', async (
   expect(await primary.query('table items', 'cart')).toEqual([]);
 });
 
-test('the grants are recorded again from restored data, apart from revoked ones', async () => {
-  await issue('stock', 'Warehouse');
-  const before = new Map(stored);
-  stored.clear();
-  await restoreGrants(context);
-  expect(stored).toEqual(before);
+test('the logins in the data name their databases, and one is revoked without the others', async () => {
+  const logins = access.logins as ApplicationLogins;
+  const [first, second] = [await issue('stock', 'Warehouse'), await issue('stock')];
+  const listOwn = async () =>
+    (await logins.list(context)).filter(({ application }) => application === 'stock');
+  const both = await listOwn();
+  expect(both).toMatchObject([{ grant: 'Warehouse' }, { grant: 'Warehouse' }]);
+  const revoked = both.filter(({ id }) => id === first.login);
+  await logins.revoke(context, revoked);
+  await logins.revoke(context, revoked);
+  expect(await listOwn()).toMatchObject([{ id: second.login }]);
 });
 
 test('an application that stays in template1 does not keep others from getting a database', async () => {

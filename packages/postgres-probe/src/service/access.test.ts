@@ -122,3 +122,10 @@ test('authentication is always on, so enabling it queries no member', async () =
   expect(await access.enable(context, 'now')).toEqual({ kind: 'unchanged' });
   expect(statements).toEqual([]);
 });
+
+test('a revocation is recorded before any role is changed', async () => {
+  const { context, listChanges } = openCluster();
+  const recordRevocation = (logins: readonly string[]) => Promise.reject(new Error(`no ${logins.join()}`));
+  await expect(access.end({ ...context, recordRevocation }, 'shop')).rejects.toThrow('no shop.1');
+  expect(listChanges()).toEqual([]);
+});

@@ -9,6 +9,7 @@ import type {
   AccessRefused,
   AccessWanted,
   ApplicationAccess,
+  ApplicationLogins,
   ClusterConnection,
   SecretStore,
 } from '@moult/service';
@@ -22,7 +23,9 @@ import {
   findPrimary,
   listLogins,
   listOtherDatabases,
+  type LoginRole,
   readExistingNames,
+  type Server,
   terminateSessions,
 } from './application-roles.js';
 
@@ -41,17 +44,28 @@ export function createAccess(connectionOptions: string): ApplicationAccess {
     list: async (operators) => [...(await readGrants(operators))].map(([name, one]) => toGrant(name, one)),
     issue: (context, wanted) => issue(context, wanted, connectionOptions),
     end: revoke,
+    logins: applicationLogins,
   };
 }
 
-/** Records the applications that restored data has logins for. It reads the data, because a point in time has no saved secrets. */
-export async function restoreGrants({
-  reach,
-  operators,
-}: Pick<AccessContext, 'operators' | 'reach'>): Promise<void> {
-  for (const { application, canLogIn, database } of await listLogins(await findPrimary(reach)))
-    if (canLogIn && database !== null) await operators.ensure(grantPrefix + application, () => database);
-}
+/** A login's grant is read from the data, because a point in time has no saved secrets. */
+const applicationLogins: ApplicationLogins = {
+  grantPrefix,
+  readPrefix: (database) => database,
+  list: async ({ reach }) =>
+    (await listLogins(await findPrimary(reach))).map(({ role, application, canLogIn, database }) => ({
+      id: role,
+      application,
+      ...(!canLogIn && { isDisabled: true }),
+      ...(database !== null && { grant: database }),
+    })),
+  revoke: async ({ reach }, revoked) => {
+    const primary = await findPrimary(reach);
+    const logins = (await listLogins(primary)).filter(({ role }) => revoked.some(({ id }) => id === role));
+    const { failures } = await removeLogins(primary, logins);
+    if (failures.length > 0) throw new Error(failures.join(' '));
+  },
+};
 
 async function issue(
   { reach, operators, description }: AccessContext,
@@ -89,6 +103,7 @@ async function issue(
   return {
     kind: 'issued',
     grant: toGrant(name, database),
+    login: user,
     files: { 'ca.pem': ca, uri },
     addresses,
     cautions,
@@ -97,28 +112,39 @@ async function issue(
 
 /** Revokes every login of an application, and keeps its database and the owner. The grant is deleted last, so that it can be repeated. */
 async function revoke(
-  { reach, operators }: AccessContext,
+  { reach, operators, recordRevocation }: AccessContext,
   name: string,
 ): Promise<AccessEnded | AccessRefused> {
   const primary = await findPrimary(reach);
   const logins = (await listLogins(primary)).filter(({ application }) => application === name);
   const isRecorded = (await readGrants(operators)).has(name);
   if (logins.length === 0 && !isRecorded) return refuse('No application has access under this name.', 'list');
-  const roles = logins.map(({ role }) => role);
-  if (roles.length > 0) {
-    await disableLogins(primary, roles);
-    const failures = await terminateEverywhere(reach, roles);
-    // The roles stay, because a session cannot be found by its user once that is dropped.
-    if (failures.length > 0) return describeOpenSessions(name, failures);
-  }
-  const kept: string[] = [];
-  for (const login of logins) if (!(await dropLogin(primary, login))) kept.push(login.role);
+  await recordRevocation?.(logins.map(({ role }) => role));
+  const { failures, kept } = await removeLogins(primary, logins);
+  if (failures.length > 0) return describeOpenSessions(name, failures);
   if (isRecorded) await operators.delete([grantPrefix + name]);
   if (kept.length === 0) return { kind: 'ended' };
   return {
     kind: 'ended',
     but: `These roles cannot log in, and are kept because they have objects or privileges: ${kept.join(', ')}`,
   };
+}
+
+/** Disables logins, ends their sessions and drops them. `failures` names the sessions that may remain, and `kept` the roles that must. */
+async function removeLogins(
+  primary: Server,
+  logins: readonly LoginRole[],
+): Promise<Readonly<Record<'failures' | 'kept', readonly string[]>>> {
+  const roles = logins.map(({ role }) => role);
+  if (roles.length > 0) {
+    await disableLogins(primary, roles);
+    const failures = await terminateEverywhere(primary.reach, roles);
+    // The roles stay, because a session cannot be found by its user once that is dropped.
+    if (failures.length > 0) return { failures, kept: roles };
+  }
+  const kept: string[] = [];
+  for (const login of logins) if (!(await dropLogin(primary, login))) kept.push(login.role);
+  return { failures: [], kept };
 }
 
 /** Returns a sentence for each member on which sessions may remain. */

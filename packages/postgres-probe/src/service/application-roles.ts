@@ -16,7 +16,7 @@ export interface Server {
 }
 
 /** A login role that Moult created for an application. */
-export interface ApplicationLogin {
+export interface LoginRole {
   readonly role: string;
   readonly application: string;
   /** False once its access is revoked. */
@@ -156,7 +156,7 @@ const loginRows = z.array(
 );
 
 /** Lists the logins of all applications. */
-export async function listLogins(primary: Server): Promise<readonly ApplicationLogin[]> {
+export async function listLogins(primary: Server): Promise<readonly LoginRole[]> {
   const text = `select rolname as role, substr(comment, length($1) + 1) as application, rolcanlogin as "canLogIn",
       (select min(pg_get_userbyid(roleid)::text) from pg_auth_members
         where member = r.oid and shobj_description(roleid, 'pg_authid') = $2) as database
@@ -168,6 +168,13 @@ export async function listLogins(primary: Server): Promise<readonly ApplicationL
 export async function disableLogins(primary: Server, roles: readonly string[]): Promise<void> {
   const statements = roles.map((role) => `alter role ${escapeIdentifier(role)} nologin password null`);
   await asSuperuser(primary, (query) => query(statements.join('; ')));
+}
+
+/** A statement on one line for single-user mode, which disables those of these roles that exist. Pure. */
+export function buildDisableStatement(roles: readonly string[]): string {
+  // A line break would end the statement. No role that Moult creates has one.
+  const names = roles.map((role) => escapeLiteral(role.replaceAll(/[\r\n]/g, '')));
+  return `update pg_authid set rolcanlogin = false, rolpassword = null where rolname in (${names.join(', ')})`;
 }
 
 /**
@@ -205,7 +212,7 @@ export function terminateSessions(server: Server, roles: readonly string[]): Pro
  * Drops a disabled login. Safety rule: no data is dropped, so its objects go to the owner of its database. Returns false if the role has to
  * stay, because it has objects elsewhere or privileges of its own.
  */
-export async function dropLogin(primary: Server, { role, database }: ApplicationLogin): Promise<boolean> {
+export async function dropLogin(primary: Server, { role, database }: LoginRole): Promise<boolean> {
   const name = escapeIdentifier(role);
   if (await tryDropRole(primary, name)) return true;
   if (database === null || (await readExistingNames(primary, database)).owner !== database) return false;

@@ -30,3 +30,15 @@ test('point-in-time recovery conflicts with another archive, and with an old pgB
   expect(archive?.findConflict('17.12', ['Archive_Command'], 13)).toContain('Archive_Command');
   expect(archive?.findConflict('17.12', [], 12)).toContain('image.debian 13');
 });
+
+test('revoked logins are disabled before the first member starts', () => {
+  const input = { cluster, node: 'db-1', restore: 'r', ageMs: 0, volume: '/v', source: '/s' };
+  const revoking = { ...input, revokedLogins: ['shop.0a1b2c3d'] };
+  const recovery = { folder: '/v/f', time: '', serviceVersion: '17.12' };
+  for (const script of [
+    loader.script(revoking),
+    postgresBackup.archive?.buildLoadScript(revoking, recovery, true),
+  ])
+    expect(script).toMatch(/rolcanlogin = false.*shop\.0a1b2c3d.* \|\n.*--single/s);
+  expect(loader.script(input)).not.toContain('rolcanlogin');
+});

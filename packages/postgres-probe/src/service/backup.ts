@@ -5,7 +5,7 @@ import { asPostgres, asPostgresInPlace } from '../client/as-postgres.js';
 import { databaseAccess, passwordNames } from '../client/member.js';
 import { inSession } from '../client/session.js';
 import { archiveMonitor } from './archive-state.js';
-import { restoreGrants } from './access.js';
+import { buildDisableStatement } from './application-roles.js';
 import { buildDisableScript, buildRecordRemoval, describeDisabledAutomation } from './automation.js';
 import { secondRole } from './passwords.js';
 import { buildCheckScript, runAsPostgres, singleUserSettings } from './recovered-copy.js';
@@ -104,11 +104,10 @@ case $control in *WARNING* | *warning*) echo 'the control file of PostgreSQL is 
   describeCopy: ({ reach }) => describeDisabledAutomation(restoredMembers(reach)),
   afterRestore:
     'The restored data needs a new WAL archive. With pointInTimeRecovery it has one, and a base backup follows; an archive_command of your own is off now.',
-  repairLogins: async ({ reach, operators, isCopy = false }) => {
+  repairLogins: async ({ reach, isCopy = false }) => {
     await allowPromotion(restoredMembers(reach));
     if (isCopy) await dropDeclaredSlots(restoredMembers(reach));
     await keepArchivingOff(restoredMembers(reach));
-    await restoreGrants({ reach, operators });
   },
 };
 
@@ -143,11 +142,11 @@ echo "$major" >${volume}/postgres/major`;
 
 /**
  * The script that prepares the first member from a copy that postgres owns. It recovers the data in single-user mode and sets this
- * cluster's passwords, so that the backup's are never valid here. Safety rule: the restored WAL files have the same names as the original
+ * cluster's passwords, so that the backup's are never valid here, and disables the revoked logins. Safety rule: the restored WAL files have the same names as the original
  * cluster's, so it starts a new history in Moult's archive, and turns any other archiving off.
  */
 function seedScript(
-  { volume, restore, hasArchive = false, isCopy = false }: LoadInput,
+  { volume, restore, hasArchive = false, isCopy = false, revokedLogins = [] }: LoadInput,
   copy: string,
 ): string {
   const { superuser, replication } = passwordNames;
@@ -167,10 +166,14 @@ rm -f "$copy"/pg_wal/archive_status/*.ready
 ${isCopy ? buildDisableScript() : ''}
 sync -f "$copy"
 mv -T "$copy" ${volume}/postgres/"$major"`;
+  const disable =
+    revokedLogins.length === 0
+      ? ''
+      : ` printf '%s\\n' ${quoteForShell(buildDisableStatement(revokedLogins))};`;
   return `secrets=$(mktemp -d /run/moult-secrets.XXXXXX)
 trap 'rm -rf "$secrets"' EXIT
 /usr/lib/moult/secrets "$secrets" root ${superuser} ${replication}
 password() { printf "alter role %s password '%s'\\n" "$1" "$(sed "s/'/''/g" "$secrets/$2")"; }
-{ password postgres ${superuser}; password replicator ${replication}; echo 'drop role if exists ${secondRole}'; } |
+{ password postgres ${superuser}; password replicator ${replication}; echo 'drop role if exists ${secondRole}';${disable} } |
   ${runAsPostgres(prepare, copy, '"$programs"', '"$major"')}`;
 }

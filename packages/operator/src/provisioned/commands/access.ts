@@ -13,6 +13,7 @@ import { join, resolve } from 'node:path';
 import { ignoreFolder } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
+import { recordEnd, recordLoginEvent } from '../logins/login-journal.js';
 import { keepOutOfGit } from '../../rollout/local-files.js';
 import { reportDeclined } from '../../program/outcome.js';
 import { type ClusterSession, clusterId, secretsOf } from '../session/cluster-session.js';
@@ -85,8 +86,13 @@ async function issue(
   // The prompt may have been open for long. Issuing takes no lease, so that applications get credentials during a run.
   if (!isAsked) await admitSession(session, 'grant-access');
   const give = async (): Promise<AccessIssued> => {
-    const issued = await given.issue(place, wanted);
+    const application = wanted.name;
+    const recordRevocation = (logins: readonly string[]): Promise<void> =>
+      recordLoginEvent(session, { kind: 'revoked', application, logins });
+    const issued = await given.issue({ ...place, recordRevocation }, wanted);
     if (issued.kind === 'refused') throw accessFailure(session, issued);
+    const { login } = issued;
+    if (login !== undefined) await recordLoginEvent(session, { kind: 'issued', application, login });
     const { name, may, ends } = issued.grant;
     session.say(isAsked ? `${name} may ${may}` : open);
     for (const caution of issued.cautions ?? []) session.say(cautionLine(caution));
@@ -171,7 +177,8 @@ async function list(
 }
 
 async function end({ session, given, place }: At, name: string): Promise<ExitCode> {
-  const ended = await given.end(place, name);
+  const recordRevocation = (logins: readonly string[]): Promise<void> => recordEnd(session, name, logins);
+  const ended = await given.end({ ...place, recordRevocation }, name);
   if (ended.kind === 'refused') throw accessFailure(session, ended);
   session.say(ended.says ?? `the access of ${name} is revoked`);
   if (ended.but !== undefined) session.say(ended.but);

@@ -193,10 +193,10 @@ export function createStackDeployment(session: ClusterSession, stack: RunStack):
         ],
       };
     },
-    finish: async ({ intent, restart, excused, moves }) => {
+    finish: async ({ intent, restart, excused, moves, ...plan }) => {
       // Grows file systems again after the run, because a volume that had no instance could not be grown before.
       await growFileSystems(session, description, { only: moves });
-      if (intent !== 'create' && intent !== 'heal') return finishUpgrade(session, description);
+      if (intent !== 'create' && intent !== 'heal') return finishUpgrade(session, description, plan);
       const isPartial = restart === 'members' || excused !== undefined;
       const repaired = moves.map(({ node }) => node);
       const summary = await (isPartial

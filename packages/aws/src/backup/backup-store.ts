@@ -6,8 +6,7 @@ import type { Clients } from '../calls/clients.js';
 import { transfer } from '../calls/transfer.js';
 import { listObjects } from '../s3/list-objects.js';
 import { type ObjectLocation, Objects } from '../s3/objects.js';
-import { removeObject } from '../s3/remove-object.js';
-import { removeObjects } from '../s3/remove-objects.js';
+import { removeObject, removeObjects } from '../s3/remove-objects.js';
 import { parseRecord } from '../s3/stored-record.js';
 import type { ClusterSecrets } from '../ssm/secrets.js';
 

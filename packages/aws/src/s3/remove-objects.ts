@@ -1,5 +1,18 @@
-import { DeleteObjectsCommand, paginateListObjectsV2, type S3Client } from '@aws-sdk/client-s3';
+import {
+  DeleteObjectCommand,
+  DeleteObjectsCommand,
+  paginateListObjectsV2,
+  type S3Client,
+} from '@aws-sdk/client-s3';
 import type { ObjectLocation } from './objects.js';
+
+/** Deletes one object. Idempotent. Rejects with S3's error. */
+export async function removeObject(
+  s3: S3Client,
+  { bucket: Bucket, key: Key }: { readonly bucket: string; readonly key: string },
+): Promise<void> {
+  await s3.send(new DeleteObjectCommand({ Bucket, Key }));
+}
 
 /** Deletes every object under a prefix except the keys in `keep`, in batches of a thousand, and returns their number. */
 export async function removeObjects(

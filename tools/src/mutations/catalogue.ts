@@ -29,6 +29,7 @@ import { membershipInvariants } from './data/membership.js';
 import { mongodbInvariants } from './data/mongodb.js';
 import { isolationInvariants } from './data/isolation.js';
 import { kafkaInvariants } from './data/kafka.js';
+import { localSecretInvariants } from './data/local-secrets.js';
 import { roleInvariants } from './data/roles.js';
 import { newNodeInvariants } from './data/new-nodes.js';
 import { newerRecordInvariants } from './data/newer-records.js';
@@ -41,6 +42,7 @@ import { postgresUpgradeInvariants } from './data/postgres-upgrades.js';
 import { remedyInvariants } from './data/remedies.js';
 import { removalInvariants } from './data/removal.js';
 import { restoreCheckInvariants } from './data/restore-checks.js';
+import { revokedLoginInvariants } from './data/revoked-logins.js';
 import { rollbackInvariants } from './data/rollback.js';
 import { resizeInvariants } from './data/resize.js';
 import { rotationInvariants } from './data/rotation.js';
@@ -137,6 +139,8 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...imageInvariants,
   ...newerRecordInvariants,
   ...workloadInvariants,
+  ...localSecretInvariants,
+  ...revokedLoginInvariants,
 ];
 
 /** All mutation tests, with their rule names prefixed by `engine: ` or `data/ID: `. */

@@ -270,7 +270,7 @@ export const operationInvariants: readonly DataInvariant[] = [
       {
         rule: 'revoking ends the open sessions',
         file: `${postgres}/access.ts`,
-        find: 'await terminateEverywhere(reach, roles)',
+        find: 'await terminateEverywhere(primary.reach, roles)',
         put: '[]',
         test: [accessTests, 'ends its sessions'],
       },

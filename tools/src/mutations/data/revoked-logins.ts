@@ -1,0 +1,183 @@
+import type { DataInvariant } from '../mutation.js';
+
+const operator = 'packages/operator/src';
+const loginTests = `${operator}/provisioned/logins/restored-logins.test.ts`;
+
+/** Invariants of applications' logins in restored data. */
+export const revokedLoginInvariants: readonly DataInvariant[] = [
+  {
+    id: 'revoked-logins',
+    rules: [
+      {
+        rule: 'a recorded login is revoked again',
+        file: `${operator}/provisioned/logins/decide-logins.ts`,
+        find: 'revoked.add(login);',
+        put: ';',
+        test: [loginTests, 'although its application was issued again'],
+      },
+      {
+        rule: 'an end covers lost logins',
+        file: `${operator}/provisioned/logins/login-journal.ts`,
+        find: '...found, ...issued',
+        put: '...found',
+        test: [loginTests, 'only a newer backup has'],
+      },
+      {
+        rule: "a copy applies its source's revocations",
+        file: `${operator}/provisioned/logins/login-journal.ts`,
+        find: '[...inherited, ',
+        put: '[',
+        test: [loginTests, "a copy keeps its source's logins"],
+      },
+      {
+        rule: 'a missing grant counts as a revocation',
+        file: `${operator}/provisioned/logins/decide-logins.ts`,
+        find: '!grants.has(application) &&',
+        put: 'false &&',
+        test: [loginTests, 'by its missing grant'],
+      },
+      {
+        rule: 'a grant that a restore removed was not revoked',
+        file: `${operator}/provisioned/logins/decide-logins.ts`,
+        find: "?.kind !== 'lost'",
+        put: "?.kind !== 'other'",
+        test: [loginTests, 'undoing a restore'],
+      },
+      {
+        rule: 'deleted records prove no revocation',
+        file: `${operator}/provisioned/logins/restored-logins.ts`,
+        find: 'time.getTime() <= Date.parse(this.#source.at)',
+        put: 'true',
+        test: [loginTests, 'outlast the deletion'],
+      },
+      {
+        rule: "a copy's grants prove no revocation",
+        file: `${operator}/provisioned/logins/restored-logins.ts`,
+        find: 'if (this.#isCopy()) return false;',
+        put: '',
+        test: [loginTests, "a copy keeps its source's logins"],
+      },
+      {
+        rule: 'revocations outlive the data',
+        file: `${operator}/operations/records.ts`,
+        find: "'logins.json', ...deleted, onDestroy: 'kept'",
+        put: "'logins.json', ...deleted",
+        test: [loginTests, 'outlast the deletion'],
+      },
+      {
+        rule: "Consul's snapshot loses revoked tokens",
+        file: 'packages/consul-probe/src/snapshot/replace-ca.ts',
+        find: 'record.includes(accessor)',
+        put: 'false',
+        test: ['packages/consul-probe/src/snapshot/replace-ca.test.ts', 'a revoked token is left out'],
+      },
+      {
+        rule: 'PostgreSQL starts without revoked logins',
+        file: 'packages/postgres-probe/src/service/backup.ts',
+        find: '${disable}',
+        put: '',
+        test: ['packages/postgres-probe/src/service/backup.test.ts', 'revoked logins are disabled'],
+      },
+      {
+        rule: "etcd's operator is no application",
+        file: 'packages/etcd-probe/src/access/application-logins.ts',
+        find: "if (name === 'operator') continue;",
+        put: '',
+        test: ['packages/etcd-probe/src/access/application-logins.test.ts', 'a restore sees only'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'an end is recorded',
+        file: `${operator}/provisioned/commands/access.ts`,
+        find: 'given.end({ ...place, recordRevocation }, name)',
+        put: 'given.end(place, name)',
+        test: [loginTests, 'although its application was issued again'],
+      },
+      {
+        rule: "a reissue's revocation is recorded",
+        file: `${operator}/provisioned/commands/access.ts`,
+        find: 'given.issue({ ...place, recordRevocation }, wanted)',
+        put: 'given.issue(place, wanted)',
+        test: [loginTests, 'that a reissue has revoked'],
+      },
+      {
+        rule: 'a new login is recorded',
+        file: `${operator}/provisioned/commands/access.ts`,
+        find: 'login !== undefined',
+        put: 'false',
+        test: [loginTests, 'that a reissue has revoked'],
+      },
+      {
+        rule: 'an offline loader gets the revocations',
+        file: `${operator}/backup/restore-stages.ts`,
+        find: 'this.#data.load(await this.#readRevokedLogins())',
+        put: 'this.#data.load([])',
+        test: [loginTests, 'the list agrees'],
+      },
+      {
+        rule: 'an online loader gets the revocations',
+        file: `${operator}/backup/restore-stages.ts`,
+        find: '...this.#buildContext(), revokedLogins',
+        put: '...this.#buildContext()',
+        test: [loginTests, 'an online loader'],
+      },
+      {
+        rule: 'a restore revokes logins early',
+        file: `${operator}/backup/restore-stages.ts`,
+        find: 'loader.clonesLeader !== true',
+        put: 'false',
+        test: [loginTests, 'a service revokes logins'],
+      },
+      {
+        rule: 'a restore revokes logins at its end',
+        file: `${operator}/backup/restore-stages.ts`,
+        find: '}); await this.#revokeLogins();',
+        put: '});',
+        test: [loginTests, 'a service revokes logins'],
+      },
+      {
+        rule: 'a restore settles the grants',
+        file: `${operator}/backup/restore-stages.ts`,
+        find: 'this.#logins?.settleGrants(this.#buildContext())',
+        put: 'undefined',
+        test: [loginTests, 'the list agrees'],
+      },
+      {
+        rule: 'a rollback keeps revocations',
+        file: `${operator}/provisioned/rollout/finish-creation.ts`,
+        find: 'settleRolledBackLogins(session, context, plan)',
+        put: 'undefined',
+        test: [loginTests, 'a rollback to unconverted data'],
+      },
+      {
+        rule: 'PostgreSQL records a revocation',
+        file: 'packages/postgres-probe/src/service/access.ts',
+        find: 'await recordRevocation?.(logins.map(({ role }) => role));',
+        put: '',
+        test: ['packages/postgres-probe/src/service/access.test.ts', 'is recorded before'],
+      },
+      {
+        rule: 'Consul records a revocation',
+        file: 'packages/consul-probe/src/access/applications.ts',
+        find: 'await recordRevocation?.(accessors);',
+        put: '',
+        test: ['packages/consul-probe/src/service/consul-access.test.ts', 'are recorded before'],
+      },
+      {
+        rule: 'etcd records a revocation',
+        file: 'packages/etcd-probe/src/access/end.ts',
+        find: 'await recordRevocation?.([name]);',
+        put: '',
+        test: ['packages/etcd-probe/src/access/application-logins.test.ts', 'is recorded before'],
+      },
+      {
+        rule: 'Cassandra records a revocation',
+        file: 'packages/cassandra-probe/src/service/access.ts',
+        find: 'await context.recordRevocation?.(own.map(({ id }) => id));',
+        put: '',
+        test: ['packages/cassandra-probe/src/service/access.test.ts', 'is recorded before'],
+      },
+    ],
+  },
+];

@@ -2,7 +2,6 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { newLoginKey } from '@moult/aws';
 import { execa } from 'execa';
-import { glob } from 'tinyglobby';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { GitHubRunner, type JobResult } from './github-runner.js';
 import { TeamFolder } from './team-folder.js';

@@ -20,7 +20,7 @@ export function addSnapshotCommands(
     .requiredOption('--out <file>', 'the file to create')
     .addOption(resultOption)
     .exitOverride();
-  withConfigFlags(command, ['cloud', 'region', 'stateBucket']).action(
+  withConfigFlags(command, ['cloud', 'region', 'stateBucket', 'stateBucketOwner']).action(
     async (file: string, options: Readonly<Record<string, unknown>> & { readonly out: string }) => {
       // The command's implementation is loaded on demand, to keep `--help` fast.
       const { decryptSnapshot, hintsFor } = await import('@moult/operator');

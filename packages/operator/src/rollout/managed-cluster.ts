@@ -58,6 +58,8 @@ export interface ManagedCluster {
   resume(record: RunRecord): Promise<Deployment>;
   /** Rejects if aborting the unfinished run would leave a node without a way to recover. */
   checkAbort?(): Promise<void>;
+  /** Repeats the steps that protect a cluster after its last run, in case that command was killed. Called if a rollout has nothing to do. */
+  completeLastRun?(): Promise<void>;
   /** For `status`: prints the members. Returns the fields to add to the JSON result. */
   describe(): Promise<Described>;
   /**

@@ -30,6 +30,7 @@ export async function rollOut(
   const target = await cluster.prepare(checked);
   const planned = target === checked?.target ? checked.planned : await planRollout(target, request);
   if (planned.kind === 'planned') return startRun(cluster, { target, planned, last: request.last, confirm });
+  await cluster.completeLastRun?.();
   say(`nothing to do: ${planned.because.join('; ')}`);
   for (const caution of planned.cautions) say(cautionLine(caution));
   return 0;

@@ -145,8 +145,8 @@ export const revokedLoginInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'a rollback keeps revocations',
-        file: `${operator}/provisioned/rollout/finish-creation.ts`,
-        find: 'settleRolledBackLogins(session, context, plan)',
+        file: `${operator}/provisioned/rollout/stack-target.ts`,
+        find: 'settleRolledBackLogins(session, description, plan)',
         put: 'undefined',
         test: [loginTests, 'a rollback to unconverted data'],
       },

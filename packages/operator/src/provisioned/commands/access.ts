@@ -13,7 +13,7 @@ import { join, resolve } from 'node:path';
 import { ignoreFolder } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
-import { recordEnd, recordLoginEvent } from '../logins/login-journal.js';
+import { isLost, recordEnd, recordLoginEvent } from '../logins/login-journal.js';
 import { keepOutOfGit } from '../../rollout/local-files.js';
 import { reportDeclined } from '../../program/outcome.js';
 import { type ClusterSession, clusterId, secretsOf } from '../session/cluster-session.js';
@@ -179,7 +179,12 @@ async function list(
 async function end({ session, given, place }: At, name: string): Promise<ExitCode> {
   const recordRevocation = (logins: readonly string[]): Promise<void> => recordEnd(session, name, logins);
   const ended = await given.end({ ...place, recordRevocation }, name);
-  if (ended.kind === 'refused') throw accessFailure(session, ended);
+  if (ended.kind === 'refused') {
+    if (!(await isLost(session, name))) throw accessFailure(session, ended);
+    await recordRevocation([]);
+    session.say(`the data has no login of ${name}, and those in backups stay revoked after a restore`);
+    return 0;
+  }
   session.say(ended.says ?? `the access of ${name} is revoked`);
   if (ended.but !== undefined) session.say(ended.but);
   saySteps(session, ended.steps);

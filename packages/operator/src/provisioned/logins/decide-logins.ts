@@ -63,6 +63,7 @@ export function findLostApplications(
   return [...known].filter(isLost).toSorted();
 }
 
-function findLastEntry(entries: readonly LoginEntry[], application: string): LoginEntry | undefined {
+/** The newest entry about an application. Pure. */
+export function findLastEntry(entries: readonly LoginEntry[], application: string): LoginEntry | undefined {
   return entries.findLast((entry) => entry.application === application);
 }

@@ -1,7 +1,7 @@
 import { type LoginEntry, type LoginEvent, S3LoginJournal } from '@moult/aws';
 import { clusterPrefix } from '../engine/open-cluster.js';
 import { clusterId, type ClusterSession, recordsLocation } from '../session/cluster-session.js';
-import { listIssuedLogins, listRevokedLogins } from './decide-logins.js';
+import { findLastEntry, listIssuedLogins, listRevokedLogins } from './decide-logins.js';
 
 /** Reads the journal of logins of the session's cluster, or of the cluster with its name in another environment. */
 export async function readLoginEntries(
@@ -41,4 +41,9 @@ export async function readRevokedLogins(session: ClusterSession, source: string)
   if (typeof session.release.service.access?.logins !== 'object') return [];
   const inherited = source === session.config.environment ? [] : await readLoginEntries(session, source);
   return listRevokedLogins([...inherited, ...(await readLoginEntries(session))]);
+}
+
+/** Whether a restore has removed an application's login, which a newer backup may still have, and nothing has happened to it since. */
+export async function isLost(session: ClusterSession, application: string): Promise<boolean> {
+  return findLastEntry(await readLoginEntries(session), application)?.kind === 'lost';
 }

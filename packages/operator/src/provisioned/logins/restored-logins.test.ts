@@ -5,9 +5,8 @@ import * as content from '../../backup/backup-content.js';
 import { restore } from '../../backup/restore.js';
 import { listRecords } from '../../operations/records.js';
 import { onAbort } from '../../program/interrupts.js';
-import * as fileSystems from '../rollout/grow-file-systems.js';
+import * as terraform from '../rollout/apply-stack.js';
 import { createStackDeployment } from '../rollout/stack-target.js';
-import * as summary from '../rollout/summary.js';
 import { secretsOf } from '../session/cluster-session.js';
 import { LoginCluster } from '../../testing/login-cluster.js';
 import { newest } from '../../testing/recovery-setup.js';
@@ -57,6 +56,22 @@ test('a login that a reissue has revoked stays revoked, and the previous one is 
     listed: ['shop'],
     advised: ['issue shop --prefix shop'],
   });
+});
+
+test('a login that a restore has removed can be revoked, although the service no longer knows it', async () => {
+  const cluster = new LoginCluster();
+  await cluster.takeBackup();
+  await cluster.issue('shop');
+  const newer = cluster.logins;
+  await cluster.restore();
+  Object.assign(cluster.access, {
+    end: () => Promise.resolve({ kind: 'refused', because: 'It is unknown.' }),
+  });
+  await cluster.end('shop');
+  await expect(cluster.end('shop')).rejects.toThrow('It is unknown.');
+  cluster.backedUp = newer;
+  await cluster.restore();
+  expect(cluster.logins).toEqual([]);
 });
 
 test('a revocation covers a login that only a newer backup has', async () => {
@@ -184,13 +199,13 @@ test("without authentication, a restore only adds the backup's grants", async ()
   expect(await cluster.describe()).toMatchObject({ listed: ['billing', 'orders', 'shipping'], advised: [] });
 });
 
-test('a rollback to unconverted data keeps revocations too', async () => {
+test('a rollback to unconverted data keeps revocations too, even if the final check fails', async () => {
   const cluster = await createChangedCluster();
-  using _grow = vi.spyOn(fileSystems, 'growFileSystems').mockResolvedValue();
-  using _summary = vi.spyOn(summary, 'saySummary').mockReturnValue();
+  using _plan = vi.spyOn(terraform, 'planStack').mockRejectedValue(new Error('Terraform failed'));
   cluster.logins = cluster.backedUp;
   const plan = { intent: 'rollback', hash: 'a', moves: [], conversion: { way: 'back' } };
-  await createStackDeployment(cluster.speaking, { description }).finish(plan as never, {} as never);
+  const checked = createStackDeployment(cluster.speaking, { description }).recheck(plan as never);
+  await expect(checked).rejects.toThrow('Terraform failed');
   expect(await cluster.describe()).toEqual(settled);
 });
 

@@ -6,7 +6,6 @@ import {
   withdrawInitialise,
 } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import type { Plan } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import { type ClusterSession, clusterId, storesOf, secretsOf, runnerOf } from '../session/cluster-session.js';
 import { openObservedCluster } from './open-run.js';
@@ -30,7 +29,6 @@ import { sshRoute } from '../../account/ssh-route.js';
 import { reportOutcome } from '../../program/outcome.js';
 import { requireProvisioning } from '../release/desired-deployment.js';
 import { clusterCautions } from '../stack/cluster-cautions.js';
-import { settleRolledBackLogins } from '../logins/rolled-back-logins.js';
 
 /** After a creation: withdraws the permission to format volumes and bootstrap, and tests a write on every member. */
 export async function finishCreation(
@@ -95,15 +93,9 @@ export async function endFounding(
   if (used.length > 0) await ec2Reads.send(initialisedCommand(used));
 }
 
-/** After an upgrade or a rollback: keeps revocations in force, turns authentication on if the cluster was created to require it, and prints the members. */
-export async function finishUpgrade(
-  session: ClusterSession,
-  description: ClusterDescription,
-  plan: Pick<Plan, 'conversion' | 'hash'>,
-): Promise<void> {
+/** After an upgrade: turns authentication on if the cluster was created to require it, and prints the members. */
+export async function finishUpgrade(session: ClusterSession, description: ClusterDescription): Promise<void> {
   await using opened = await openObservedCluster(session, description);
-  const context = accessContext(secretsOf(session), description, opened.reach, session.now());
-  await settleRolledBackLogins(session, context, plan);
   // Failing to enable authentication does not fail the upgrade. The summary is printed afterwards, because it says how to log in.
   const refusal = await enableAuthentication(session, description, opened);
   if (refusal !== null) session.say(refusal);

@@ -42,6 +42,7 @@ import { adviseWhileBlocked } from './blocked-repair.js';
 import { stackFinalizer } from './stack-finalizer.js';
 import { sayCluster } from './finish-creation.js';
 import { addRejectedLogins } from './rejected-logins.js';
+import { settleRolledBackLogins } from './rolled-back-logins.js';
 import { sayUnencryptedSnapshots } from '../../rollout/local-snapshots.js';
 
 /** A cluster that Moult creates with Terraform. */
@@ -132,6 +133,10 @@ function buildCluster(
     describe: async () => {
       await sayUnencryptedSnapshots(session.folder, session.say);
       return addRejectedLogins(session, stack, await describeCluster(session, stack, situation));
+    },
+    completeLastRun: async () => {
+      const { plan } = last.progress;
+      if (stack !== null && plan !== null) await settleRolledBackLogins(session, stack, plan);
     },
     finalizer: () => Promise.resolve(stack === null ? null : stackFinalizer(session, stack)),
   };

@@ -11,6 +11,7 @@ import { settleLocalSnapshots } from '../../rollout/local-snapshots.js';
 import type { Deployment, PlannedRollout, RepairAdvice, Target } from '../../rollout/managed-cluster.js';
 import { planStack } from './apply-stack.js';
 import { finishCreation, finishPartialRepair, finishUpgrade } from './finish-creation.js';
+import { settleRolledBackLogins } from './rolled-back-logins.js';
 import { growFileSystems } from './grow-file-systems.js';
 import type { ClusterSummary } from './summary.js';
 import { nodesOf, releaseOf } from '../engine/release-of.js';
@@ -178,7 +179,9 @@ export function createStackDeployment(session: ClusterSession, stack: RunStack):
         await publishStoppedResize(session, description);
       return end;
     },
-    recheck: async ({ resize }) => {
+    recheck: async ({ resize, ...plan }) => {
+      // Revocations come first, so that no failure of the final checks leaves a revoked login working.
+      await settleRolledBackLogins(session, description, plan);
       // A resumed resize has the recorded definition, which still had the previous number of nodes.
       const resized =
         resize === undefined ? session : { ...session, config: { ...config, nodes: resize.to } };
@@ -193,10 +196,10 @@ export function createStackDeployment(session: ClusterSession, stack: RunStack):
         ],
       };
     },
-    finish: async ({ intent, restart, excused, moves, ...plan }) => {
+    finish: async ({ intent, restart, excused, moves }) => {
       // Grows file systems again after the run, because a volume that had no instance could not be grown before.
       await growFileSystems(session, description, { only: moves });
-      if (intent !== 'create' && intent !== 'heal') return finishUpgrade(session, description, plan);
+      if (intent !== 'create' && intent !== 'heal') return finishUpgrade(session, description);
       const isPartial = restart === 'members' || excused !== undefined;
       const repaired = moves.map(({ node }) => node);
       const summary = await (isPartial

@@ -108,7 +108,7 @@ export const addressInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'resumeRun checks the addresses',
-        file: operator.stackTarget,
+        file: 'packages/operator/src/provisioned/rollout/execute-on-stack.ts',
         find: 'await holdServiceAddresses(',
         put: 'void (',
         test: [operator.serviceAddressesTest, 'a run is not resumed if'],

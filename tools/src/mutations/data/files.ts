@@ -91,7 +91,6 @@ export const operator = inFolder('packages/operator/src', {
   runRollout: 'rollout/run-rollout.ts',
   serviceAddressesTest: 'provisioned/commands/service-addresses.test.ts',
   stack: 'provisioned/stack/stack.ts',
-  stackTarget: 'provisioned/rollout/stack-target.ts',
   stackTest: 'provisioned/stack/stack.test.ts',
   surveyMachines: 'adopted/survey/machines.ts',
   surveyMachinesTest: 'adopted/survey/machines.test.ts',

@@ -15,7 +15,7 @@ export const loginInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'a resumed run tests its logins',
-        file: logins.target,
+        file: 'packages/operator/src/provisioned/rollout/execute-on-stack.ts',
         find: 'await requireRunLogins(session, description, plan);',
         put: '',
         test: [logins.test, 'a halted run resumes only'],

@@ -199,7 +199,7 @@ export const operationInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'the parameters follow the run',
-        file: `${operator}/provisioned/rollout/stack-target.ts`,
+        file: 'packages/operator/src/provisioned/rollout/execute-on-stack.ts',
         find: 'publishMembers(session, description, opened.ports)',
         put: 'opened.ports',
         test: [published, 'every member that runs'],

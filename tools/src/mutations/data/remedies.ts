@@ -50,7 +50,7 @@ export const remedyInvariants: readonly DataInvariant[] = [
       ),
       rollout(
         'a resumed run checks',
-        'stack-target.ts',
+        'execute-on-stack.ts',
         ['await applyDataLimits(session, description, plan);', ''],
         'but not resumed',
       ),

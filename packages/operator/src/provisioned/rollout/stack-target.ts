@@ -1,13 +1,10 @@
-import { clusterInstances, markFounding, tagKeys, tagOf, templateVersions } from '@moult/aws';
+import { clusterInstances, tagKeys, tagOf, templateVersions } from '@moult/aws';
 import { type ClusterDescription, type ClusterSpec, planAddresses } from '@moult/cluster-stack';
 import type { Observation, Plan, StrategyName } from '@moult/rolling-upgrade';
-import { CommandFailed } from '@moult/service';
 import { requireConnectionsForPlan } from '../../account/connection-limit.js';
 import { withAppliedChanges } from '../../report/applied-changes.js';
 import { runEnvironment } from '../../report/environment.js';
 import { refuseDamagingUpgrade } from '../../rollout/damaging-version.js';
-import { rulesForRun } from '../../rollout/execute-run.js';
-import { settleLocalSnapshots } from '../../rollout/local-snapshots.js';
 import type { Deployment, PlannedRollout, RepairAdvice, Target } from '../../rollout/managed-cluster.js';
 import { planStack } from './apply-stack.js';
 import { finishCreation, finishPartialRepair, finishUpgrade } from './finish-creation.js';
@@ -16,29 +13,21 @@ import { growFileSystems } from './grow-file-systems.js';
 import type { ClusterSummary } from './summary.js';
 import { nodesOf, releaseOf } from '../engine/release-of.js';
 import type { ChosenImage } from '../session/choose-image.js';
-import {
-  clusterId,
-  type ClusterSession,
-  isProductionSession,
-  readCurrentStackState,
-  storesOf,
-  runnerOf,
-} from '../session/cluster-session.js';
-import { holdServiceAddresses } from '../stack/hold-addresses.js';
+import { clusterId, type ClusterSession, isProductionSession } from '../session/cluster-session.js';
 import type { PlannedChange } from '../terraform/messages.js';
 import { toolVersions } from '../terraform/tool-versions.js';
 import { adviseRefusal } from './advise-refusal.js';
-import { applyDataLimits, checkDataLimits } from './data-limits.js';
+import { checkDataLimits } from './data-limits.js';
 import { endResize } from './end-resize.js';
+import { executeOnStack } from './execute-on-stack.js';
 import { omitNewNodes } from '../session/resize-state.js';
 import type { StackRequest } from '../stack/stack-request.js';
 import { adviseExpiry } from './expired-certificates.js';
-import { reportKeptSnapshots } from './kept-snapshots.js';
 import { addInitialSize } from './lost-replicas.js';
 import { observeCluster } from './observe-cluster.js';
-import { openObservedCluster, openRun } from './open-run.js';
+import { openObservedCluster } from './open-run.js';
 import { pickTemplate } from './pick-template.js';
-import { publishMembers, publishStoppedResize } from './publish-resize.js';
+import { publishStoppedResize } from './publish-resize.js';
 import { addCautions } from './image-cautions.js';
 import { refuseFutileReplacement } from './refuse-futile.js';
 import { refuseHiddenRoll } from './refuse-hidden-roll.js';
@@ -233,53 +222,6 @@ async function adviseStackRepair(
   seen: Observation,
 ): Promise<RepairAdvice> {
   return repairAdvice(session, await addInitialSize(session, omitNewNodes(description)), seen);
-}
-
-async function executeOnStack(
-  session: ClusterSession,
-  stack: RunStack,
-  { run, plan }: { readonly run: string; readonly plan: Plan },
-  work: Parameters<Deployment['execute']>[2],
-): ReturnType<Deployment['execute']> {
-  const { clients, folder, release } = session;
-  const { description } = stack;
-  // The lease is free between Terraform and the run, so an abort may have ended the resize.
-  if (plan.resize !== undefined && (await readCurrentStackState(session))?.description?.resize === undefined)
-    throw CommandFailed.of(
-      'under-way',
-      3,
-      'Another command has ended the resize.',
-      session.typed.other('status'),
-    );
-  // A resumed run claims the service addresses again, because that of a node without an instance may have been released while the run
-  // was stopped.
-  if (stack.isResumed === true)
-    await holdServiceAddresses(session.clients.ec2Reads, description, session.typed);
-  await requireRunLogins(session, description, plan);
-  await applyDataLimits(session, description, plan);
-  const { service } = release;
-  if (isFirstCreation(plan))
-    await markFounding(
-      clients.ec2Reads,
-      plan.nodes.map(({ volume }) => volume),
-      'begun',
-    );
-  // A repair launches instances with the release that the nodes ran, which may differ from the one that Terraform last applied.
-  const launched = plan.intent === 'heal' ? { ...description, release: plan.release } : description;
-  const rules = rulesForRun(service, plan);
-  await using opened = await openRun(session, { description: launched, rules, run, plan });
-  const end = await work({
-    ports: publishMembers(session, description, opened.ports),
-    writer: service.keyValue?.bind(service, opened.reach),
-    initialize: service.provisioning?.initialize?.bind(service.provisioning, opened.reach, description),
-  });
-  if (end.kind === 'finished') await reportKeptSnapshots(storesOf(session), plan.hash, runnerOf(session));
-  await settleLocalSnapshots(folder, end, session.say);
-  return end;
-}
-
-function isFirstCreation({ forms, moves, nodes }: Plan): boolean {
-  return forms === 'yes' && moves.filter(({ change }) => change === 'join').length === nodes.length;
 }
 
 /** Observes a stack's nodes for a plan. */

@@ -64,7 +64,9 @@ const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
     'RootSource: wider "volume"',
     // The service chooses this value, and those of this commit do not use it.
     'ServiceClient.addresses: wider "leader"',
-    // The manual does not show this name.
+    // The manual shows none of these names.
+    'EtcdAuth.listUsers: required',
+    'Statement.Sid: wider undefined',
     'SimService.converted: removed',
   ],
   eb48edb5: [
@@ -84,6 +86,10 @@ const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
     'RecoveryContext.finishRollback: wider string',
     // The manual shows none of these names.
     'Change.readBackupNeed: required',
+    'EtcdAuth.listUsers: required',
+    'FinalizationHistory: removed',
+    'Statement.Sid: wider undefined',
+    'accessKeys: wider "stateBucketOwner"',
     'SeenAdopted.service: required',
     'SimService.converted: removed',
     'withSource(): wider string',
@@ -104,6 +110,11 @@ const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
     // The manual shows none of these names.
     'Change.readBackupNeed: required',
     'Change.whyNoBackup: removed',
+    'CommandHints.setting(key): wider "stateBucketOwner"',
+    'EtcdAuth.listUsers: required',
+    'FinalizationHistory: removed',
+    'Statement.Sid: wider undefined',
+    'accessKeys: wider "stateBucketOwner"',
     'Replicas.listOwnedKeys: removed',
     'Replicas.syncPeriodMs: removed',
     'SeenAdopted.service: required',

@@ -15,9 +15,9 @@ const deadlineSeconds = 1_800;
 /**
  * Installs the pending updates, and prints a summary as its last line. A new kernel is a new package, which a plain upgrade leaves out.
  * Held packages and changed configuration files stay, and no package is removed. apt only warns of an unreachable archive, and would
- * then find nothing to update. Tests override `record`.
+ * then find nothing to update.
  */
-export const buildUpdateScript = (record: string = updatesRecord): string => String.raw`set -eu
+const script = String.raw`set -eu
 export DEBIAN_FRONTEND=noninteractive LC_ALL=C
 apt-get -q -o APT::Update::Error-Mode=any update
 plan=$(apt-get -q --simulate --with-new-pkgs upgrade)
@@ -25,8 +25,8 @@ count=$(printf '%s\n' "$plan" | grep -c '^Inst ') || :
 apt-get -q -y --with-new-pkgs --no-install-recommends -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold upgrade </dev/null
 kernel=$(dpkg-query -l 'linux-image-[0-9]*' 2>/dev/null | awk '/^.i / { print $2, $3 }' | sort -V -k 2 | tail -n 1)
 [ -n "$kernel" ] || kernel=none
-mkdir -p "$(dirname ${record})"
-echo "package updates: $count; kernel package: $kernel" | tee ${record}
+mkdir -p "$(dirname ${updatesRecord})"
+echo "package updates: $count; kernel package: $kernel" | tee ${updatesRecord}
 `;
 
 /** Updates the packages of the base image, and reports their number and the kernel. */
@@ -36,7 +36,7 @@ export function installUpdates(
 ): Promise<void> {
   const name = 'install updates';
   return step(work, name, async () => {
-    const outcome = await machine.run(`set -a; . ${workDir}/environment; set +a; ${buildUpdateScript()}`, {
+    const outcome = await machine.run(`set -a; . ${workDir}/environment; set +a; ${script}`, {
       deadlineSeconds,
       signal: work.signal,
       onOutput: (text) => {

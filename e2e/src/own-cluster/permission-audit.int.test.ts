@@ -76,7 +76,7 @@ function record(
 test("a node's calls are judged by the policy that Terraform gave its role", () => {
   const Condition = { StringLike: { 's3:prefix': 'archive/*' } };
   const PolicyDocument = JSON.stringify({
-    Statement: [{ Action: 's3:ListBucket', Resource: '*', Condition }],
+    Statement: [{ Effect: 'Allow', Action: 's3:ListBucket', Resource: '*', Condition }],
   });
   const calls = [
     record('root', 'iam:PutRolePolicy', { RoleName: 'kv', PolicyName: 'kv', PolicyDocument }),
@@ -99,7 +99,7 @@ test("a node's calls are judged by a further policy of its role until that is de
     });
   const calls = [
     putPolicy('kv'),
-    putPolicy('grant', { Action: 's3:ListBucket', Resource: '*' }),
+    putPolicy('grant', { Effect: 'Allow', Action: 's3:ListBucket', Resource: '*' }),
     record('role/kv/i-1', 's3:ListObjectsV2', { Bucket: 'during' }),
     record('root', 'iam:DeleteRolePolicy', { RoleName: 'kv', PolicyName: 'grant' }),
     record('role/kv/i-1', 's3:ListObjectsV2', { Bucket: 'after' }),

@@ -87,7 +87,6 @@ const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
     // The manual shows none of these names.
     'Change.readBackupNeed: required',
     'EtcdAuth.listUsers: required',
-    'FinalizationHistory: removed',
     'Statement.Sid: wider undefined',
     'accessKeys: wider "stateBucketOwner"',
     'SeenAdopted.service: required',
@@ -112,7 +111,6 @@ const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
     'Change.whyNoBackup: removed',
     'CommandHints.setting(key): wider "stateBucketOwner"',
     'EtcdAuth.listUsers: required',
-    'FinalizationHistory: removed',
     'Statement.Sid: wider undefined',
     'accessKeys: wider "stateBucketOwner"',
     'Replicas.listOwnedKeys: removed',

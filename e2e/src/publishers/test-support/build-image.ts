@@ -72,7 +72,7 @@ export async function unpack({ loaded, sources }: Downloaded): Promise<string> {
   const scripts = loaded.definition.provision.filter(({ script }) =>
     loaded.contents.get(script)?.includes('MOULT_SOURCE_'),
   );
-  const definition = { ...loaded.definition, provision: scripts };
+  const definition = { ...loaded.definition, installsUpdates: false, provision: scripts };
   const root = await createFolder();
   const machine = await createSmallRoot(root);
   await using log = new BuildLog(root, 'provision.log');

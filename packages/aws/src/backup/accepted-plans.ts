@@ -1,7 +1,6 @@
 import type { S3Client } from '@aws-sdk/client-s3';
 import { entrySchema, type Plan } from '@moult/rolling-upgrade';
-import { listObjects } from '../s3/list-objects.js';
-import { type ObjectLocation, Objects } from '../s3/objects.js';
+import { listObjects, type ObjectLocation, Objects } from '../s3/objects.js';
 import { parseRecord } from '../s3/stored-record.js';
 
 /** The plan of a run, and when the run began (ms since the epoch). */

@@ -1,6 +1,6 @@
 import type { S3Client } from '@aws-sdk/client-s3';
 import { z } from 'zod';
-import { ObjectLog } from './object-log.js';
+import { type LogHistory, ObjectLog } from './object-log.js';
 import type { ObjectLocation } from './objects.js';
 
 /** One event of a finalization, the irreversible step after an upgrade that commits the cluster to the new version. */
@@ -19,6 +19,9 @@ export interface FinalizationEntry {
   /** Why the finalization was abandoned. */
   readonly because?: string;
 }
+
+/** A cluster's finalization events as they were read from S3, with the ETag for the next write. */
+export type FinalizationHistory = LogHistory<FinalizationEntry>;
 
 const entrySchema = z.object({
   kind: z.enum(['begun', 'finished', 'abandoned']),

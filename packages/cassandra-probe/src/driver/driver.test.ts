@@ -1,21 +1,15 @@
 import { expect, test, vi } from 'vitest';
 import { CqlMember } from '../client/member.js';
 import { cassandraDriver } from './driver.js';
+import * as observations from './observe.js';
 
 const settings = new Map<string, string>();
 const member = { node: 'a', release: '5.0.9', generation: 1, settings, statuses: new Map(), hints: [] };
 
-vi.spyOn(CqlMember.prototype, 'run').mockResolvedValue([]);
-vi.mock('./observe.js', async (importOriginal) => ({
-  ...(await importOriginal<object>()),
-  observe: () =>
-    Promise.resolve({
-      seen: { members: [{ node: 'a', answer: { kind: 'answered', healthy: true } }] },
-      reports: [member],
-    }),
-}));
-
 test('the observations of a run report an owed data repair, and start it', async () => {
+  const seen = { members: [{ node: 'a', answer: { kind: 'answered', healthy: true } }] };
+  using _observe = vi.spyOn(observations, 'observe').mockResolvedValue({ seen, reports: [member] } as never);
+  using _query = vi.spyOn(CqlMember.prototype, 'run').mockResolvedValue([]);
   let now = 10_000;
   const scripts: string[] = [];
   const run = (_node: string, { text: script }: { text: string }) => {

@@ -20,7 +20,7 @@ const release = {
 const readOnly = 'connect diff journal list logs open outputs plan policy preflight print schema ssh status';
 
 test.each<[string, Program, readonly string[]]>([
-  ['moult', (args) => moultProgram(args, {}), ['service check']],
+  ['moult', (args) => moultProgram(args, {}), ['service check', 'snapshot decrypt']],
   ['a release', (args) => releaseProgram(release, args, {}), []],
   ['infra-setup', (args) => setupProgram(args, {}), []],
 ])('every command of %s that changes something has --yes', async (_, program, alsoReadOnly) => {

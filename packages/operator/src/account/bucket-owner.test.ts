@@ -1,6 +1,9 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { type ClientOptions, newClients } from '@moult/aws';
-import { afterEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { withAccount } from '../adopted/cluster/account.js';
 import { neverInterrupted } from '../program/interrupts.js';
 import { runPreflightChecks } from '../provisioned/commands/preflight.js';
@@ -12,6 +15,12 @@ import { recordedSession } from '../testing/recorded-session.js';
 import type { CloudAccess } from './cloud-access.js';
 import * as commandSetup from './command-setup.js';
 
+beforeEach(() => {
+  // Commands keep their local files in the working folder.
+  const folder = mkdtempSync(join(tmpdir(), 'moult-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  vi.spyOn(process, 'cwd').mockReturnValue(folder);
+});
 afterEach(() => vi.restoreAllMocks());
 
 const [own, other] = ['111111111111', '222222222222'];

@@ -6,6 +6,7 @@ import { definedConsul } from '../testing/defined-consul.js';
 import { resolved } from '../testing/definitions.js';
 import { recordedSession } from '../testing/recorded-session.js';
 import { SimulatedOperator } from '../testing/simulated-operator.js';
+import { SimulatedReleases } from '../testing/simulated-releases.js';
 import { description } from '../testing/test-session.js';
 import * as protections from './missing-protections.js';
 
@@ -77,4 +78,27 @@ test('status prints the warning, and has it in its result', async () => {
   expect(status).toMatchObject({
     cluster: { warnings: expect.arrayContaining(['older scripts']) as string[] },
   });
+});
+
+test('the status of a release prints the warnings too', async () => {
+  const releases = new SimulatedReleases({
+    seed: 1,
+    nodes: 3,
+    strategy: 'swap',
+    needs: 'quorum',
+    canDowngrade: true,
+  });
+  vi.spyOn(protections, 'readMissingReleaseProtections').mockResolvedValue(['older scripts']);
+  expect(await releases.run('moult infra-v1 status')).toContain('warning: older scripts');
+});
+
+test("a release's nodes are checked for the protections of all images", async () => {
+  const reach = { run: () => Promise.resolve({ stdout: 'absent\npresent\npresent\n' }) };
+  const opened = { reach, [Symbol.asyncDispose]: () => Promise.resolve() };
+  vi.spyOn(connections, 'openObservedCluster').mockResolvedValue(opened as never);
+  const running = { stack: description, nodes: ['a'] };
+  expect(await protections.readMissingReleaseProtections(recordedSession().session, running)).toEqual([
+    expect.stringMatching(/^On a, .*IAM role/),
+    expect.stringMatching(/^To protect these nodes, .*build.* && .*upgrade/),
+  ]);
 });

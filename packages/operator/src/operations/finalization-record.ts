@@ -1,7 +1,5 @@
-import { type FinalizationEntry, S3FinalizationJournal } from '@moult/aws';
+import { type FinalizationEntry, type FinalizationHistory, S3FinalizationJournal } from '@moult/aws';
 import type { RunRecords } from './current-run.js';
-
-type FinalizationHistory = Awaited<ReturnType<S3FinalizationJournal['read']>>;
 
 /** Reads a cluster's finalizations. */
 export function readFinalizations({ s3, place }: RunRecords): Promise<FinalizationHistory> {

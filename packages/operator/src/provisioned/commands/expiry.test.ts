@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { openSession, type SessionOptions } from '../session/open-session.js';
 import { clusterTags, recordedSession } from '../../testing/recorded-session.js';
 import { saveLocalSnapshots, withFullHash } from '../../testing/local-snapshots.js';
@@ -59,6 +59,9 @@ function httpAccount(): { readonly options: SessionOptions; readonly writes: rea
   const cloud = { kind: 'aws', client, env: {}, backend: [] } as const;
   const home = mkdtempSync(join(tmpdir(), 'moult-'));
   onTestFinished(() => rmSync(home, { recursive: true }));
+  // A session looks for issued credentials in the working folder.
+  const cwd = vi.spyOn(process, 'cwd').mockReturnValue(home);
+  onTestFinished(() => cwd.mockRestore());
   return { options: { config, release, say, interrupts, typed, cloud, home, environment: {} }, writes };
 }
 

@@ -39,12 +39,13 @@ function useCassandra({ folder, address }: Application) {
 }
 
 test.each([
-  ['etcd', useEtcd, /permission denied/],
-  ['mongodb', useMongodb, /Authentication failed/],
-  ['cassandra', useCassandra, /password are incorrect/],
+  // etcd's logins are certificates, so a restore creates the users that the backup lacks.
+  ['etcd', useEtcd, /permission denied/, ['orders', 'shipping']],
+  ['mongodb', useMongodb, /Authentication failed/, ['orders']],
+  ['cassandra', useCassandra, /password are incorrect/, ['orders']],
 ])(
   'after a restore of %s, a client is refused with a revoked login, and accepted with a kept one',
-  async (service, use, refusal) => {
+  async (service, use, refusal, kept) => {
     await using team = await TeamFolder.withCheckout();
     await using lab = await Laboratory.open(asService(await loadService(service)), 3, [], { imageStore });
     await defineSmallCluster(team, lab, service);
@@ -58,12 +59,13 @@ test.each([
     await team.moult('backup dev');
     await team.moult('access dev end billing');
     await team.moult('access dev issue shipping --out shipping');
-    expect(await team.moult('restore dev --yes')).toMatch(/Issue it again: .* issue shipping/);
+    const said = await team.moult('restore dev --yes');
+    expect(/Issue it again: .* issue shipping/.test(said)).toBe(!kept.includes('shipping'));
 
-    await logIn('orders');
+    for (const name of kept) await logIn(name);
     await expect(logIn('billing')).rejects.toThrow(refusal);
     const listed = await team.moult('access dev list');
-    expect(listed.match(/^(billing|orders|shipping)\b/gm)).toEqual(['orders']);
+    expect(listed.match(/^(billing|orders|shipping)\b/gm)).toEqual(kept);
   },
   1_200_000,
 );

@@ -50,6 +50,14 @@ describe('a cluster of image v1', () => {
     expect(urls).toEqual(cluster.places.map(({ address }) => `https://${address}:2380`).sort());
   });
 
+  // A leader that is elected before the last member answers records the cluster version 3.0.0. It tries again every four seconds, and
+  // succeeds only while all members run. The tests below keep stopping members, so they must start after that.
+  test('agrees on its cluster version once all members run', async () => {
+    await expect
+      .poll(async () => (await (await cluster.client('etcd-1')).versions()).cluster, { timeout: 20_000 })
+      .toBe('3.4.0');
+  });
+
   test('passes the boot test on every instance, including the certificate checks', async () => {
     const said = await cluster.place('etcd-1').machine.root('/usr/lib/moult/boot-test');
     expect(said).toContain('ok the certificates fit');

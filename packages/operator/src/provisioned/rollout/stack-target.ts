@@ -28,6 +28,7 @@ import { observeCluster } from './observe-cluster.js';
 import { openObservedCluster } from './open-run.js';
 import { pickTemplate } from './pick-template.js';
 import { publishStoppedResize } from './publish-resize.js';
+import { listPending } from './pending-changes.js';
 import { addCautions } from './image-cautions.js';
 import { refuseFutileReplacement } from './refuse-futile.js';
 import { refuseHiddenRoll } from './refuse-hidden-roll.js';
@@ -175,14 +176,11 @@ export function createStackDeployment(session: ClusterSession, stack: RunStack):
       const resized =
         resize === undefined ? session : { ...session, config: { ...config, nodes: resize.to } };
       const planned = await planStack(resized, 'ignored', { volumes: request?.volumes });
-      const { existing, changes: pending, partlyCreated, image, strategy } = planned;
+      const { existing, image, strategy } = planned;
       if (existing === null) throw new Error('the stack is no longer in the Terraform state');
       return {
         target: stackTarget(session, { description: existing, image, strategy }),
-        pending: [
-          ...partlyCreated.map((address) => `${address} is only partly created`),
-          ...pending.map(({ action, address }) => `terraform would ${action} ${address}`),
-        ],
+        pending: await listPending(session, planned),
       };
     },
     finish: async ({ intent, restart, excused, moves }) => {

@@ -8,6 +8,7 @@ import {
   versionProblems,
 } from '@moult/guest-files/cluster';
 import { recipeFolder, type ServiceImages } from '@moult/image-builder';
+import { flattenBlocks, nestBlocks } from './blocks.js';
 import { consulImage } from '../shared-2/index.js';
 
 const defaultVersion = '2.1.0';
@@ -38,7 +39,7 @@ const reserved: readonly ReservedSettings[] = [
       'client_addr',
       'serf_lan',
       'addresses',
-      'ports',
+      ...['dns', 'grpc', 'grpc_tls', 'http', 'https', 'serf_lan', 'server'].map((name) => `ports.${name}`),
       'domain',
     ],
     message:
@@ -50,7 +51,9 @@ const reserved: readonly ReservedSettings[] = [
   },
   {
     keys: [
-      'tls',
+      ...['ca_file', 'ca_path', 'cert_file', 'key_file', 'use_auto_cert', 'verify_*'].map(
+        (name) => `tls.*.${name}`,
+      ),
       'verify_*',
       'ca_file',
       'ca_path',
@@ -60,7 +63,11 @@ const reserved: readonly ReservedSettings[] = [
       'auto_config',
       'encrypt*',
       'disable_keyring_file',
-      'acl',
+      'acl.enabled',
+      'acl.default_policy',
+      'acl.down_policy',
+      'acl.enable_token_persistence',
+      'acl.tokens*',
       'acl_*',
     ],
     message:
@@ -71,7 +78,14 @@ const reserved: readonly ReservedSettings[] = [
     message: 'is set by Moult: remove it, and store the license as the secret "license" of the cluster',
   },
   {
-    keys: ['leave_on_terminate', 'skip_leave_on_interrupt', 'autopilot', 'performance', 'raft_protocol'],
+    keys: [
+      'leave_on_terminate',
+      'skip_leave_on_interrupt',
+      'autopilot.redundancy_zone_tag',
+      'autopilot.upgrade_version_tag',
+      'performance.raft_multiplier',
+      'raft_protocol',
+    ],
     message:
       'is set by Moult, whose rolling upgrades depend on how servers stop and elect a leader: remove it',
   },
@@ -108,12 +122,22 @@ export const images: ServiceImages = {
   problems: (request) => [
     ...versionProblems(request.version, { from: '1.8', to: '2.1', example: defaultVersion }),
     ...debianProblems(request, [12, 13]),
-    ...settingProblems(request.settings, reserved),
+    ...settingProblems(flattenBlocks(request.settings), reserved),
   ],
+  warnings: ({ settings }) =>
+    'autopilot' in nestBlocks(settings)
+      ? [
+          'Consul reads service.settings.autopilot only when a cluster is created. To change a running cluster, use consul operator autopilot set-config.',
+        ]
+      : [],
   image: (request) => {
     // An image's version cannot contain the "+" of "2.1.0+ent".
     const version = request.version.replaceAll('+', '-');
     const recipe = consulImage({ version, base: baseName(request, 12), consul: request.version });
-    return clusterImage(recipe, request, { folder: recipeFolder(import.meta.dirname), arm64 });
+    return clusterImage(
+      recipe,
+      { ...request, settings: nestBlocks(request.settings) },
+      { folder: recipeFolder(import.meta.dirname), arm64 },
+    );
   },
 };

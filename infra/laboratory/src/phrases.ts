@@ -75,7 +75,7 @@ export const phraseSources = {
     'packages/operator/src/provisioned/commands/renew-certificates.ts',
   ],
   bothGossipKeys: [
-    'every agent accepts the old and the new gossip key',
+    'every running agent accepts the old and the new gossip key',
     'packages/consul-probe/src/service/gossip-renewal.ts',
   ],
   bothAuthoritiesTrusted: [

@@ -113,7 +113,8 @@ test('the application keeps writing while tokens and certificates are rotated an
   expect(old).toHaveLength(3);
   const shown = await certificate('consul-1');
   shop.begin('shop/own/');
-  const renewed = await lab.type([v3, 'renew-certificates']);
+  expectReasons(await lab.type([v3, 'renew-certificates']), ['applications-not-ready']);
+  const renewed = await lab.type([v3, 'renew-certificates', '--applications-ready']);
   expect(renewed.code, renewed.said).toBe(0);
   expect(await certificate('consul-1')).not.toBe(shown);
   await shop.stop();

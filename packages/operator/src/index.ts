@@ -34,6 +34,7 @@ export {
   type AccessOptions,
   type AccessRequest,
   accessRequest,
+  readPolicyFile,
 } from './provisioned/commands/access-request.js';
 export { access, type AccessDialog } from './provisioned/commands/access.js';
 export {
@@ -59,7 +60,8 @@ export {
   rollback,
   upgrade,
 } from './compat/session.js';
-export { abandonRestore, restore } from './backup/restore.js';
+export { abandonRestore } from './backup/abandon-restore.js';
+export { restore } from './backup/restore.js';
 export { restoreDefined } from './defined/restore.js';
 export { confirmEmptyVolumes } from './provisioned/commands/confirm-empty-volumes.js';
 export { renewCertificates } from './provisioned/commands/renew-certificates.js';

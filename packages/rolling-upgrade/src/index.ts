@@ -38,6 +38,7 @@ export type { UnsafeSetting } from './model/unsafe-setting.js';
 export { describeDowntime, type Downtime } from './model/downtime.js';
 export { listDowntime } from './plan/downtime.js';
 export type { StateAtRisk } from './model/state-at-risk.js';
+export type { AgentSeen } from './model/agent.js';
 export type { AbsenceLimit, DataRepair, DataRepairSchedule } from './model/data-repair.js';
 export { listOutlasted } from './plan/catch-up.js';
 export { isShort, toRebuildGroup, weakestGroup } from './model/groups.js';
@@ -52,6 +53,7 @@ export {
 } from './model/step-name.js';
 export { errorMessage } from './model/error-message.js';
 export { quorumOf, toleranceOf } from './model/quorum.js';
+export { formatNames } from './model/format-names.js';
 export { savedText, savedValue } from './model/saved-text.js';
 export { clockText, dateText, dateTimeText, secondsText, spanText } from './model/time-text.js';
 

@@ -27,6 +27,10 @@ export interface AccessWanted {
   readonly days: number;
   /** Set if `days` was given explicitly. */
   readonly daysSaid?: true;
+  /** The application's own rules, in the service's language, instead of a prefix. Only a service with `takesPolicy` gets them. */
+  readonly policy?: string;
+  /** The record of the application's grant, if a restore has removed that along with its login. */
+  readonly lostGrant?: string;
 }
 
 /** An application that may use the cluster. */
@@ -44,6 +48,8 @@ export interface AccessIssued {
   readonly grant: AccessGrant;
   /** The id of the new login, if the service has `logins`. */
   readonly login?: string;
+  /** The id of a second login that was issued with it, for the application's agent. */
+  readonly agentLogin?: string;
   /** The contents of the credential files, by file name. */
   readonly files: Readonly<Record<string, string>>;
   /** The endpoints for the application. */
@@ -93,8 +99,8 @@ export interface ApplicationLogin {
 export interface ApplicationLogins {
   /** An application's grant is the operator-only secret with this prefix and its name. The value must be no secret. */
   readonly grantPrefix: string;
-  /** The value of `--prefix` that repeats a grant. Pure. */
-  readPrefix(grant: string): string;
+  /** The value of `--prefix` that repeats a grant. Null if `AccessWanted.lostGrant` is enough for that. Pure. */
+  readPrefix(grant: string): string | null;
   /** Lists the logins in the service's data. It is called only while members require authentication. */
   list(context: AccessContext): Promise<readonly ApplicationLogin[]>;
   /** Revokes these logins. It must be idempotent, and leave the grants unchanged. */
@@ -107,6 +113,8 @@ export interface ApplicationAccess {
   isAsked(context: AccessContext): Promise<boolean>;
   /** Issues new credentials. Earlier credentials of the same application stay valid until they expire. */
   issue(context: AccessContext, wanted: AccessWanted): Promise<AccessIssued | AccessRefused>;
+  /** Set if `issue` accepts an application's own rules. */
+  readonly takesPolicy?: true;
   /** Lists the applications that have access, without querying a member. */
   list(operators: SecretStore): Promise<readonly AccessGrant[]>;
   /** Set if no grant expires, so that `status` can report certificates without permission for the operator-only secrets. */

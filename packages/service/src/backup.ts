@@ -1,6 +1,7 @@
 import type { AccessContext } from './access.js';
 import type { ClusterLayout, SecretStore } from './cluster.js';
 import type { ClusterConnection } from './connection.js';
+import type { OnlineLoader } from './online-loader.js';
 
 /** A cluster's secrets. */
 export type BackupStores = Pick<AccessContext, 'operators' | 'secrets'>;
@@ -13,6 +14,8 @@ export interface RestoreContext extends AccessContext {
   readonly saved: ReadonlyMap<string, string>;
   /** Whether the data comes from another environment. */
   readonly isCopy?: boolean;
+  /** Whether the backup is of this cluster: of its environment, and from a time when it had its present secrets. */
+  readonly isOwnBackup?: boolean;
   /** The ids of revoked logins. An online loader should leave them out. */
   readonly revokedLogins?: readonly string[];
 }
@@ -59,13 +62,6 @@ export interface OfflineLoader {
   readonly clonesLeader?: boolean;
   /** An idempotent shell script that root runs. It must contain no secret. */
   script(input: LoadInput): string;
-}
-
-/** A restore method in which the running cluster loads the snapshot. It needs a quorum. */
-interface OnlineLoader {
-  readonly kind: 'online';
-  /** Loads the snapshot. It is retried until it resolves, and must be idempotent. */
-  load(context: RestoreContext): Promise<void>;
 }
 
 /** How all members start from a snapshot of one member's data volume. */
@@ -256,6 +252,11 @@ export type BackupSupport = (SnapshotMethod | VolumeMethod) & {
    * retried until it resolves.
    */
   describeCopy?(context: RestoreContext): Promise<readonly string[]>;
+  /**
+   * For a service with locks: releases those that the restored data gives back to earlier holders, and returns the lines that list them. It
+   * is retried until it resolves, and must be idempotent.
+   */
+  releaseLocks?(context: RestoreContext): Promise<readonly string[]>;
   /** A sentence that is printed after a restore: what the operator still has to do. */
   readonly afterRestore?: string;
   /** Stores the secrets that restored members must read at their start. It must be idempotent. */

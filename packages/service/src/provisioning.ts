@@ -62,10 +62,10 @@ interface NodeProtection {
 export interface DataProtection {
   /** Completes the sentence "In this cluster, …". */
   readonly risk: string;
-  /** The shell command that adds it, for the login user of any one node. */
-  readonly command: string;
+  /** The command that adds it: a shell command for the login user of any one node, or one of Moult's. */
+  readonly command: string | { readonly name: string; readonly args: string };
   /** Queries the member of a healthy node. Rejects if the node is unreachable. */
-  check(connection: Pick<ClusterConnection, 'run'>, node: string): Promise<'missing' | 'present' | 'unknown'>;
+  check(connection: ClusterConnection, node: string): Promise<'missing' | 'present' | 'unknown'>;
 }
 
 /** The capability to create clusters, from images that have the systemd units and boot test that Moult requires. */

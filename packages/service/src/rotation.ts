@@ -16,8 +16,10 @@ export interface RotationContext {
   readonly operators?: () => Promise<SecretStore | undefined>;
   /** `ready`: the operator has confirmed that applications have the files for the next stage. */
   readonly applications?: 'ready' | 'unknown';
-  /** Formats another command for this cluster, for error messages. */
-  readonly typed?: { other(command: string, args?: string): string };
+  /** The command that was run, and a function that formats another one for this cluster, for error messages. */
+  readonly typed?: { readonly again?: string; other(command: string, args?: string): string };
+  /** Prints a line for the operator. */
+  readonly say?: (line: string) => void;
   /** The current time, in milliseconds since the epoch. */
   readonly now: number;
 }
@@ -31,6 +33,8 @@ export interface Rotation {
   plan?(secrets: SecretStore): Promise<readonly string[] | null>;
   /** Rejects if the step must not begin. Called before anything is written. */
   check?(secrets: SecretStore, step: RotationStep, context: RotationContext): Promise<void>;
+  /** For `--remove-agents`: makes the cluster forget these agents, which would hold the rotation up. Rejects if one of them is running. */
+  removeAgents?(names: readonly string[], context: RotationContext): Promise<void>;
   /** Returns the stage after `stage`. The direction `back` leads to the secrets from before the rotation. */
   next(stage: string | null, direction: 'forward' | 'back'): string | null;
   /** Writes the secrets of a stage; must be idempotent. `changed`: every node has to be replaced before the next step. */
@@ -39,6 +43,8 @@ export interface Rotation {
   says(stage: string): string;
   /** Set if the rotation replaces all certificates and `write` queries no member, so that it can be completed after they have expired. */
   readonly isOffline?: true;
+  /** Completes the line "done: …". Omit if the rotation makes the nodes load new secrets. */
+  readonly done?: string;
   /** A sentence about what the operator still has to do after a completed rotation. */
   readonly afterwards?: string;
 }

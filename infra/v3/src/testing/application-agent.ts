@@ -1,6 +1,9 @@
 import type { ClientMachine } from '@moult/laboratory';
 import type { Issued } from './application.js';
 
+/** Makes `consul` use the application's token, if it has one. */
+const withToken = 'CONSUL_HTTP_TOKEN=$(cat /etc/consul.d/token 2>/dev/null)';
+
 /** A script that writes the issued files to the agent's configuration folder. */
 const writing = (files: Issued['files']): string =>
   [
@@ -10,7 +13,7 @@ const writing = (files: Issued['files']): string =>
 
 /** Installs new files for a running agent, and reloads it. */
 export async function reloadAgent(machine: ClientMachine, files: Issued['files']): Promise<void> {
-  await machine.root(`${writing(files)}\nconsul reload`);
+  await machine.root(`${writing(files)}\n${withToken} consul reload`);
 }
 
 /** Starts a Consul agent on an application's instance with its issued files, as the guide describes. */
@@ -25,5 +28,5 @@ systemd-run --quiet --unit agent --uid consul /usr/local/bin/consul agent -confi
 
 /** Writes a key through the agent, and retries until Consul's output contains these words. */
 export function agentSays(machine: ClientMachine, key: string, words: string): Promise<void> {
-  return machine.says(`consul kv put ${key} value 2>&1 || :`, words);
+  return machine.says(`${withToken} consul kv put ${key} value 2>&1 || :`, words);
 }

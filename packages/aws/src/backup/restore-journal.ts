@@ -33,6 +33,8 @@ export interface RestoreEntry {
   readonly recovery?: SurvivorRecovery;
   /** Present if the members hold different data from this event until the next `start` or `finish` without it. */
   readonly mixed?: true;
+  /** Present if members that load a backup while they run are emptied first, because some were unhealthy. */
+  readonly reset?: true;
   readonly by: string;
   /** When the event happened (ISO 8601). */
   readonly at: string;
@@ -52,6 +54,7 @@ const entrySchema = z.object({
     })
     .exactOptional(),
   mixed: z.literal(true).exactOptional(),
+  reset: z.literal(true).exactOptional(),
   by: z.string(),
   at: z.string(),
 });

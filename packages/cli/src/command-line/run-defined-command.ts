@@ -11,6 +11,7 @@ import {
   selectClusters,
   terminalOf,
   accessRequest,
+  readPolicyFile,
 } from '@moult/operator';
 import type { RenewalMode } from '@moult/operator/api';
 import {
@@ -59,6 +60,7 @@ interface Options
         | 'keepDays'
         | 'out'
         | 'part'
+        | 'policy'
         | 'prefix'
         | 'rehearsal'
         | 'run'
@@ -73,12 +75,14 @@ interface Options
   readonly backup?: boolean;
   readonly acceptDowntime?: readonly string[];
   readonly acceptLoss?: readonly string[];
+  readonly removeAgents?: readonly string[];
   readonly format?: readonly string[];
 }
 
 type RenewalFlag =
   | 'applicationsReady'
   | 'authority'
+  | 'meshCa'
   | 'passwords'
   | 'reread'
   | 'resetLogins'
@@ -91,6 +95,7 @@ const renewalModes: readonly (readonly [RenewalFlag, RenewalMode])[] = [
   ['reread', 'reread'],
   ['rpcTls', 'rpc-tls'],
   ['authority', 'authority'],
+  ['meshCa', 'mesh-ca'],
   ['applicationsReady', 'applications-ready'],
   ['passwords', 'passwords'],
   ['resetLogins', 'reset-logins'],
@@ -144,8 +149,10 @@ const commands: Readonly<Record<DefinedCommandName, Run>> = {
       page: ui === true ? 'shown' : 'left',
       print: (line) => process.stdout.write(`${line}\n`),
     }),
-  access: (cluster, options, words) =>
-    cluster.manageAccess(accessRequest(words, options), options.json && printJson),
+  access: async (cluster, options, words) => {
+    const request = accessRequest(words, { ...options, policy: await readPolicyFile(options.policy) });
+    return cluster.manageAccess(request, options.json && printJson);
+  },
   'renew-certificates': (cluster, options) => cluster.renewCertificates(selectRenewalMode(options), options),
   backup: async (cluster, options, operands) => {
     const request = parseBackupCommand(operands, options.keepDays, options.keepSsh);

@@ -4,6 +4,7 @@ import {
   access,
   type AccessOptions,
   accessRequest,
+  readPolicyFile,
   connect,
   create,
   destroy,
@@ -192,12 +193,16 @@ const works: Readonly<Record<ReleaseCommandName, Work>> = {
       const confirm = confirmer({ yes: typed.yes === true, next }, terminalOf(session.interrupts.first));
       return replace(rolling(session, typed), { nodes, rebuild: typed.rebuild === true }, confirm);
     }),
-  'renew-certificates': onSession((session, typed: Rolling & Parameters<typeof selectRenewalMode>[0]) =>
-    renewCertificates(rolling(session, typed), selectRenewalMode(typed)),
+  'renew-certificates': onSession(
+    (session, typed: Rolling & Parameters<typeof selectRenewalMode>[0] & { removeAgents?: string[] }) =>
+      renewCertificates(rolling(session, typed), selectRenewalMode(typed), typed.removeAgents),
   ),
-  access: (invocation) => {
+  access: async (invocation) => {
     const { json, yes, ...options } = invocation.options as unknown as AccessOptions & Json & { yes: Flag };
-    const request = accessRequest(invocation.operands ?? [], options);
+    const request = accessRequest(invocation.operands ?? [], {
+      ...options,
+      policy: await readPolicyFile(options.policy),
+    });
     return withSession(invocation, (session) => {
       const next = `${session.typed.again} --yes`;
       const confirm = confirmer({ yes: yes === true, next }, terminalOf(session.interrupts.first));

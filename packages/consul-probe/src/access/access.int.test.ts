@@ -7,7 +7,7 @@ import { consulClient, type ConsulClient } from '../client/client.js';
 import { Cluster } from '../test-support/cluster.js';
 import type { Member } from '../test-support/member.js';
 import { memoryStore } from '../test-support/memory-store.js';
-import { endTokens, issueToken, listApplications } from './applications.js';
+import { endTokens, issueTokens, listApplications } from './applications.js';
 import { type ConsulAccessPlace, demandToken } from './demand-token.js';
 import { settleTokens, storeTokens } from './renew-tokens.js';
 import { operatorSecretNames, serverSecretNames } from './secrets.js';
@@ -64,13 +64,16 @@ it('a cluster created with ACLs gets tokens for its agents, Moult and operators'
 
 it('an application can write only below its prefix, until its access is revoked', async () => {
   const application = { name: 'shop', prefix: 'shop/', ends: null };
-  const [one, two] = [await issueToken(place, application), await issueToken(place, application)];
+  const [one, two] = [
+    (await issueTokens(place, application)).application.secret,
+    (await issueTokens(place, application)).application.secret,
+  ];
   for (const token of [one, two]) {
     expect(await write(as(token), 'shop/a')).toBe('written');
     expect(await write(as(token), 'other/a')).toContain('403');
     expect(await write(as(token), 'moult/a')).toContain('403');
   }
-  const three = await issueToken(place, application);
+  const three = (await issueTokens(place, application)).application.secret;
   expect(await write(as(one), 'shop/a')).toContain('403');
   expect(await write(as(two), 'shop/a')).toBe('written');
   expect(await listApplications(operators)).toEqual([application]);

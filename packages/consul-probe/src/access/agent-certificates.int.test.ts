@@ -10,7 +10,7 @@ import { certificateOf, ClientAgent } from '../test-support/client-agent.js';
 import { Cluster } from '../test-support/cluster.js';
 import { memoryStore } from '../test-support/memory-store.js';
 import { agentConfiguration } from './agent-configuration.js';
-import { endTokens, issueToken } from './applications.js';
+import { endTokens, issueTokens } from './applications.js';
 import type { ConsulAccessPlace } from './demand-token.js';
 import { serverSecretNames } from './secrets.js';
 
@@ -75,7 +75,7 @@ const written = (last: number): Promise<string | null> =>
     .catch(() => null);
 
 test('servers issue an agent a 72-hour certificate, and reissue it automatically', async () => {
-  await using agent = await startAgent(21, await issueToken(place, shop));
+  await using agent = await startAgent(21, (await issueTokens(place, shop)).application.secret);
   expect(await until('the agent to write', () => written(21))).toBe('written');
   expect(await agent.said()).toContain('automatically upgraded to TLS');
   const made = await certificateOf(addressOf(21));
@@ -96,7 +96,7 @@ test('servers issue an agent a 72-hour certificate, and reissue it automatically
 
 // Safety rule: servers treat any peer with a server's name as a server, and replicate all data to it.
 test('an agent that requests a server’s name is refused once the CA has name constraints', async () => {
-  await using agent = await startAgent(22, await issueToken(place, shop), [serverName]);
+  await using agent = await startAgent(22, (await issueTokens(place, shop)).application.secret, [serverName]);
   const seen = await until('its certificate', () => certificateOf(addressOf(22)));
   expect(seen.subjectaltname).toContain(serverName);
   await until('a refusal', async () => {
@@ -106,7 +106,7 @@ test('an agent that requests a server’s name is refused once the CA has name c
 });
 
 test('an agent whose access was revoked gets no new certificate', async () => {
-  const token = await issueToken(place, shop);
+  const token = (await issueTokens(place, shop)).application.secret;
   await endTokens(place, 'shop');
   await using agent = await startAgent(23, token);
   await until('a refusal', async () => ((await agent.said()).includes('ACL not found') ? true : null));

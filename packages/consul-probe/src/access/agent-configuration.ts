@@ -10,6 +10,7 @@ export interface AgentTold {
   readonly name: string;
   readonly servers: readonly string[];
   readonly gossipKey: string;
+  /** The agent's own token. It is also the default one, because Consul before 1.17 answers DNS queries with that. */
   readonly token: string | null;
   /**
    * Whether the servers accept RPC over TLS. `named` means that they do, and that their certificates also contain a server name for the

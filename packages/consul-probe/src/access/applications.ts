@@ -1,8 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import type { AccessContext, ApplicationLogin } from '@moult/service';
 import { z } from 'zod';
+import type { ConsulAcl } from '../client/acl.js';
 import type { ConsulAccessPlace } from './demand-token.js';
-import { applicationRules, policyNames } from './policies.js';
+import { applicationAgentRules, applicationRules, policyNames } from './policies.js';
 import { type AccessStore, operatorSecretNames, serverSecretNames } from './secrets.js';
 
 /** The record of an application's access, stored for operators. It contains no secret. */
@@ -16,6 +17,22 @@ export interface ConsulApplication {
   readonly agent?: 'certified' | undefined;
   /** The `IssuingAuthority.name` of the CA that signed the application's certificate. Older records omit it. */
   readonly authority?: string | undefined;
+  /** Set if its agents have a token of their own. In older records, they use the application's. */
+  readonly agentToken?: 'separate' | undefined;
+  /** The application's own ACL rules, which replace those for `prefix`. */
+  readonly policy?: string | undefined;
+}
+
+/** The tokens of one `access issue`. */
+export interface IssuedTokens {
+  readonly application: Token;
+  /** Absent if the agents use the application's token. */
+  readonly agent?: Token;
+}
+
+interface Token {
+  readonly accessor: string;
+  readonly secret: string;
 }
 
 const kept = z.object({
@@ -23,6 +40,8 @@ const kept = z.object({
   ends: z.iso.datetime().nullable(),
   agent: z.literal('certified').optional(),
   authority: z.string().optional(),
+  agentToken: z.literal('separate').optional(),
+  policy: z.string().optional(),
 });
 
 const begins = operatorSecretNames.application('');
@@ -33,13 +52,7 @@ export async function listApplications(
 ): Promise<readonly ConsulApplication[]> {
   const names = (await operators.list()).filter((name) => name.startsWith(begins));
   const texts = await operators.read(names);
-  return names.map((name) => {
-    const read = kept.safeParse(JSON.parse(texts.get(name) ?? 'null'));
-    if (read.success) return { name: name.slice(begins.length), ...read.data };
-    throw new Error(
-      `the access record of ${name.slice(begins.length)} cannot be read: ${z.prettifyError(read.error)}`,
-    );
-  });
+  return names.map((name) => parseApplication(name.slice(begins.length), texts.get(name) ?? 'null'));
 }
 
 /** Stores an application's access record. */
@@ -55,62 +68,78 @@ export async function forgetApplication(operators: AccessStore, name: string): P
   await operators.delete([operatorSecretNames.application(name)]);
 }
 
-/**
- * Creates an ACL token for an application and returns its secret, which Moult does not store. The previous token stays valid; older ones
- * are revoked.
- */
-export async function issueToken(
-  place: ConsulAccessPlace,
-  application: ConsulApplication,
-  recordRevocation?: AccessContext['recordRevocation'],
-): Promise<string> {
-  const acl = await managed(place);
-  const policy = policyNames.application(application.name);
-  // Store the record first, so that a token from an interrupted command is listed and can be revoked.
-  await keepApplication(place.operators, application);
-  await acl.setPolicy({ name: policy, rules: applicationRules(application) });
-  const before = await listAccessors(place, application.name);
-  const secret = randomUUID();
-  await acl.makeToken({ policy, secret });
-  const outdated = before.slice(1);
-  if (outdated.length > 0) await recordRevocation?.(outdated);
-  for (const accessor of outdated) await acl.deleteToken(accessor);
-  return secret;
+/** The options of {@link issueTokens}. */
+interface IssueOptions {
+  readonly recordRevocation?: AccessContext['recordRevocation'] | undefined;
+  /** Returns the newest tokens if there are any, so that none is revoked. */
+  readonly reuses?: boolean;
 }
 
-/** Revokes all of an application's tokens, and deletes its policy and its record. */
+/**
+ * Creates the tokens of an application and of its agents, and returns their secrets, which Moult does not store. The previous ones stay valid; older ones are revoked. Rejects with
+ * `ConsulRefused`, and changes nothing, if Consul does not accept the application's rules.
+ */
+export async function issueTokens(
+  place: ConsulAccessPlace,
+  application: ConsulApplication,
+  { recordRevocation, reuses = false }: IssueOptions = {},
+): Promise<IssuedTokens> {
+  const { name, policy: rules = applicationRules(application), agentToken } = application;
+  const acl = await managed(place);
+  const issue = async (policy: string): Promise<Token> => {
+    const [newest, ...outdated] = await listAccessors(acl, policy);
+    if (reuses && newest !== undefined) return { accessor: newest, secret: await acl.secretOf(newest) };
+    const secret = randomUUID();
+    await acl.makeToken({ policy, secret });
+    if (outdated.length > 0) await recordRevocation?.(outdated);
+    for (const accessor of outdated) await acl.deleteToken(accessor);
+    const accessor = await (await place.acl(place.servers[0] ?? '', secret)).ownAccessor();
+    if (accessor === null) throw new Error(`the new token of ${name} was deleted at once`);
+    return { accessor, secret };
+  };
+  const [own, agents] = [policyNames.application(name), policyNames.applicationAgent(name)];
+  await acl.setPolicy({ name: own, rules });
+  // Store the record before any token, so that one from an interrupted command is listed and can be revoked.
+  await keepApplication(place.operators, application);
+  if (agentToken === undefined) return { application: await issue(own) };
+  await acl.setPolicy({ name: agents, rules: applicationAgentRules(name) });
+  return { agent: await issue(agents), application: await issue(own) };
+}
+
+/** Revokes all tokens of an application and of its agents, and deletes their policies and the record. */
 export async function endTokens(
   place: ConsulAccessPlace,
   name: string,
   recordRevocation?: AccessContext['recordRevocation'],
 ): Promise<void> {
   const acl = await managed(place);
-  const accessors = await listAccessors(place, name);
+  const policies = [policyNames.application(name), policyNames.applicationAgent(name)];
+  const accessors = (await Promise.all(policies.map((policy) => listAccessors(acl, policy)))).flat();
   await recordRevocation?.(accessors);
   for (const accessor of accessors) await acl.deleteToken(accessor);
-  await acl.deletePolicy(policyNames.application(name));
+  for (const policy of policies) await acl.deletePolicy(policy);
   await forgetApplication(place.operators, name);
 }
 
-/** Lists the accessors of an application's tokens, newest first. */
-export async function listAccessors(place: ConsulAccessPlace, name: string): Promise<readonly string[]> {
-  return (await (await managed(place)).tokens())
-    .filter(({ description }) => description === policyNames.application(name))
+/** Lists the accessors of the tokens that Moult has created for a policy, newest first. */
+async function listAccessors(acl: ConsulAcl, policy: string): Promise<readonly string[]> {
+  return (await acl.tokens())
+    .filter(({ description }) => description === policy)
     .toSorted((one, other) => other.made.localeCompare(one.made))
     .map(({ accessor }) => accessor);
 }
 
-/** Lists the tokens of all applications. As in every token that Moult creates, the description must be the name of the only policy. */
+/**
+ * Lists the tokens of all applications and their agents. As in every token that Moult creates, the description must be the name of the only
+ * policy.
+ */
 export async function listTokens(place: ConsulAccessPlace): Promise<readonly ApplicationLogin[]> {
-  const policyPrefix = policyNames.application('');
-  return (await (await managed(place)).tokens())
-    .filter(
-      ({ description, policies }) => description.startsWith(policyPrefix) && policies?.join() === description,
-    )
-    .map(({ accessor, description }) => ({
-      id: accessor,
-      application: description.slice(policyPrefix.length),
-    }));
+  const prefixes = [policyNames.application(''), policyNames.applicationAgent('')];
+  return (await (await managed(place)).tokens()).flatMap(({ accessor, description, policies }) => {
+    const prefix = prefixes.find((one) => description.startsWith(one));
+    if (prefix === undefined || policies?.join() !== description) return [];
+    return [{ id: accessor, application: description.slice(prefix.length) }];
+  });
 }
 
 /** Deletes these tokens, if they exist. */
@@ -122,9 +151,11 @@ export async function revokeTokens(
   for (const { id } of tokens) await acl.deleteToken(id);
 }
 
-/** The key prefix in an application's stored record. Throws if the record is damaged. Pure. */
-export function readKeyPrefix(record: string): string {
-  return kept.parse(JSON.parse(record)).prefix;
+/** Parses an application's stored record. Throws if it is damaged. Pure. */
+export function parseApplication(name: string, record: string): ConsulApplication {
+  const read = kept.safeParse(JSON.parse(record));
+  if (read.success) return { name, ...read.data };
+  throw new Error(`the access record of ${name} cannot be read: ${z.prettifyError(read.error)}`);
 }
 
 /** An ACL client with the initial management token. */

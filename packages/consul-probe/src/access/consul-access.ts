@@ -2,7 +2,7 @@ import { agentConfiguration } from './agent-configuration.js';
 import {
   endTokens,
   forgetApplication,
-  issueToken,
+  issueTokens,
   keepApplication,
   listApplications,
 } from './applications.js';
@@ -53,7 +53,7 @@ export const consulAccess: {
   readonly demandToken: typeof demandToken;
   readonly storeTokens: typeof storeTokens;
   readonly settleTokens: typeof settleTokens;
-  readonly issueToken: typeof issueToken;
+  readonly issueTokens: typeof issueTokens;
   readonly endTokens: typeof endTokens;
   readonly list: typeof listApplications;
   readonly keep: typeof keepApplication;
@@ -79,7 +79,7 @@ export const consulAccess: {
   demandToken,
   storeTokens,
   settleTokens,
-  issueToken,
+  issueTokens,
   endTokens,
   list: listApplications,
   keep: keepApplication,

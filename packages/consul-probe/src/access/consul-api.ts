@@ -29,9 +29,13 @@ export async function consulTransport(reach: ClusterConnection, node: string): P
   return httpTransport(api, { label: node, dial });
 }
 
-/** A client of a node's member, with Moult's token if servers require one. */
-export async function consulMember(reach: ClusterConnection, node: string): Promise<ConsulClient> {
-  return consulClient(await consulTransport(reach, node), await callerOf(reach));
+/** A client of a node's member, with `token`, or else with Moult's token if servers require one. */
+export async function consulMember(
+  reach: ClusterConnection,
+  node: string,
+  token?: string | null,
+): Promise<ConsulClient> {
+  return consulClient(await consulTransport(reach, node), token == null ? await callerOf(reach) : { token });
 }
 
 /** The token for human operators; undefined if servers require no token. */

@@ -9,6 +9,8 @@ export const policyNames = {
   /** The read-only policy for operators. */
   operator: 'moult-operator',
   application: (name: string): string => `application-${name}`,
+  /** The policy of an application's client agents. */
+  applicationAgent: (name: string): string => `moult-agent-${name}`,
 } as const;
 
 const quoted = (text: string): string => JSON.stringify(text);
@@ -54,6 +56,15 @@ export function applicationRules({
   return [
     rule('key_prefix', prefix, 'write'),
     ...['agent', 'node', 'service', 'session'].map((resource) => rule(`${resource}_prefix`, name, 'write')),
+    rule('node_prefix', '', 'read'),
+    rule('service_prefix', '', 'read'),
+  ].join('\n');
+}
+
+/** The ACL rules of an application's client agents: they register their own nodes, and read the catalog to answer DNS queries. Pure. */
+export function applicationAgentRules(name: string): string {
+  return [
+    rule('node_prefix', name, 'write'),
     rule('node_prefix', '', 'read'),
     rule('service_prefix', '', 'read'),
   ].join('\n');

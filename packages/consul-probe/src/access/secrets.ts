@@ -27,6 +27,8 @@ export const operatorSecretNames = {
   management: 'management-token',
   moult: 'moult-token',
   operator: 'operator-token',
+  /** The service mesh CA that agents use. It is no secret. */
+  meshRoot: 'mesh-root',
   application: (name: string): string => `application-${name}`,
 } as const;
 

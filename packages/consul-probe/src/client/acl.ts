@@ -27,6 +27,8 @@ export interface ConsulAcl {
   tokens(more?: CallOptions): Promise<readonly AclToken[]>;
   /** The accessor of this client's token, or null if Consul does not know the token. */
   ownAccessor(more?: CallOptions): Promise<string | null>;
+  /** The secret of a token. Needs `acl:write`. */
+  secretOf(accessor: string, more?: CallOptions): Promise<string>;
   /** Creates a token with this secret and one policy, whose name becomes the description. An existing token is left unchanged. */
   makeToken(wanted: { readonly policy: string; readonly secret: string }, more?: CallOptions): Promise<void>;
   /** Deletes a token if it exists. */
@@ -39,6 +41,8 @@ const defaultDeadlineMs = 10_000;
 const policies = z.array(z.object({ ID: z.string(), Name: z.string() }));
 
 const accessor = z.object({ AccessorID: z.string() });
+
+const revealed = z.object({ SecretID: z.string() });
 
 const tokens: z.ZodType<readonly AclToken[]> = z.array(
   z
@@ -94,6 +98,8 @@ export function consulAcl(transport: Transport, options: ClientOptions = {}): Co
         throw error;
       }
     },
+    secretOf: async (id, more = {}) =>
+      (await askFor(caller, { ...more, method: 'GET', path: `/v1/acl/token/${id}` }, revealed)).SecretID,
     makeToken: async ({ policy, secret }, more = {}) => {
       const body = JSON.stringify({ SecretID: secret, Description: policy, Policies: [{ Name: policy }] });
       const refusal = await refusalOf(ask(caller, { ...more, method: 'PUT', path: '/v1/acl/token', body }));

@@ -95,6 +95,8 @@ export interface GossipMember {
   readonly address: string;
   readonly role: 'server' | 'client';
   readonly status: 'alive' | 'leaving' | 'left' | 'failed' | 'unknown';
+  /** Its version of Consul. Absent if it reports none. */
+  readonly version?: string;
 }
 
 // The gossip states, indexed by Serf's numeric MemberStatus: https://github.com/hashicorp/serf
@@ -113,6 +115,8 @@ const members: z.ZodType<readonly GossipMember[]> = z.array(
       address: Addr,
       role: Tags?.['role'] === 'consul' ? ('server' as const) : ('client' as const),
       status: gossipStates[Status] ?? ('unknown' as const),
+      // The tag has the form VERSION:COMMIT.
+      ...(Tags?.['build'] !== undefined && { version: Tags['build'].replace(/:.*/s, '') }),
     })),
 );
 

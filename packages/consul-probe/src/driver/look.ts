@@ -1,5 +1,5 @@
 import { answersOf, memberAnswer, type Observer } from '@moult/member-probe';
-import type { ServiceSeen } from '@moult/rolling-upgrade';
+import type { AgentSeen, ServiceSeen } from '@moult/rolling-upgrade';
 import type { ConsulClient } from '../client/client.js';
 import type { KeyValue } from '../client/kv.js';
 import { leaderAmong, memberFacts } from '../gather/gather.js';
@@ -44,6 +44,7 @@ export function consulObserver(
               ),
         guard: guard === null ? { kind: 'unread' } : { kind: guard.kind, settings: { ...guard.settings } },
         ...settingsSeen(seen, judged.consensus.voters.length, guard),
+        ...agentsSeen(seen),
       };
     },
   };
@@ -67,6 +68,18 @@ async function clusterSentinels(
   const options = { deadlineMs: context.questionMs };
   const read = await leader.readPrefix(context.prefix, 'consistent', options).catch(() => null);
   return read?.entries ?? null;
+}
+
+/** The client agents according to the server that knows the most of them, because one that has just started is still learning them. */
+function agentsSeen(seen: MembersSeen): Pick<ServiceSeen, 'agents'> {
+  const [members] = answersOf(seen)
+    .map(({ gossip }) => gossip.filter(({ role }) => role === 'client'))
+    .toSorted((one, other) => other.length - one.length);
+  const agents = members?.map(({ name, status, version = null }): AgentSeen => {
+    const state = status === 'alive' || status === 'failed' ? status : 'left';
+    return { name, state, version };
+  });
+  return agents === undefined ? {} : { agents };
 }
 
 /** The servers' settings that affect an upgrade. Empty if no member responded. */

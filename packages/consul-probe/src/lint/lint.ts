@@ -69,7 +69,7 @@ const migration: Finding = {
   setting: 'DisableUpgradeMigration',
   value: 'false',
   because:
-    'autopilot would keep servers of the new version without a vote and then take that of the old ones; disable it for the upgrade: consul operator autopilot set-config -disable-upgrade-migration=true',
+    'autopilot would keep servers of the new version without a vote and then take that of the old ones; disable it for the upgrade, on a server and with a management token in CONSUL_HTTP_TOKEN: consul operator autopilot set-config -disable-upgrade-migration=true',
 };
 
 /**

@@ -110,8 +110,8 @@ async function restore({ context }: Environment): Promise<void> {
   const { loader } = consulBackup;
   if (loader.kind !== 'online') throw new Error('Consul loads snapshots online');
   const restoring = { ...context, ...backup };
-  await loader.load(restoring);
-  await loader.load(restoring);
+  await loader.load(restoring, null);
+  await loader.load(restoring, null);
   await consulBackup.repairLogins(restoring);
   await consulBackup.repairLogins(restoring);
 }

@@ -13,14 +13,16 @@ import {
   consulAgentPorts,
   consulCommandLine,
   consulLoopback,
-  gossipRotation,
   loopbackProvisioning,
 } from './consul-service.js';
 import { gossipKeyName, newGossipKey } from './gossip-key.js';
+import { gossipRotation } from './gossip-rotation.js';
 import { consulLogins } from './logins.js';
+import { meshCaConstraints, meshCaRotation } from './mesh-ca.js';
 import { consulResize } from './resize.js';
 import { rpcTls } from './rpc-tls.js';
 import { certificatesFrom, renewServerCertificates } from './server-certificates.js';
+import { formatConsulCommand } from './server-commands.js';
 import { withTokens } from './token-renewal.js';
 
 const { authority, mode, rpcTls: rpcTlsName, agent, first } = consulAccess.secretNames.servers;
@@ -70,6 +72,8 @@ export const networkProvisioning: Provisioning = {
       secret: registration,
     },
   ],
+  dataProtections: [meshCaConstraints],
+  inspectCommand: { anonymous: formatConsulCommand('members') },
   certificates: {
     isCertificate: (name) => name.startsWith('https-'),
     reissue: renewServerCertificates,
@@ -86,7 +90,12 @@ export const networkProvisioning: Provisioning = {
 export const consul: ServiceDefinition = {
   ...consulLoopback,
   provisioning: networkProvisioning,
-  rotations: { default: withTokens(gossipRotation), rpc: rpcTls, authority: replaceAuthority() },
+  rotations: {
+    default: withTokens(gossipRotation),
+    rpc: rpcTls,
+    authority: replaceAuthority(),
+    mesh: meshCaRotation,
+  },
   resize: consulResize,
   access: accessToConsul,
   client: { ...consulCommandLine, served: { port: 8501, authority } },

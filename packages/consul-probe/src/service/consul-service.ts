@@ -1,13 +1,5 @@
-import type {
-  ClientPort,
-  ClientSupport,
-  Port,
-  Provisioning,
-  Rotation,
-  ServiceDefinition,
-} from '@moult/service';
+import type { ClientPort, ClientSupport, Port, Provisioning, ServiceDefinition } from '@moult/service';
 import { consulAccess } from '../access/consul-access.js';
-import { consulKeyring } from '../client/keyring.js';
 import { consulDriver } from '../driver/driver.js';
 import { checkProviderFiles } from '../driver/provider-files.js';
 import { consulRules } from '../driver/rules.js';
@@ -25,7 +17,7 @@ import { consulAdoption } from './adoption.js';
 import { consulBackup } from './backup.js';
 import { diagnostics } from './diagnostics.js';
 import { gossipKeyName, newGossipKey } from './gossip-key.js';
-import { gossipStageSays, nextGossipStage, writeGossipStage } from './gossip-renewal.js';
+import { gossipRotation } from './gossip-rotation.js';
 import { consulRebuild } from './rebuild.js';
 import { sharedGossipKey } from './shared-gossip-key.js';
 
@@ -64,23 +56,6 @@ export const loopbackProvisioning: Provisioning = {
     ...((await consulAccess.readRpcTls(secrets)) === 'accept' ? [] : ['rpc-tls' as const]),
   ],
   inspectCommand: { anonymous: 'consul members' },
-};
-
-/** Rotates the gossip key through Consul's keyring, without replacing a node. */
-export const gossipRotation: Rotation = {
-  next: nextGossipStage,
-  write: async (secrets, step, { reach }) => {
-    const transports = await Promise.all(reach.nodes.map((node) => consulTransport(reach, node)));
-    const [first = ''] = reach.nodes;
-    const member = await consulMember(reach, first);
-    const caller = await callerOf(reach);
-    await writeGossipStage(secrets, step, {
-      keyrings: transports.map((one) => consulKeyring(one, caller)),
-      members: () => member.agentMembers(),
-    });
-    return 'unchanged';
-  },
-  says: gossipStageSays,
 };
 
 /** Configures the `consul` command to reach the cluster through an SSH tunnel. */

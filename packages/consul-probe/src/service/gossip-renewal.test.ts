@@ -1,7 +1,6 @@
 import type { ConsulKeyring } from '../client/keyring.js';
-import type { GossipMember } from '../client/agent.js';
 import { expect, test } from 'vitest';
-import { type Gossip, nextGossipStage, writeGossipStage } from './gossip-renewal.js';
+import { type Gossip, nextGossipStage, readRotationKeyring, writeGossipStage } from './gossip-renewal.js';
 import type { RotationStep } from '@moult/service';
 
 /** A fake agent: its installed keys and its primary key. */
@@ -16,7 +15,6 @@ const old = 'b2xk';
 class Cluster {
   readonly agents: Agent[] = [1, 2, 3, 4].map(() => ({ keys: new Set([old]), sends: old }));
   readonly kept: Map<string, string> = new Map([['gossip-key', old]]);
-  members: readonly Pick<GossipMember, 'name' | 'status'>[] = [];
   /** The pairs of agents that could not decrypt each other's messages after some write. */
   readonly deaf: string[] = [];
   changes = 0;
@@ -51,8 +49,7 @@ class Cluster {
       use: (key) => this.#change(() => this.agents.forEach((one) => (one.sends = key))),
       remove: (key) => this.#change(() => this.agents.forEach(({ keys }) => keys.delete(key))),
     };
-    const members = () => Promise.resolve(this.members as readonly GossipMember[]);
-    return { keyrings: [keyring, keyring], members, joinsWithinMs: 0 };
+    return { keyrings: [keyring, keyring], joinsWithinMs: 0 };
   }
 
   async #change(does: () => void): Promise<void> {
@@ -122,15 +119,26 @@ test('an agent that joins with the old key gets the new one before that becomes 
   for (const { keys, sends } of cluster.agents) expect([sends, keys.has(key)]).toEqual([key, true]);
 });
 
-// Safety rule: an agent that is unreachable during a rotation would come back with a gossip key that no other agent accepts.
-test('nothing is changed while an agent is unreachable', async () => {
+test('an agent that starts from an issued keyring can communicate at every later stage, and loses the old key in the next rotation', async () => {
   const cluster = new Cluster();
-  cluster.members = [
-    { name: 'consul-1', status: 'alive' },
-    { name: 'app-1', status: 'failed' },
-    { name: 'app-2', status: 'left' },
-  ];
-  const begun = writeGossipStage(cluster.secrets, { from: null, to: 'both-keys' }, cluster.gossip);
-  await expect(begun).rejects.toThrow('consul force-leave app-1');
-  expect(cluster.changes).toBe(0);
+  expect(await readRotationKeyring(cluster.secrets)).toBeNull();
+  await writeGossipStage(cluster.secrets, { from: null, to: 'both-keys' }, cluster.gossip);
+  const keyring = (await readRotationKeyring(cluster.secrets)) ?? [];
+  const start = () => cluster.agents.push({ keys: new Set(keyring), sends: keyring[0] ?? '' });
+  start();
+  await renew(cluster, { from: 'both-keys', to: 'new-key' });
+  start();
+  await renew(cluster);
+  expect(cluster.deaf).toEqual([]);
+  expect(cluster.agents.map(({ keys }) => keys.size)).toEqual([1, 1, 1, 1, 1, 1]);
+});
+
+test('an agent that returns with the old primary key before that is removed gets the new one', async () => {
+  const cluster = new Cluster();
+  await writeGossipStage(cluster.secrets, { from: null, to: 'both-keys' }, cluster.gossip);
+  const away = cluster.agents.splice(0, 1);
+  await writeGossipStage(cluster.secrets, { from: 'both-keys', to: 'new-key' }, cluster.gossip);
+  cluster.agents.push(...away);
+  await writeGossipStage(cluster.secrets, { from: 'new-key', to: null }, cluster.gossip);
+  expect(cluster.deaf).toEqual([]);
 });

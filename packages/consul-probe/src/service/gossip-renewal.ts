@@ -1,8 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type SecretStore, poll, CommandFailed, type RotationStep, type Rotation } from '@moult/service';
+import { type SecretStore, poll, type RotationStep, type Rotation } from '@moult/service';
 import { gossipKeyName, newGossipKey } from './gossip-key.js';
 import type { ConsulKeyring } from '../client/keyring.js';
-import type { GossipMember } from '../client/agent.js';
 
 /** `both-keys`: every agent accepts both keys and encrypts with the old one. `new-key`: it encrypts with the new one. */
 type Stage = 'both-keys' | 'new-key';
@@ -17,7 +16,7 @@ export const nextGossipStage: Rotation['next'] = (stage, direction) =>
 /** Describes a stage of the gossip key rotation for the operator. */
 export function gossipStageSays(stage: string): string {
   const sends = stage === 'new-key' ? 'new' : 'old';
-  return `every agent accepts the old and the new gossip key, and encrypts with the ${sends} one`;
+  return `every running agent accepts the old and the new gossip key, and encrypts with the ${sends} one`;
 }
 
 /** The names of the secrets that keep the old and the new gossip key until the rotation ends. Instances do not read them. */
@@ -33,7 +32,6 @@ const joinsWithinMs = 30_000;
 export interface Gossip {
   /** The keyring of each server. A server without WAN peers has its own WAN keyring. */
   readonly keyrings: readonly ConsulKeyring[];
-  members(): Promise<readonly GossipMember[]>;
   /** How long the old key stays primary after the change in SSM (ms). Default: 30 s. */
   readonly joinsWithinMs?: number;
 }
@@ -49,28 +47,34 @@ export async function writeGossipStage(
   { from, to }: RotationStep,
   gossip: Gossip,
 ): Promise<void> {
-  await requireReachableAgents(gossip);
-  if (to === null) return removeOther(secrets, gossip);
+  if (to === null) return removeOthers(secrets, gossip);
   if (from === null) return install(gossip, await newKey(secrets));
   const name = to === 'new-key' ? copies.new : copies.old;
   const key = (await secrets.read([name])).get(name) ?? '';
   await install(gossip, key);
   await secrets.replace(gossipKeyName, key);
   await sleep(gossip.joinsWithinMs ?? joinsWithinMs);
-  // Install the key again, because agents that joined in the meantime have only the key that they started with.
+  await use(gossip, key);
+}
+
+/** Makes a key the primary one. It installs the key again, because agents that have joined since have only the keys that they started with. */
+async function use(gossip: Gossip, key: string): Promise<void> {
   await install(gossip, key);
   for (const keyring of gossip.keyrings) await keyring.use(key);
 }
 
-/** Refuses the rotation while an agent is unreachable, because it would keep its old key and could not rejoin. */
-async function requireReachableAgents(gossip: Gossip): Promise<void> {
-  const away = (await gossip.members()).filter(({ status }) => status === 'failed').map(({ name }) => name);
-  if (away.length === 0) return;
-  throw CommandFailed.of(
-    'agent-unreachable',
-    4,
-    `${away.join(', ')} would not receive the new gossip key: restart the agent or, if its instance is gone, run on a server: consul force-leave ${away[0] ?? ''}`,
-  );
+/**
+ * The keyring for an agent that starts during a rotation, with the new key first. An agent encrypts with its first key, so this one joins at
+ * every stage, and after the rotation. Null if no rotation is in progress.
+ */
+export async function readRotationKeyring(
+  secrets: Pick<Secrets, 'list' | 'read'>,
+): Promise<readonly string[] | null> {
+  const names = [copies.new, copies.old];
+  const present = await secrets.list();
+  if (!names.every((name) => present.includes(name))) return null;
+  const keys = await secrets.read(names);
+  return names.map((name) => keys.get(name) ?? '');
 }
 
 /** Generates the new key once: a resumed rotation reuses it, because some agents may already have it. */
@@ -106,12 +110,16 @@ async function install({ keyrings }: Gossip, key: string): Promise<void> {
   }
 }
 
-/** Ends a gossip key rotation: removes the key that is no longer used from Consul's keyrings, then deletes the stored copies of both keys. */
-async function removeOther(secrets: Secrets, { keyrings }: Gossip): Promise<void> {
-  const names = (await secrets.list()).filter((name) => name === copies.old || name === copies.new);
-  const current = (await secrets.read([gossipKeyName])).get(gossipKeyName);
-  for (const key of (await secrets.read(names)).values()) {
-    if (key !== current) for (const keyring of keyrings) await keyring.remove(key);
+/**
+ * Ends a gossip key rotation: removes all other keys from Consul's keyrings, then deletes the stored copies. An agent that has returned
+ * since may still encrypt with the other key, and one that started from an issued keyring has a key of an earlier rotation.
+ */
+async function removeOthers(secrets: Secrets, gossip: Gossip): Promise<void> {
+  const current = (await secrets.read([gossipKeyName])).get(gossipKeyName) ?? '';
+  await use(gossip, current);
+  for (const keyring of gossip.keyrings) {
+    const installed = new Set((await keyring.rings()).flatMap(({ keys }) => [...keys.keys()]));
+    for (const key of installed) if (key !== current) await keyring.remove(key);
   }
-  await secrets.delete(names);
+  await secrets.delete((await secrets.list()).filter((name) => name === copies.old || name === copies.new));
 }

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { demandToken } from '../access/demand-token.js';
 import { Cluster } from '../test-support/cluster.js';
 import { memoryStore } from '../test-support/memory-store.js';
-import { placeOf } from './consul-access.js';
+import { placeOf } from './access-place.js';
 import { consulLogins } from './logins.js';
 
 test('deleted tokens are detected, and created again with the one that remains', async () => {

@@ -13,7 +13,7 @@ import { operatorSecretNames, serverSecretNames } from '../access/secrets.js';
 import type { ConsulAcl } from '../client/acl.js';
 import { consulClient } from '../client/client.js';
 import { asConsul } from './as-consul.js';
-import { placeOf } from './consul-access.js';
+import { placeOf } from './access-place.js';
 
 /** One of Moult's tokens. Its user is the name of its policy. */
 interface Token extends Omit<StoredLogin, 'isAccepted'> {

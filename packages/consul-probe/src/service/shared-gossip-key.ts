@@ -4,13 +4,14 @@ import { consulKeyring, type GossipRing } from '../client/keyring.js';
 import type { GossipMember } from '../client/agent.js';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { callerOf, consulTransport } from '../access/consul-api.js';
+import { formatConsulCommand } from './server-commands.js';
 import type { ClusterConnection, SharedSecret, SharedSecretAnswer } from '@moult/service';
 
 /** The gossip key, which all agents share and which can be read back from a server. */
 export const sharedGossipKey: SharedSecret = {
   name: gossipKeyName,
   ask: askKey,
-  byHand: 'consul keyring -list',
+  byHand: formatConsulCommand('keyring -list'),
 };
 
 async function askKey(reach: ClusterConnection): Promise<SharedSecretAnswer> {

@@ -1,5 +1,5 @@
 import { consulAccess } from '../access/consul-access.js';
-import { placeOf } from './consul-access.js';
+import { placeOf } from './access-place.js';
 import { operatorsOf, renewServerCertificates } from './server-certificates.js';
 import type { RotationContext, Rotation } from '@moult/service';
 
@@ -16,6 +16,7 @@ const before = 'new-key';
  */
 export function withTokens(gossip: Rotation): Rotation {
   return {
+    ...gossip,
     next: (from, direction) => {
       if (from === stage) return direction === 'forward' ? null : before;
       return from === before && direction === 'forward' ? stage : gossip.next(from, direction);

@@ -1,3 +1,14 @@
+/** The types of the records that Moult reads. Consul never renumbers them (`MessageType` in `agent/structs`). */
+export const recordTypes = {
+  registration: 0,
+  key: 2,
+  session: 3,
+  caRoot: 13,
+  caKey: 14,
+  caConfiguration: 15,
+  token: 17,
+} as const;
+
 /** The layout of a MessagePack value after its first byte. https://github.com/msgpack/msgpack/blob/master/spec.md#formats */
 interface Format {
   /** The width of the value's length field in bytes. Zero if it has none. */

@@ -1,20 +1,17 @@
 import { createHash } from 'node:crypto';
-import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
-import { createGunzip, createGzip } from 'node:zlib';
-import { extract, pack } from 'tar-stream';
+import { createGzip } from 'node:zlib';
+import { pack } from 'tar-stream';
 import { z } from 'zod';
-import { selectRecords } from './records.js';
+import { fileOf } from './archive-file.js';
+import { recordTypes, selectRecords } from './records.js';
 
-/** The record types of the CA's roots, private keys and configuration. Consul never renumbers them (`MessageType` in `agent/structs`). */
-const caTypes: ReadonlySet<number | 'header'> = new Set([13, 14, 15]);
-
-/** The record type of an ACL token. */
-const tokenType = 17;
-
-/** Archives are decompressed in slices, so that the uncompressed state is never in memory as a whole. */
-const sliceBytes = 64 * 1024;
+const caTypes: ReadonlySet<number | 'header'> = new Set([
+  recordTypes.caRoot,
+  recordTypes.caKey,
+  recordTypes.caConfiguration,
+]);
 
 /** Reads the records of the CA that certifies agents and services from a verified snapshot. They hold private keys. Empty if it has no CA. */
 export function readCa(snapshot: Uint8Array): Promise<Uint8Array> {
@@ -31,7 +28,7 @@ export async function replaceCa(
   revoked: readonly string[] = [],
 ): Promise<Uint8Array> {
   const isKept = (type: number | 'header', record: Buffer): boolean =>
-    type === tokenType ? !revoked.some((accessor) => record.includes(accessor)) : !caTypes.has(type);
+    type === recordTypes.token ? !revoked.some((accessor) => record.includes(accessor)) : !caTypes.has(type);
   const state = async function* (): AsyncGenerator<Uint8Array> {
     yield* selectRecords(fileOf(snapshot, 'state.bin'), isKept);
     yield ca;
@@ -64,28 +61,4 @@ async function measure(
     size += chunk.byteLength;
   }
   return { size, sum: hash.digest('hex') };
-}
-
-async function* fileOf(snapshot: Uint8Array, name: string): AsyncGenerator<Uint8Array> {
-  const slices = Array.from({ length: Math.ceil(snapshot.byteLength / sliceBytes) }, (_, at) =>
-    snapshot.subarray(at * sliceBytes, (at + 1) * sliceBytes),
-  );
-  const gunzip = createGunzip({ chunkSize: sliceBytes });
-  const archive = extract();
-  Readable.from(slices)
-    .pipe(gunzip)
-    .once('error', (error) => archive.destroy(error))
-    .pipe(archive);
-  try {
-    for await (const file of archive) {
-      if (file.header.name === name) {
-        yield* file as AsyncIterable<Uint8Array>;
-        return;
-      }
-      file.resume();
-    }
-    throw new Error(`The snapshot has no ${name}.`);
-  } finally {
-    gunzip.destroy();
-  }
 }

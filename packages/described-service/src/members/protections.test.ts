@@ -26,7 +26,9 @@ async function check(name: string, output: string, code = 0): Promise<readonly s
   };
   const path = join(import.meta.dirname, `../../descriptions/${name}.moult.yaml`);
   const { provisioning } = describedService(await loadDescription({ name, path }));
-  return Promise.all((provisioning?.dataProtections ?? []).map((one) => one.check({ run }, 'node-1')));
+  return Promise.all(
+    (provisioning?.dataProtections ?? []).map((one) => one.check({ run } as ClusterConnection, 'node-1')),
+  );
 }
 
 const acl = (operation: string, type: string): string =>

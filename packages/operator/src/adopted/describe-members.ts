@@ -8,6 +8,7 @@ import {
   type Progress,
   warningsOf,
 } from '@moult/rolling-upgrade';
+import { formatAgents, summariseAgents } from '../render/agent-lines.js';
 import { formatDataRepairs, summariseDataRepairs } from '../render/data-repair-lines.js';
 import { leadershipLine, leadershipOf } from '../render/leadership.js';
 import { cautionLine } from '../render/plan-lines.js';
@@ -38,11 +39,15 @@ export async function describeMembers(
   if (leadership !== null) account.say(renameRoles(leadership, roles));
   const dataRepairs = summariseDataRepairs(seen, account.typed);
   const warnings = [...warningsOf(seen), ...cautions].map((caution) => cautionLine(caution));
-  for (const line of [...warnings, ...formatDataRepairs(dataRepairs)]) account.say(line);
+  const agents = summariseAgents(seen.service);
+  const versions = members.flatMap(({ answer }) => (answer.kind === 'answered' ? answer.version : []));
+  for (const line of [...formatAgents(agents, versions), ...warnings, ...formatDataRepairs(dataRepairs)])
+    account.say(line);
   account.say(formatNodeHints(account.typed));
   const described: object = {
     cluster,
     members,
+    ...agents,
     ...dataRepairs,
     certificates: await listCertificates(session, seen.at),
   };

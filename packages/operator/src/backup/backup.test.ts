@@ -10,11 +10,13 @@ import { journalOf } from '../operations/current-run.js';
 import { readUnfinishedRestore } from '../operations/restore-record.js';
 import { BackupAccount } from '../testing/backup-account.js';
 import { saveLocalSnapshots } from '../testing/local-snapshots.js';
+import { createOnlineLoader } from '../testing/online-loader.js';
 import { clusterTags } from '../testing/recorded-session.js';
 import { description } from '../testing/test-session.js';
 import { backUpBeforeChange } from './backup.js';
 import { discardData } from './discard-volumes.js';
-import { abandonRestore, restore } from './restore.js';
+import { abandonRestore } from './abandon-restore.js';
+import { restore } from './restore.js';
 
 const dayMs = 86_400_000;
 const yes = () => Promise.resolve(true);
@@ -187,7 +189,7 @@ test('an online load that is resumed takes new snapshots, because the members ha
   const journal = new S3RestoreJournal(session.clients.s3, recordsLocation(session));
   for (const entry of (await journal.read()).entries.slice(-1))
     await journal.record({ ...entry, stage: 'start' });
-  Object.assign(session.release.service.backup ?? {}, { loader: { kind: 'online', load: yes } });
+  Object.assign(session.release.service.backup ?? {}, { loader: createOnlineLoader() });
   await restore(session, { ...newest, id });
   expect(account.snapshots.size).toBe(7);
 });
@@ -258,7 +260,7 @@ test("an upgrade's local copy is listed, and refused once its passwords have cha
     method: 'snapshot',
     passwords: ['root'],
     series: () => 'one',
-    loader: { kind: 'online', load: ({ snapshot }) => Promise.resolve(void loaded.push(String(snapshot))) },
+    loader: createOnlineLoader(({ snapshot }) => loaded.push(String(snapshot))),
   });
   const folder = `${account.session.folder}/prod/consul`;
   const session = { ...account.session, folder };

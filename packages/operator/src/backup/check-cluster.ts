@@ -31,7 +31,7 @@ export async function checkCluster(
   const other = [stack.release, ...releases].find((one) => one !== release.name);
   const hasBegun = await hasStoppedMembers(session);
   if (other !== undefined && !hasBegun) {
-    const because = `The cluster runs ${other}. Restore it with that release, finish its upgrade first, or destroy it without --delete-data and restore again.`;
+    const because = `The cluster runs ${other}. Restore it with that release, finish its upgrade first, or terminate its instances and restore again.`;
     throw CommandFailed.of('other-release', 4, because, typed.other('status'));
   }
   const imageId = stack.release === release.name ? stack.imageId : (config.imageId ?? null);

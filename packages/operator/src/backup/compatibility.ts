@@ -134,6 +134,6 @@ function checkSnapshotSize(
   const problem = isTooLarge ? `Loading the backup needs volumes of ${String(neededGiB)} GiB.` : overLimit;
   if (problem == null) return null;
   const remedy =
-    'Apply that change first. If the cluster is beyond repair, run destroy without --delete-data, and restore with the change.';
+    'Apply that change first. If the cluster is beyond repair, terminate its instances, and restore then creates it with the change.';
   return `${problem} ${remedy}`;
 }

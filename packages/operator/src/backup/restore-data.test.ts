@@ -4,9 +4,11 @@ import { expect, test, vi } from 'vitest';
 import { backup } from '../compat/session.js';
 import { SshPools } from '../provisioned/engine/open-cluster.js';
 import { named } from '../testing/aws-clients.js';
+import { createOnlineLoader } from '../testing/online-loader.js';
 import { BackupAccount } from '../testing/backup-account.js';
 import { describeDowntime } from './downtime-estimate.js';
-import { abandonRestore, restore } from './restore.js';
+import { abandonRestore } from './abandon-restore.js';
+import { restore } from './restore.js';
 import { backupsOf, findBackup } from './stored-backups.js';
 
 const confirm = () => Promise.resolve(true);
@@ -137,11 +139,7 @@ test.each<[string, Partial<Parameters<typeof describeDowntime>[0]>, string[]]>([
   ],
   ['a new cluster', { isNew: true }, ['104 min']],
   ['an upload to each member', { kind: 'snapshot', sizeMiB: 8192 }, ['6 min', '82 min', '88 min']],
-  [
-    'an online load',
-    { kind: 'snapshot', sizeMiB: 2048, loader: { kind: 'online', load: () => Promise.resolve() } },
-    ['10 min'],
-  ],
+  ['an online load', { kind: 'snapshot', sizeMiB: 2048, loader: createOnlineLoader() }, ['10 min']],
 ])('the estimate includes %s', (_, size, durations) => {
   const lines = describeDowntime({
     kind: 'volume',

@@ -29,6 +29,12 @@ export interface RestoreJob extends BackupContent, Omit<Restorable, 'read'> {
   readonly survivor?: string;
   /** The survivors of a partitioned service, which keep their data. */
   readonly kept?: readonly string[] | undefined;
+  /** Whether the backup is of this cluster, and from a time when it had its present secrets. */
+  readonly isOwnBackup?: boolean;
+  /** Set if members that load the backup while they run are emptied first. */
+  readonly reset?: true;
+  /** Whether the confirmation has warned that the cluster cannot keep the state on which its clients depend. */
+  readonly hasWarned?: boolean;
 }
 
 /** How much longer a step may take on a volume that still loads lazily. It allows for 3 MiB/s; users report about 5. */
@@ -44,15 +50,17 @@ export function chooseLoader(support: BackupSupport, { data }: BackupManifest): 
   return (data.kind === 'volume' ? findVolumeSource(support)?.loader : undefined) ?? support.loader;
 }
 
-/** The stages of a restore that bring the backup to the nodes. Each is idempotent. */
+/** The stages of a restore that bring the backup to stopped members. Each is idempotent. */
 export class RestoreData {
   readonly #nodes: RestoreNodes;
   readonly #job: RestoreJob;
   readonly #support: BackupSupport;
+  readonly #loader: OfflineLoader;
   readonly #sources: SourceVolumes;
   #damage: Damage | undefined;
 
-  constructor(nodes: RestoreNodes, job: RestoreJob) {
+  constructor(nodes: RestoreNodes, job: RestoreJob, loader: OfflineLoader) {
+    this.#loader = loader;
     this.#nodes = nodes;
     this.#job = job;
     this.#support = requireCapability(nodes.target.service, 'backup');
@@ -62,14 +70,12 @@ export class RestoreData {
   /** Does everything that needs no stopped member. After a failure, nothing of the backup remains on the nodes. */
   async prepare(): Promise<void> {
     const { leased, members } = this.#nodes;
-    const { manifest, survivor } = this.#job;
-    const loader = chooseLoader(this.#support, manifest);
-    if (loader.kind !== 'offline') return;
+    const { survivor } = this.#job;
     try {
       await this.#verify();
       await this.#findDamage();
       // In a recovery the members are stopped already, so copying early gains nothing.
-      if (survivor === undefined) await runOnEach(members, (member) => this.#stage(member, loader));
+      if (survivor === undefined) await runOnEach(members, (member) => this.#stage(member));
     } catch (error) {
       await removeSourceVolumes(leased, this.#sources);
       if (survivor === undefined) await discardCopies(leased, this.#nodes.target, members);
@@ -78,12 +84,10 @@ export class RestoreData {
     }
   }
 
-  /** Replaces every member's data, if the service loads it offline. */
+  /** Replaces every member's data. */
   async load(revokedLogins: readonly string[]): Promise<void> {
     const nodes = this.#nodes;
-    const { manifest, survivor, kept = [] } = this.#job;
-    const loader = chooseLoader(this.#support, manifest);
-    if (loader.kind !== 'offline') return;
+    const { survivor, kept = [] } = this.#job;
     const { session, signals } = nodes.leased;
     // Stops all members again, because one may have been started by hand while the restore was interrupted.
     await runOnEach(nodes.members, (member) => nodes.stop(member));
@@ -94,7 +98,7 @@ export class RestoreData {
     });
     const load = async (member: Member): Promise<void> => {
       await nodes.mount(member);
-      const source = await this.#openSource(member, loader, ageMs);
+      const source = await this.#openSource(member, ageMs);
       const damaged = selectRebuilt(damage, member.name);
       await loadSnapshot(nodes.scripts(member), { ...source, damaged, revokedLogins });
       session.say(`${member.name} has loaded the backup`);
@@ -154,10 +158,10 @@ export class RestoreData {
   }
 
   /** Loads a node's temporary volume, and copies the backup beside its data. */
-  async #stage(member: Member, loader: OfflineLoader): Promise<void> {
+  async #stage(member: Member): Promise<void> {
     const { say } = this.#nodes.leased.session;
     const { data } = this.#job.manifest;
-    const load = await this.#openSource(member, loader, this.#measureAge());
+    const load = await this.#openSource(member, this.#measureAge());
     const volume = typeof load.data === 'string' ? load.data : null;
     const isLoaded = volume === null || (await this.#waitUntilLoaded(member, volume));
     const scripts = this.#nodes.scripts(member);
@@ -190,14 +194,23 @@ export class RestoreData {
   }
 
   /** An instance that was launched after `prepare` gets a temporary volume here. The staged copy is still on its data volume. */
-  async #openSource({ name, instance }: Member, loader: OfflineLoader, ageMs: number): Promise<SnapshotLoad> {
+  async #openSource({ name, instance }: Member, ageMs: number): Promise<SnapshotLoad> {
     const { restore, snapshot, stream, manifest, survivor } = this.#job;
     const { description: cluster, service } = this.#nodes.target;
     const nowMs = Date.parse(manifest.at) + ageMs;
     const { release, config } = this.#nodes.leased.session;
     const hasArchive = release.archive !== undefined;
     const isCopy = manifest.environment !== config.environment;
-    const load = { cluster, restore, ageMs, nowMs, hasArchive, isCopy, service: service.name, loader };
+    const load = {
+      cluster,
+      restore,
+      ageMs,
+      nowMs,
+      hasArchive,
+      isCopy,
+      service: service.name,
+      loader: this.#loader,
+    };
     if (manifest.data.kind === 'snapshot') return { ...load, data: stream ?? snapshot };
     const own = manifest.volumes?.[name];
     const data = await this.#sources.attach(own ?? manifest.data.snapshot, instance, initializationMiBps);
@@ -210,7 +223,10 @@ export class RestoreData {
 }
 
 /** Works on all members at once. It rejects only after all have ended, so that no script is still running. */
-async function runOnEach(members: readonly Member[], work: (member: Member) => Promise<void>): Promise<void> {
+export async function runOnEach(
+  members: readonly Member[],
+  work: (member: Member) => Promise<void>,
+): Promise<void> {
   for (const end of await Promise.allSettled(members.map(work)))
     if (end.status === 'rejected') throw end.reason;
 }

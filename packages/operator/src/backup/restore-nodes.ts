@@ -96,11 +96,12 @@ export class RestoreNodes implements AsyncDisposable {
     );
   }
 
-  async start(member: Member): Promise<void> {
+  /** With `form`, the instance may bootstrap a new cluster until that permission is withdrawn. */
+  async start(member: Member, mode: 'form' | 'rejoin' = 'rejoin'): Promise<void> {
     const { name: node, instance } = member;
     await this.mount(member);
     await this.perform(`${node} to start`, (call) =>
-      this.cluster.ports.guests.startService({ kind: 'start-service', instance, node, mode: 'rejoin' }, call),
+      this.cluster.ports.guests.startService({ kind: 'start-service', instance, node, mode }, call),
     );
   }
 

@@ -15,7 +15,7 @@ import { RestoreNodes } from './restore-nodes.js';
 import { RestoreStages } from './restore-stages.js';
 
 /** The fields that every journal entry of one restore has. */
-type RestoreIdentity = Pick<RestoreEntry, 'backup' | 'recovery' | 'restore'>;
+type RestoreIdentity = Pick<RestoreEntry, 'backup' | 'recovery' | 'reset' | 'restore'>;
 
 /** A confirmed restore. */
 export interface RestoreRun extends InstanceRules {
@@ -103,13 +103,13 @@ async function runStages(
       0,
     ),
   );
-  // Members that do not admit clients yet may lack data, and only a restore lets clients in.
-  const mixedStages = nodes.target.service.backup?.admission === undefined ? ['load'] : ['load', 'start'];
+  const mixedStages = listMixedStages(nodes, job, isOnline);
   const members = new RestoreStages(nodes, job);
+  if (remaining.includes('stop')) await members.keepState();
   for (const stage of remaining) {
     // A recovery has stopped the members and taken their snapshots in order to choose its source.
     if (stage === 'stop' && job.recovery !== undefined) continue;
-    await recordStage(session, job, stage, mixedStages.includes(stage) && !isOnline ? { mixed: true } : {});
+    await recordStage(session, job, stage, mixedStages.includes(stage) ? { mixed: true } : {});
     await members[stage]().catch(async (error: unknown) => {
       // An interrupt leaves the recovery of a point in time running, because it can take hours.
       if (job.time !== undefined) nodes.leased.signals.leave.throwIfAborted();
@@ -138,10 +138,22 @@ async function runStages(
   return members.cautions;
 }
 
+/** The stages during which only a restore can bring the members into a usable state. */
+function listMixedStages(
+  { target }: RestoreNodes,
+  { reset }: RestoreJob,
+  isOnline: boolean,
+): readonly RestoreStage[] {
+  // Emptied members have no data until the backup is loaded.
+  if (isOnline) return reset === true ? ['load', 'start'] : [];
+  // Members that do not admit clients yet may lack data, and only a restore lets clients in.
+  return target.service.backup?.admission === undefined ? ['load'] : ['load', 'start'];
+}
+
 /** Appends an entry to the journal of restores, and invalidates the runs that were planned before it. Call it under the lease. */
 export async function recordStage(
   session: ClusterSession,
-  { restore, backup, recovery }: RestoreIdentity,
+  { restore, backup, recovery, reset }: RestoreIdentity,
   stage: RestoreStage,
   more: Pick<RestoreEntry, 'mixed'> = {},
 ): Promise<void> {
@@ -150,6 +162,7 @@ export async function recordStage(
     ...entry,
     ...more,
     ...(recovery && { recovery }),
+    ...(reset && { reset }),
   });
   await fenceRuns(recordsOf(session), `${session.holder} ${stage}`);
 }

@@ -9,6 +9,7 @@ import { accessContext } from '../provisioned/session/cluster-secrets.js';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
 import { ArchiveData } from './archive-data.js';
 import { undoRunSettings } from './backup-content.js';
+import { OnlineData } from './online-data.js';
 import { chooseLoader, RestoreData, type RestoreJob } from './restore-data.js';
 import type { RestoreNodes } from './restore-nodes.js';
 
@@ -30,7 +31,7 @@ export class RestoreStages {
   cautions: readonly string[] = [];
   readonly #nodes: RestoreNodes;
   readonly #job: RestoreJob;
-  readonly #data: ArchiveData | RestoreData;
+  readonly #data: ArchiveData | OnlineData | RestoreData;
   readonly #support: BackupSupport;
   readonly #logins: RestoredLogins | null;
   #isStarted = false;
@@ -40,21 +41,26 @@ export class RestoreStages {
     this.#job = job;
     const { time, restore, manifest, saved } = job;
     const { environment } = manifest;
-    this.#data =
-      time === undefined
-        ? new RestoreData(nodes, job)
-        : new ArchiveData(nodes, restore, { time, environment });
+    this.#support = requireCapability(nodes.target.service, 'backup');
+    const loader = chooseLoader(this.#support, manifest);
+    if (time !== undefined) this.#data = new ArchiveData(nodes, restore, { time, environment });
+    else if (loader.kind === 'online') this.#data = new OnlineData(nodes, job, loader);
+    else this.#data = new RestoreData(nodes, job, loader);
     this.#logins = RestoredLogins.open(nodes.leased.session, {
       restore,
       environment,
       at: time ?? manifest.at,
       saved,
     });
-    this.#support = requireCapability(nodes.target.service, 'backup');
   }
 
-  prepare(): Promise<void> {
-    return this.#data.prepare();
+  /** Reads the state that the cluster keeps from members that are about to be emptied. */
+  async keepState(): Promise<void> {
+    if (this.#data instanceof OnlineData) await this.#data.keepState();
+  }
+
+  async prepare(): Promise<void> {
+    if (!(this.#data instanceof OnlineData)) await this.#data.prepare();
   }
 
   async stop(): Promise<void> {
@@ -77,14 +83,9 @@ export class RestoreStages {
     await this.#restoreSecrets();
     await this.#removeForeignMembers();
     const { admission } = this.#support;
-    await this.#startMembers(admission?.closeScript);
-    const loader = chooseLoader(this.#support, this.#job.manifest);
-    if (loader.kind === 'online') {
-      const revokedLogins = await this.#readRevokedLogins();
-      await this.#nodes.retry('the backup to load', () =>
-        loader.load({ ...this.#buildContext(), revokedLogins }),
-      );
-    }
+    await this.#startMembers(admission?.closeScript, this.#job.reset === true ? 'form' : 'rejoin');
+    if (this.#data instanceof OnlineData)
+      await this.#data.upload({ ...this.#buildContext(), revokedLogins: await this.#readRevokedLogins() });
     if (admission !== undefined) {
       await this.#nodes.retry('the members to admit clients', () => admission.open(this.#buildContext()));
       // `repairLogins` of such a service can take hours, during which clients are served.
@@ -100,6 +101,7 @@ export class RestoreStages {
     const { description } = nodes.target;
     // A resumed restore may have launched an instance, whose member is stopped.
     if (!this.#isStarted) await this.#startMembers();
+    await this.#releaseLocks();
     await nodes.retry('the members to form the cluster', () =>
       this.#support.repairLogins(this.#buildContext()),
     );
@@ -145,6 +147,14 @@ export class RestoreStages {
     );
   }
 
+  /** It comes first in its stage, because clients are served already. */
+  async #releaseLocks(): Promise<void> {
+    const lines = await this.#nodes.retry('the restored locks to be released', async () =>
+      this.#support.releaseLocks?.(this.#buildContext()),
+    );
+    for (const line of lines ?? []) this.#nodes.leased.session.say(line);
+  }
+
   /** It is part of the last stage, so that a restore which is killed before it has printed this prints it when it resumes. */
   async #sayDisabled(): Promise<void> {
     const context = this.#buildContext();
@@ -155,14 +165,14 @@ export class RestoreStages {
     for (const line of lines ?? []) this.#nodes.leased.session.say(line);
   }
 
-  async #startMembers(beforeStart?: string): Promise<void> {
+  async #startMembers(beforeStart?: string, mode: 'form' | 'rejoin' = 'rejoin'): Promise<void> {
     for (const member of this.#nodes.members) {
       if (beforeStart !== undefined)
         await this.#nodes.retry(`${member.name} to prepare its start`, () =>
           runAsRoot(this.#nodes.scripts(member), beforeStart),
         );
       await this.#nodes.setStartAtBoot(member, 'enable');
-      await this.#nodes.start(member);
+      await this.#nodes.start(member, mode);
     }
     this.#isStarted = true;
   }
@@ -212,11 +222,12 @@ export class RestoreStages {
       target,
       cluster,
     } = this.#nodes;
-    const { snapshot, saved, manifest } = this.#job;
+    const { snapshot, saved, manifest, isOwnBackup = false } = this.#job;
     return {
       ...accessContext(secretsOf(session), target.description, cluster.reach, session.now()),
       snapshot,
       saved,
+      isOwnBackup,
       isCopy: manifest.environment !== session.config.environment,
     };
   }

@@ -7,7 +7,8 @@ import { admitSession } from '../provisioned/session/admit-session.js';
 import { type ClusterSession, recordsLocation } from '../provisioned/session/cluster-session.js';
 import { recordedSession } from '../testing/recorded-session.js';
 import { refuseIncompatible } from './compatibility.js';
-import { abandonRestore, restore } from './restore.js';
+import { abandonRestore } from './abandon-restore.js';
+import { restore } from './restore.js';
 
 const manifest: BackupManifest = {
   version: 1,

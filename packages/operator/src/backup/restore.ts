@@ -1,18 +1,17 @@
 import { randomUUID } from 'node:crypto';
 import type { RestoreEntry } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { CommandFailed, type ExitCode, requireCapability } from '@moult/service';
-import { describeOperation } from '../operations/describe-operation.js';
-import { readRestoreBlocker, readUnfinishedRestore } from '../operations/restore-record.js';
+import { CommandFailed, type ExitCode, type KeptState, requireCapability } from '@moult/service';
+import { readUnfinishedRestore } from '../operations/restore-record.js';
 import { admitCommand } from '../operations/with-operation.js';
 import { frontendOf } from '../program/frontend.js';
 import { reportDeclined } from '../program/outcome.js';
 import { create } from '../provisioned/commands/create.js';
+import { hasRecordsSince } from '../provisioned/logins/restored-logins.js';
 import { applyStack } from '../provisioned/rollout/apply-stack.js';
-import { openObservedCluster } from '../provisioned/rollout/open-run.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { recreateVolumes } from '../provisioned/rollout/repair-target.js';
-import { admitSession, assignCommand } from '../provisioned/session/admit-session.js';
+import { assignCommand } from '../provisioned/session/admit-session.js';
 import { chooseImage } from '../provisioned/session/choose-image.js';
 import {
   clusterLabel,
@@ -25,21 +24,19 @@ import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-
 import { isBare } from '../rollout/situation.js';
 import { checkCluster } from './check-cluster.js';
 import { chooseBackup } from './choose-backup.js';
-import { observeMembers, openSsh, readRunningStack } from './cluster-state.js';
+import { openSsh, readRunningStack } from './cluster-state.js';
 import { refuseIncompatible } from './compatibility.js';
 import { replaceVolumes } from './discard-volumes.js';
 import { sayArchiveDowntime, sayDowntime } from './downtime-estimate.js';
 import { presetPlacement, refuseOtherPlacement } from './initial-size.js';
+import { needsReset, previewKept } from './online-data.js';
 import { createSourceRefusal } from './other-restore.js';
-import { isPointInTime, parsePointInTime } from './point-in-time.js';
+import { parsePointInTime } from './point-in-time.js';
 import { checkCertificates, checkCredentials } from './restore-checks.js';
-import { chooseLoader, type RestoreJob } from './restore-data.js';
-import { remountVolumes } from './restore-instances.js';
+import type { RestoreJob } from './restore-data.js';
 import { sayApplicationSteps, sayLostWrites, sayServiceSteps } from './restore-notices.js';
 import { findVolumeLosses, recordStage, runRestore } from './restore-run.js';
 import { refuseDamagingRestore } from './restored-version.js';
-import { SourceArchive } from './source-archive.js';
-import { removeRestoreLeftovers } from './staged-copies.js';
 import type { Restorable } from './stored-backups.js';
 import { recoverFromSurvivor } from './survivor-recovery.js';
 
@@ -57,6 +54,9 @@ export interface RestoreRequest {
   /** Creates the cluster from its definition if no instances exist to restore into. Omit for a ready-made release, which has `create`. */
   readonly creator?: () => Promise<Creator>;
 }
+
+/** The restore of a backup, with the backup's place in the journal. */
+type BackupJob = Pick<RestoreEntry, 'backup'> & RestoreJob;
 
 /** Creates a cluster, which `session` then works on. */
 interface Creator {
@@ -111,21 +111,18 @@ async function restoreBackup(
   const stack = creator === null ? await readRunningStack(session) : null;
   const losses = stack === null ? [] : await findVolumeLosses(session, stack, unfinished);
   await sayEffects(session, chosen, stack);
+  const isOwnBackup = await hasRecordsSince(session, manifest);
+  const kept = await previewKept(session, { manifest, ...content, isOwnBackup }, { stack, unfinished });
   await checkCredentials(session, unfinished);
   if (!(await request.confirm(`${creator?.isNew === true ? 'Create' : 'Stop'} ${label} and restore it?`)))
     return reportDeclined(session);
   const backup = { environment: manifest.environment, id: manifest.id };
-  const job = { ...content, ...chosen, backup, restore: unfinished?.restore ?? `restore-${randomUUID()}` };
+  const id = unfinished?.restore ?? `restore-${randomUUID()}`;
+  const job = { ...content, ...chosen, backup, restore: id, isOwnBackup, hasWarned: kept?.warning != null };
   if (stack !== null) await prepareStack(session, stack, losses);
   if (creator === null) await openSsh(session);
-  else {
-    await withClusterLease(session, (leased) => recordStage(leased.session, job, 'create'));
-    if (creator.isNew) await replaceVolumes(creator.session, job.restore);
-    await checkCertificates(creator.session);
-    await presetPlacement(creator.session, job);
-    const code = await creator.create();
-    if (code !== 0) return code;
-  }
+  const code = creator === null ? 0 : await createTarget(session, creator, { job, kept });
+  if (code !== 0) return code;
   const cautions = await session.interrupts.until('before the next step of the restore', () =>
     withClusterLease(creator?.session ?? session, (leased) => loadBackup(leased, job)),
   );
@@ -134,6 +131,22 @@ async function restoreBackup(
   await sayApplicationSteps(session, manifest, job.restore);
   sayServiceSteps(session, cautions);
   return 0;
+}
+
+/** Creates the cluster that the backup is loaded into, on blank volumes. */
+async function createTarget(
+  session: ClusterSession,
+  creator: Creator & { readonly isNew: boolean },
+  { job, kept }: { readonly job: BackupJob; readonly kept: KeptState | null },
+): Promise<ExitCode> {
+  await withClusterLease(session, async (leased) => {
+    await recordStage(leased.session, job, 'create');
+    await kept?.record();
+  });
+  if (creator.isNew) await replaceVolumes(creator.session, job.restore);
+  await checkCertificates(creator.session);
+  await presetPlacement(creator.session, job);
+  return creator.create();
 }
 
 /** Lets Terraform replace lost volumes, and return to the release of a restore that another one has interrupted. */
@@ -157,32 +170,6 @@ async function sayEffects(
 }
 
 const nameSource = ({ time, manifest }: Restorable): string => time ?? `backup ${manifest.id}`;
-
-/** Ends an unfinished restore where it is, so that another source can be restored or the cluster repaired. */
-export async function abandonRestore(given: ClusterSession): Promise<ExitCode> {
-  const session = await admitSession(given, 'abandon-restore');
-  await withClusterLease(session, async (leased) => {
-    const entry = await readUnfinishedRestore(recordsOf(leased.session));
-    if (entry === null) throw CommandFailed.of('no-run', 1, 'There is no unfinished restore.');
-    const { environment, id } = entry.backup;
-    // This comes first, so that the command can be repeated if it fails.
-    if (isPointInTime(id) && environment !== session.config.environment)
-      await new SourceArchive(leased.session, environment).close();
-    // Released versions did not mark their loads.
-    const isMixed = entry.stage === 'load' && session.release.service.backup?.loader.kind === 'offline';
-    await recordStage(leased.session, entry, 'abandoned', isMixed ? { mixed: true } : {});
-    await removeRestoreLeftovers(leased, entry);
-    if (entry.stage === (entry.recovery === undefined ? 'stop' : 'prepare'))
-      await remountVolumes(leased, entry.restore);
-  });
-  const blocker = await readRestoreBlocker(recordsOf(session));
-  session.say(
-    blocker === null
-      ? 'The restore is abandoned. Members may be stopped.'
-      : describeOperation({ kind: 'restore', entry: blocker }),
-  );
-  return 0;
-}
 
 /** Refuses a backup that the cluster's image cannot load. Returns null if the cluster exists. */
 async function checkTarget(
@@ -248,16 +235,12 @@ function buildReleaseCreator(given: ClusterSession, { manifest }: Restorable): C
 }
 
 /** Checks the cluster again under the lease, and runs the restore's stages. Returns the service's warnings. */
-async function loadBackup(
-  leased: LeasedSession,
-  job: RestoreJob & Pick<RestoreEntry, 'backup'>,
-): Promise<readonly string[]> {
+async function loadBackup(leased: LeasedSession, job: BackupJob): Promise<readonly string[]> {
   const { session } = leased;
   const { serviceVersion, images } = await checkCluster(session, job);
   await refuseOtherPlacement(session, job);
   const stack = await readRunningStack(session);
-  const stage = (await readUnfinishedRestore(recordsOf(session)))?.stage ?? 'create';
-  if (stage === 'create' || stage === 'prepare') await requireLoadable(session, stack, job);
+  const reset = await needsReset(session, stack, job.manifest);
   const { data } = job.manifest;
   const backupGiB = data.kind === 'volume' ? data.sizeGiB : Math.ceil(data.bytes / 2 ** 30);
   const sizeGiB = job.time === undefined ? backupGiB : chooseSize(session.config).volumeGiB;
@@ -268,23 +251,6 @@ async function loadBackup(
     sizeGiB,
     unreachable: [],
     ...(images && { images }),
-    findJob: () => Promise.resolve(job),
+    findJob: () => Promise.resolve({ ...job, ...(reset && { reset }) }),
   });
-}
-
-/** If the service loads backups while running, all members must be healthy before any is stopped. */
-async function requireLoadable(
-  session: ClusterSession,
-  stack: ClusterDescription,
-  { manifest }: RestoreJob,
-): Promise<void> {
-  const { service } = session.release;
-  if (chooseLoader(requireCapability(service, 'backup'), manifest).kind === 'offline') return;
-  await using opened = await openObservedCluster(session, stack);
-  if (
-    (await observeMembers(opened.eyes, stack)).filter(({ healthy }) => healthy).length === stack.nodes.length
-  )
-    return;
-  const because = `${service.name} loads a backup through its running members, and not all are healthy. Repair them, or run destroy without --delete-data and restore again.`;
-  throw CommandFailed.of('member-unhealthy', 4, because, session.typed.other('status'));
 }

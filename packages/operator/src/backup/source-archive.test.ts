@@ -9,7 +9,8 @@ import { ArchiveAccount } from '../testing/archive-account.js';
 import { stateKey, terraformState } from '../testing/recorded-session.js';
 import { newest } from '../testing/recovery-setup.js';
 import { recordStage } from './restore-run.js';
-import { abandonRestore, restore } from './restore.js';
+import { abandonRestore } from './abandon-restore.js';
+import { restore } from './restore.js';
 
 const time = '2026-01-31T14:05:00Z';
 const request = { ...newest, from: 'live', to: time };

@@ -12,6 +12,7 @@ import { type BackupSupport, CommandFailed, requireCapability } from '@moult/ser
 import type { ObservedCluster } from '../provisioned/engine/open-cluster.js';
 import { openObservedCluster } from '../provisioned/rollout/open-run.js';
 import type { CommandSession } from '../provisioned/session/admit-session.js';
+import { accessContext } from '../provisioned/session/cluster-secrets.js';
 import { clusterId, type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
 import { type LeasedSession, withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
 import { takeSnapshot } from './backup-content.js';
@@ -64,6 +65,13 @@ async function backUpSnapshot(leased: LeasedSession, job: BackupJob): Promise<Ba
   await using snapshot = await takeSnapshot(session, opened.reach, node);
   const manifest: BackupManifest = { ...fields, data: { kind: 'snapshot', bytes: snapshot.size } };
   await backupsOf(session).upload(manifest, snapshot, saved);
+  const { loader } = requireCapability(session.release.service, 'backup');
+  if (loader.kind === 'online')
+    await loader
+      .noteKept(accessContext(secretsOf(session), stack, opened.reach, session.now()))
+      .catch((error: unknown) => {
+        session.say(`warning: the state that a restore keeps was not recorded: ${errorMessage(error)}`);
+      });
   return await finishBackup(session, manifest);
 }
 

@@ -167,6 +167,7 @@ export type RenewalMode =
   | 'reread'
   | 'rpc-tls'
   | 'authority'
+  | 'mesh-ca'
   | 'applications-ready'
   | 'passwords'
   | 'reset-logins';
@@ -220,14 +221,18 @@ export interface Cluster extends AsyncDisposable {
     use: (variables: Readonly<Record<string, string | undefined>>, signal: AbortSignal) => Promise<Value>,
     options?: CommandOptions,
   ): Promise<Value>;
+  /** `policy` is the text of the application's own rules. */
   issueAccess(
     application: string,
-    options?: CommandOptions & { readonly prefix?: string; readonly days?: number },
+    options?: CommandOptions & { readonly prefix?: string; readonly policy?: string; readonly days?: number },
   ): Promise<IssuedAccess>;
   listAccess(options?: CommandOptions): Promise<readonly AccessGrant[]>;
   revokeAccess(application: string, options?: CommandOptions): Promise<void>;
   enableAuthentication(options?: CommandOptions): Promise<void>;
-  renewCertificates(mode?: RenewalMode, options?: LossOptions & RolloutOptions): Promise<ChangeResult>;
+  renewCertificates(
+    mode?: RenewalMode,
+    options?: LossOptions & RolloutOptions & { readonly removeAgents?: readonly string[] | undefined },
+  ): Promise<ChangeResult>;
   backup(
     options?: CommandOptions & {
       readonly keepDays?: number | undefined;

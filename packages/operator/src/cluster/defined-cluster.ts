@@ -1,5 +1,6 @@
 import { type BackupCommand, manageBackups } from '../backup/backup.js';
-import { abandonRestore, restore } from '../backup/restore.js';
+import { abandonRestore } from '../backup/abandon-restore.js';
+import { restore } from '../backup/restore.js';
 import { repairDefined, replaceDefined } from '../defined/recover.js';
 import { restoreDefined } from '../defined/restore.js';
 import { access } from '../provisioned/commands/access.js';
@@ -111,7 +112,9 @@ function createRolloutCommands(
       ),
     renewCertificates: (mode = 'renew', options = {}) =>
       runner.run(['renew-certificates', { [mode]: mode !== 'renew' }], options, (command) =>
-        withProvisioned(command, 'recorded', (session) => renewCertificates(session, mode)),
+        withProvisioned(command, 'recorded', (session) =>
+          renewCertificates(session, mode, options.removeAgents),
+        ),
       ),
     pause: (because, options) =>
       runner.ask(['pause', { because }], options, (command) => control(command, { kind: 'pause', because })),
@@ -199,9 +202,9 @@ function createAccessCommands(
   return {
     manageAccess: (request, answer) =>
       runner.ask('access', {}, (command) => manage(command, request, answer)),
-    issueAccess: (application, { prefix, days, ...options } = {}) =>
+    issueAccess: (application, { prefix, policy, days, ...options } = {}) =>
       runner.ask(['access', 'issue', application, { prefix, days }], options, (command, answer) =>
-        manage(command, createIssueRequest(application, { prefix, days }), answer),
+        manage(command, createIssueRequest(application, { prefix, policy, days }), answer),
       ),
     listAccess: (options) =>
       runner.ask(['access', 'list'], options, (command, answer) => manage(command, { does: 'list' }, answer)),

@@ -1,5 +1,5 @@
 import type { ExitCode } from '@moult/service';
-import { readMissingDenial } from '../defined/missing-isolation.js';
+import { readMissingDataProtections, readMissingDenial } from '../defined/missing-isolation.js';
 import { readMissingReleaseProtections } from '../defined/missing-protections.js';
 import type { Status } from '../provisioned/commands/operate.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
@@ -25,6 +25,7 @@ export async function readReleaseStatus(
     const details = await describeWithWarnings(session, managed, (running) => [
       readMissingReleaseProtections(session, running),
       readMissingDenial(session, session.typed.other('upgrade')),
+      readMissingDataProtections({ service: release.service, hints: session.typed }, session, running),
     ]);
     if (details.cluster === null || limit === undefined) return details;
     return { ...details, backup: await readBackupStatus(session, undefined, limit) };

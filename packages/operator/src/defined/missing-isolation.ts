@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { parameterDenialId } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { openObservedCluster } from '../provisioned/rollout/open-run.js';
-import { type ClusterSession, readCurrentStackState } from '../provisioned/session/cluster-session.js';
+import type { ClusterSession } from '../provisioned/session/cluster-session.js';
+import { warnOfMissingDenial } from '../provisioned/stack/role-denial.js';
 import { shellWord } from '../render/shell-word.js';
 import type { DefinedCluster } from './context.js';
 import type { Running } from './missing-protections.js';
@@ -22,28 +22,27 @@ export async function readMissingIsolation(
   const warnings = await Promise.all([
     readMissingDenial(session, cluster.hints.other('apply')),
     readOutdatedWorkflows(cluster.invocation.folder),
-    attempt("the protections in the cluster's data", checkData(cluster, session, running)),
+    readMissingDataProtections(cluster, session, running),
   ]);
   return warnings.flat();
 }
 
 /** Warns if the nodes' role may read other clusters' parameters. `command` applies the denial. Never rejects. */
 export function readMissingDenial(session: ClusterSession, command: string): Promise<readonly string[]> {
-  return attempt("the nodes' IAM role", checkRole(session, command));
+  return attempt("the nodes' IAM role", warnOfMissingDenial(session, command));
+}
+
+/** Warns of the protections that a cluster's data lacks. Never rejects. */
+export function readMissingDataProtections(
+  cluster: Pick<Cluster, 'hints' | 'service'>,
+  session: ClusterSession,
+  running: Running,
+): Promise<readonly string[]> {
+  return attempt("the protections in the cluster's data", checkData(cluster, session, running));
 }
 
 function attempt(subject: string, check: Promise<readonly string[]>): Promise<readonly string[]> {
   return check.catch((error: unknown) => [`cannot check ${subject}: ${errorMessage(error)}`]);
-}
-
-/** Reads the role's policy from Terraform's state, which needs no permission in IAM. */
-async function checkRole(session: ClusterSession, command: string): Promise<readonly string[]> {
-  const state = await readCurrentStackState(session);
-  const policy = state?.resources.find(({ type }) => type === 'aws_iam_role_policy')?.attributes['policy'];
-  if (typeof policy !== 'string' || policy.includes(parameterDenialId)) return [];
-  return [
-    `With a policy such as AmazonSSMManagedInstanceCore attached, the nodes' IAM role can read the secrets of other clusters. Denying that replaces no node: ${command}`,
-  ];
 }
 
 /** The files of `init --ci github`, and how to recognize one that lets every job use the same role. */
@@ -71,7 +70,7 @@ export async function readOutdatedWorkflows(folder: string): Promise<readonly st
 
 /** All members share the data, so one of them is queried. */
 async function checkData(
-  { service, hints }: Cluster,
+  { service, hints }: Pick<Cluster, 'hints' | 'service'>,
   session: ClusterSession,
   { stack, nodes: [node] }: Running,
 ): Promise<readonly string[]> {
@@ -82,6 +81,10 @@ async function checkData(
   return protections.flatMap(({ risk, command }, at) => {
     if (states[at] === 'present') return [];
     if (states[at] === 'unknown') return `cannot check on ${node} whether ${risk}`;
-    return `In this cluster, ${risk}. To prevent that, run: ${hints.other('ssh', `${node} -- ${shellWord(command)}`)}`;
+    const remedy =
+      typeof command === 'string'
+        ? hints.other('ssh', `${node} -- ${shellWord(command)}`)
+        : hints.other(command.name, command.args);
+    return `In this cluster, ${risk}. To prevent that, run: ${remedy}`;
   });
 }

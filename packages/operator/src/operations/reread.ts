@@ -11,7 +11,11 @@ export const reread: Rotation = {
 };
 
 /** The options of `renew-certificates`, by the name of the rotation that they run. */
-const options: Readonly<Record<string, string>> = { rpc: '--rpc-tls', authority: '--authority' };
+const options: Readonly<Record<string, string>> = {
+  rpc: '--rpc-tls',
+  authority: '--authority',
+  mesh: '--mesh-ca',
+};
 
 type Rotations = Pick<ServiceDefinition, 'rotations'>;
 

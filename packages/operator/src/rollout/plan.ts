@@ -1,12 +1,13 @@
 import type { ExitCode } from '@moult/service';
 import { sayDetails } from '../program/say.js';
+import { type AgentStatus, formatAgents, summariseAgents } from '../render/agent-lines.js';
 import { cautionLine, idleLines, planLines, shortPlanLines } from '../render/plan-lines.js';
 import { runUnderWay } from '../operations/current-run.js';
 import { describeUnfinished } from '../operations/finalization-record.js';
 import type { Operation } from '../operations/operation.js';
 import { reportOutcome } from '../program/outcome.js';
 import { expectedLine } from './expected.js';
-import type { ManagedCluster, Runner } from './managed-cluster.js';
+import type { ManagedCluster, PlannedRollout, Runner } from './managed-cluster.js';
 import { decideAction, admitVersion } from './admit-action.js';
 import { readPlanNames } from './plan-names.js';
 import { planRollout, upgradeRequest } from './plan-rollout.js';
@@ -23,18 +24,33 @@ export async function planCluster(given: ManagedCluster, answer: (plan: unknown)
   const planned = target === null ? null : await planRollout(target, request);
   await admitVersion(cluster, planned);
   sayFinalization(runner, unfinished);
+  const agents = sayAgents(runner, planned);
   if (target !== null && planned?.kind === 'planned') {
     const { plan, seen } = planned;
     const names = await readPlanNames(target.deployment, plan, seen);
     sayDetails(runner.say, planLines(plan, seen, names), shortPlanLines(plan, seen, names));
     runner.say(expectedLine(plan));
-    answer({ ...result, roll: plan });
+    answer({ ...result, ...agents, roll: plan });
     return 2;
   }
   const isIdle = planned?.kind === 'nothing-to-do';
   if (isIdle) for (const line of idleLines(planned)) runner.say(line);
-  answer({ ...result, roll: null, ...(isIdle ? { cautions: planned.cautions } : {}) });
+  answer({ ...result, ...agents, roll: null, ...(isIdle ? { cautions: planned.cautions } : {}) });
   return hasChanges ? 2 : 0;
+}
+
+/** Prints the client agents, compared with the version that the members will have. */
+function sayAgents({ say }: Runner, planned: PlannedRollout | null): AgentStatus {
+  if (planned === null) return {};
+  const { service } = planned.seen;
+  const status = summariseAgents(service);
+  const running = service.members.flatMap(({ answer }) => (answer.kind === 'answered' ? answer.version : []));
+  for (const line of formatAgents(
+    status,
+    planned.kind === 'planned' ? [planned.plan.serviceVersion] : running,
+  ))
+    say(line);
+  return status;
 }
 
 function sayFinalization({ say, hints }: Runner, unfinished: readonly Operation[]): void {

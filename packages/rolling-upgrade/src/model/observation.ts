@@ -1,3 +1,4 @@
+import type { AgentSeen } from './agent.js';
 import type { AbsenceLimit, DataRepair, DataRepairSchedule } from './data-repair.js';
 import type { MemberProblem } from './problem.js';
 import type { RootsSeen } from './roots.js';
@@ -182,6 +183,8 @@ export interface ServiceSeen {
   readonly dataRepairSchedule?: DataRepairSchedule;
   /** The limits on a member's absence, beyond which deleted data returns. */
   readonly absenceLimits?: readonly AbsenceLimit[];
+  /** The client agents. They never block a rollout. Omitted if the service has none, or no member could list them. */
+  readonly agents?: readonly AgentSeen[];
   /** Warnings about settings that do not block a rolling upgrade, one sentence each. */
   readonly cautions?: readonly string[];
   /** State outside the replicated data that replacing a node or moving leadership would lose. The planner ignores it; its caller decides. */

@@ -1,4 +1,6 @@
+import { errorMessage } from '@moult/rolling-upgrade';
 import { CommandFailed, type AccessWanted } from '@moult/service';
+import { readSaved } from '../../program/read-saved.js';
 
 /** A parsed `access` request. */
 export type AccessRequest =
@@ -14,6 +16,8 @@ export type AccessRequest =
 /** The raw options of `access`. */
 export interface AccessOptions {
   readonly prefix?: string;
+  /** The content of the file that `--policy` names. */
+  readonly policy?: string | undefined;
   readonly days?: string;
   readonly out?: string;
 }
@@ -21,6 +25,14 @@ export interface AccessOptions {
 /** The default lifetime of application credentials. It is short, because not every service can revoke certificates. */
 const defaultDays = 90;
 const mostDays = 365;
+
+/** Reads the file of `--policy`, if there is one. Throws {@link CommandFailed} (1) if it is unreadable. */
+export async function readPolicyFile(path: string | undefined): Promise<string | undefined> {
+  if (path === undefined) return undefined;
+  return readSaved(path, 1).catch((error: unknown) => {
+    throw CommandFailed.of('invalid-input', 1, `--policy: ${errorMessage(error)}`);
+  });
+}
 
 /** Parses the arguments of `access`. Throws {@link CommandFailed} (1) if they are invalid. Pure. */
 export function accessRequest(words: readonly string[], options: AccessOptions): AccessRequest {
@@ -35,6 +47,7 @@ export function accessRequest(words: readonly string[], options: AccessOptions):
     case 'issue':
       return createIssueRequest(nameIn(does, names), {
         prefix: options.prefix,
+        policy: options.policy,
         days: options.days === undefined ? undefined : Number(options.days),
         folder: options.out,
       });
@@ -55,13 +68,29 @@ function refuseMore(does: string, more: readonly string[]): void {
 /** The options of a request for credentials. */
 interface IssueOptions {
   readonly prefix?: string | undefined;
+  readonly policy?: string | undefined;
   readonly days?: number | undefined;
   readonly folder?: string | undefined;
 }
 
 /** Validates a request for an application's credentials. Throws {@link CommandFailed} (1) if it is invalid. Pure. */
-export function createIssueRequest(name: string, { prefix, days, folder }: IssueOptions): AccessRequest {
-  const wanted = { name: requireName(name), prefix: prefix ?? null, days: daysOf(days) };
+export function createIssueRequest(
+  name: string,
+  { prefix, policy, days, folder }: IssueOptions,
+): AccessRequest {
+  const wanted = {
+    name: requireName(name),
+    prefix: prefix ?? null,
+    days: daysOf(days),
+    ...(policy !== undefined && { policy }),
+  };
+  if (policy !== undefined && prefix !== undefined)
+    throw CommandFailed.of(
+      'invalid-input',
+      1,
+      '--policy replaces the rules for a prefix, so it cannot be combined with --prefix.',
+    );
+  if (policy?.trim() === '') throw CommandFailed.of('invalid-input', 1, '--policy: must not be empty.');
   if (prefix === '')
     throw CommandFailed.of(
       'invalid-input',

@@ -8,13 +8,8 @@ import {
   type AccessStep,
   type ApplicationAccess,
 } from '@moult/service';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
-import { ignoreFolder } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { errorMessage } from '@moult/rolling-upgrade';
-import { isLost, recordEnd, recordLoginEvent } from '../logins/login-journal.js';
-import { keepOutOfGit } from '../../rollout/local-files.js';
+import { isLost, readLostGrant, recordEnd, recordLoginEvent } from '../logins/login-journal.js';
 import { reportDeclined } from '../../program/outcome.js';
 import { type ClusterSession, clusterId, secretsOf } from '../session/cluster-session.js';
 import { columnLines } from '../../render/column-lines.js';
@@ -23,6 +18,7 @@ import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import { openObservedCluster } from '../rollout/open-run.js';
 import { accessContext, allowedOperatorSecrets } from '../session/cluster-secrets.js';
 import type { AccessRequest } from './access-request.js';
+import { findFreeFolder, issueIntoNewFolder } from './credentials-folder.js';
 import { isPortOpen } from '../rollout/outputs.js';
 import { isDefined } from '../release/desired-deployment.js';
 import { admitSession } from '../session/admit-session.js';
@@ -50,6 +46,12 @@ export async function access(
 ): Promise<ExitCode> {
   const given = requireCapability(session.release.service, 'access');
   if (request.does === 'list') return list(session, given, talk);
+  if (request.does === 'issue' && request.wanted.policy !== undefined && given.takesPolicy !== true)
+    throw CommandFailed.of(
+      'not-supported',
+      1,
+      `--policy: ${session.release.service.name} takes no policy. Use --prefix.`,
+    );
   return change(
     await admitSession(session, request.does === 'enable' ? 'enable-access' : 'grant-access'),
     request,
@@ -89,10 +91,14 @@ async function issue(
     const application = wanted.name;
     const recordRevocation = (logins: readonly string[]): Promise<void> =>
       recordLoginEvent(session, { kind: 'revoked', application, logins });
-    const issued = await given.issue({ ...place, recordRevocation }, wanted);
+    const lostGrant = await readLostGrant(session, application);
+    const issued = await given.issue(
+      { ...place, recordRevocation },
+      { ...wanted, ...(lostGrant !== undefined && { lostGrant }) },
+    );
     if (issued.kind === 'refused') throw accessFailure(session, issued);
-    const { login } = issued;
-    if (login !== undefined) await recordLoginEvent(session, { kind: 'issued', application, login });
+    for (const login of [issued.agentLogin, issued.login].filter((one) => one !== undefined))
+      await recordLoginEvent(session, { kind: 'issued', application, login });
     const { name, may, ends } = issued.grant;
     session.say(isAsked ? `${name} may ${may}` : open);
     for (const caution of issued.cautions ?? []) session.say(cautionLine(caution));
@@ -106,7 +112,11 @@ async function issue(
     return issued;
   };
   if (answer === undefined) {
-    await issueIntoNewFolder(folder ?? `${environment}-${cluster}-${wanted.name}`, give, session.say);
+    await issueIntoNewFolder(
+      folder ?? findFreeFolder(`${environment}-${cluster}-${wanted.name}`),
+      give,
+      session.say,
+    );
   } else {
     const { grant, addresses, files } = await give();
     answer({ ...grant, may: isAsked ? grant.may : 'read and write everything', addresses, files });
@@ -123,42 +133,6 @@ function sayClosed({ release, say, typed }: ClusterSession, description: Cluster
     ? `change clients in moult.config.ts, then run ${typed.other('apply')}`
     : typed.other('create', '--clients group');
   say(`No application can connect yet, because port ${String(port)} is closed. Open it: ${open}`);
-}
-
-/**
- * Issues credentials into a new folder. The folder is created first, because the credentials exist nowhere else and would be lost if that
- * failed.
- */
-async function issueIntoNewFolder(
-  folder: string,
-  give: () => Promise<AccessIssued>,
-  say: (line: string) => void,
-): Promise<void> {
-  try {
-    await mkdir(folder, { mode: 0o700 });
-  } catch (error) {
-    const isThere = error instanceof Error && 'code' in error && error.code === 'EEXIST';
-    const why = isThere ? 'it already exists' : errorMessage(error);
-    throw CommandFailed.of(
-      'invalid-input',
-      1,
-      `--out: the files need a new folder, and ${folder} cannot be created: ${why}.`,
-    );
-  }
-  try {
-    ignoreFolder(folder);
-    const { files, addresses } = await give();
-    for (const [name, text] of Object.entries(files)) {
-      await writeFile(join(folder, name), text, { mode: 0o600, flag: 'wx' });
-    }
-    say(`files: ${Object.keys(files).join(', ')} in ${resolve(folder)}`);
-    say(`addresses: ${addresses.join(',')}`);
-    // Git may still track the files of a deleted folder with this name.
-    await keepOutOfGit(say, folder);
-  } catch (error) {
-    await rm(folder, { recursive: true, force: true });
-    throw error;
-  }
 }
 
 async function list(

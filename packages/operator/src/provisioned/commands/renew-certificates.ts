@@ -4,7 +4,7 @@ import { decideAction } from '../../rollout/admit-action.js';
 import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import { optionOf, renewalUnderWay, reread } from '../../operations/reread.js';
 import { isSettled, readSecretsNote, type SecretsNote } from '../../operations/secrets-note.js';
-import { writeSecrets } from './write-secrets.js';
+import { removeAgents, writeSecrets } from './write-secrets.js';
 import { upgradeRequest } from '../../rollout/plan-rollout.js';
 import { resumeRun } from '../../rollout/run-rollout.js';
 import { renewPasswords } from './renew-passwords.js';
@@ -15,7 +15,7 @@ import { resetLogins } from './reset-logins.js';
 
 /**
  * The mode of a rotation. `undo`: restores the previous secrets. `reread`: rotates nothing, and nodes reload the stored secrets. `rpc-tls`: enables TLS
- * for RPC. `authority`: replaces the CA. `applications-ready`: continues a rotation that waits for applications. `passwords`: rotates only the passwords
+ * for RPC. `authority`: replaces the CA. `mesh-ca`: replaces the service mesh CA. `applications-ready`: continues a rotation that waits for applications. `passwords`: rotates only the passwords
  * of users that Moult created. `reset-logins`: makes the members accept the stored passwords and tokens again.
  */
 export type Renewing =
@@ -24,6 +24,7 @@ export type Renewing =
   | 'reread'
   | 'rpc-tls'
   | 'authority'
+  | 'mesh-ca'
   | 'applications-ready'
   | 'passwords'
   | 'reset-logins';
@@ -33,10 +34,15 @@ type StagedMode = Exclude<Renewing, 'passwords' | 'reset-logins'>;
 
 /**
  * Rotates a cluster's own secrets in stages. A stage is written only when every node runs with the previous one and the cluster is verified healthy.
- * Running it again resumes it.
+ * Running it again resumes it. `deadAgents` are removed from the cluster first.
  */
-export async function renewCertificates(session: ClusterSession, what: Renewing): Promise<ExitCode> {
+export async function renewCertificates(
+  session: ClusterSession,
+  what: Renewing,
+  deadAgents: readonly string[] = [],
+): Promise<ExitCode> {
   await session.login();
+  if (deadAgents.length > 0) await removeAgents(await admitSession(session, 'rotate'), deadAgents);
   if (what === 'reset-logins') return resetLogins(session);
   const replaced = what === 'renew' || what === 'applications-ready' ? await replaceExpired(session) : null;
   if (replaced !== null) return replaced;
@@ -61,7 +67,9 @@ async function rotate(session: ClusterSession, what: StagedMode): Promise<ExitCo
     write: (now) => writeSecrets(session, { renewal, note: now, direction, readyAt }),
   });
   if (code !== 0) return code;
-  session.say('done: every node has loaded the stored secrets, and the old ones are deleted');
+  session.say(
+    `done: ${renewal.done ?? 'every node has loaded the stored secrets, and the old ones are deleted'}`,
+  );
   if (direction === 'forward' && renewal.afterwards !== undefined) session.say(renewal.afterwards);
   return 0;
 }
@@ -80,13 +88,14 @@ function renewalFor(
     const because = `${release.name} does not support the unfinished rotation: continue it with the release that started it.`;
     throw CommandFailed.of('unknown-renewal', 4, because);
   }
-  const { authority, default: renewal, rpc: rpcTls } = requireCapability(service, 'rotations');
+  const { authority, mesh, default: renewal, rpc: rpcTls } = requireCapability(service, 'rotations');
   const undone = current === reread ? renewal : (current ?? renewal);
   const wanted = {
     renew: renewal,
     reread,
     'rpc-tls': rpcTls,
     authority,
+    'mesh-ca': mesh,
     undo: undone,
     'applications-ready': renewal,
   }[what];
@@ -108,6 +117,7 @@ function renewalFor(
 function lacks(what: Renewing): string {
   if (what === 'rpc-tls') return 'does not support enabling TLS for RPC';
   if (what === 'authority') return 'does not rotate its certificate authority (CA) separately';
+  if (what === 'mesh-ca') return 'has no service mesh CA that Moult can rotate';
   return 'has no secrets that this command rotates';
 }
 

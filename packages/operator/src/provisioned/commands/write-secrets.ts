@@ -1,5 +1,6 @@
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { CommandFailed, type Rotation } from '@moult/service';
+import { type ClusterConnection, CommandFailed, type Rotation, type RotationContext } from '@moult/service';
+import { openSsh, readRunningStack } from '../../backup/cluster-state.js';
 import {
   type ClusterSession,
   stateLocation,
@@ -52,6 +53,32 @@ export async function writeSecrets(from: ClusterSession, what: Renewal): Promise
   throw new DOMException('stopped between two stages of the rotation', 'AbortError');
 }
 
+/**
+ * Removes dead agents from the cluster, so that they do not hold up its rotation.
+ * @throws {CommandFailed} (1) if the service has no agents.
+ */
+export async function removeAgents(session: ClusterSession, names: readonly string[]): Promise<void> {
+  const { name, rotations } = session.release.service;
+  const rotation = rotations?.['default'];
+  if (rotation?.removeAgents === undefined)
+    throw CommandFailed.of('not-supported', 1, `--remove-agents: ${name} has no agents.`);
+  await openSsh(session);
+  const description = await readRunningStack(session);
+  await using opened = await openObservedCluster(session, description);
+  await rotation.removeAgents(names, buildContext(session, description, opened.reach));
+}
+
+function buildContext(
+  session: ClusterSession,
+  description: ClusterDescription,
+  reach: ClusterConnection,
+): RotationContext {
+  const { typed, say } = session;
+  const operators = (): ReturnType<typeof allowedOperatorSecrets> =>
+    allowedOperatorSecrets(secretsOf(session));
+  return { description, reach, operators, typed, say, now: session.now().getTime() };
+}
+
 async function describe(session: ClusterSession): Promise<ClusterDescription> {
   const at = stateLocation(session);
   const state = await readCurrentStackState(session);
@@ -73,14 +100,10 @@ async function writeStage(
   const to = writing === null ? renewal.next(from, direction) : writing.to;
   await using opened = await openObservedCluster(session, description);
   const place = {
-    description,
-    reach: opened.reach,
-    operators: () => allowedOperatorSecrets(secretsOf(session)),
+    ...buildContext(session, description, opened.reach),
     // Safety rule: `--applications-ready` counts only for the rotation stage at which it was given, because applications cannot have the
     // certificate files of a later stage yet.
     applications: from !== null && what.readyAt === from ? ('ready' as const) : ('unknown' as const),
-    typed: session.typed,
-    now: session.now().getTime(),
   };
   const secrets = secretsOf(session).nodes;
   if (writing === null) await renewal.check?.(secrets, { from, to }, place);

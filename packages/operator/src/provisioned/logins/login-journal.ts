@@ -47,3 +47,12 @@ export async function readRevokedLogins(session: ClusterSession, source: string)
 export async function isLost(session: ClusterSession, application: string): Promise<boolean> {
   return findLastEntry(await readLoginEntries(session), application)?.kind === 'lost';
 }
+
+/** The grant that a restore has removed from an application, unless its access has been issued or ended since. */
+export async function readLostGrant(
+  session: ClusterSession,
+  application: string,
+): Promise<string | undefined> {
+  const last = findLastEntry(await readLoginEntries(session), application);
+  return last?.kind === 'lost' ? last.grant : undefined;
+}

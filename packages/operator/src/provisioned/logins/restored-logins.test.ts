@@ -8,6 +8,7 @@ import { onAbort } from '../../program/interrupts.js';
 import * as terraform from '../rollout/apply-stack.js';
 import { createStackDeployment } from '../rollout/stack-target.js';
 import { secretsOf } from '../session/cluster-session.js';
+import { createOnlineLoader } from '../../testing/online-loader.js';
 import { LoginCluster } from '../../testing/login-cluster.js';
 import { newest } from '../../testing/recovery-setup.js';
 import { description } from '../../testing/test-session.js';
@@ -187,7 +188,7 @@ test.each([
 test('an online loader learns which logins to leave out', async () => {
   const cluster = await createChangedCluster();
   const load = vi.fn<(context: RestoreContext) => Promise<void>>(() => Promise.resolve());
-  Object.assign(cluster.backup, { loader: { kind: 'online', load } });
+  Object.assign(cluster.backup, { loader: createOnlineLoader(load) });
   await cluster.restore();
   expect(load.mock.lastCall?.[0].revokedLogins).toEqual(['billing.1']);
 });

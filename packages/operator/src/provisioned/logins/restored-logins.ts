@@ -96,8 +96,9 @@ export class RestoredLogins {
     const losses = listLosses(await readLoginEntries(this.#session));
     const own = losses.filter(({ restore }) => restore === this.#source.restore);
     for (const [application, grant] of new Map(own.map((one) => [one.application, one.grant]))) {
-      const prefix = grant === undefined ? '' : ` --prefix ${shellWord(this.#logins.readPrefix(grant))}`;
-      const command = typed.other('access', `issue ${application}${prefix}`);
+      const prefix = grant === undefined ? null : this.#logins.readPrefix(grant);
+      const option = prefix === null ? '' : ` --prefix ${shellWord(prefix)}`;
+      const command = typed.other('access', `issue ${application}${option}`);
       say(`The data lacks the newest login of ${application}. Issue it again: ${command}`);
     }
   }
@@ -109,7 +110,8 @@ export class RestoredLogins {
     const logins = await this.#logins.list(context);
     const known = await readRevokedLogins(session, this.#source.environment);
     const enabled = logins.filter(({ id, isDisabled }) => isDisabled !== true && !known.includes(id));
-    const ungranted = (await this.#hasOlderRecords())
+    // Safety rule: without records from the time of the data, a missing grant proves no revocation.
+    const ungranted = (await hasRecordsSince(session, this.#source))
       ? findUngrantedLogins(enabled, await this.#readRecords())
       : [];
     for (const application of listApplications(ungranted)) {
@@ -120,17 +122,6 @@ export class RestoredLogins {
       revoked: [...logins.filter(({ id }) => known.includes(id)), ...ungranted],
       valid: enabled.filter((one) => !ungranted.includes(one)),
     };
-  }
-
-  /**
-   * Whether this cluster's records were kept since the time of the data. Safety rule: otherwise a missing grant proves no revocation, because
-   * another environment never had it, and `destroy --delete-data` deletes all.
-   */
-  async #hasOlderRecords(): Promise<boolean> {
-    if (this.#isCopy()) return false;
-    const { nodes, operators } = secretsOf(this.#session);
-    const times = [...(await nodes.modified()).values(), ...(await operators.modified()).values()];
-    return times.some((time) => time.getTime() <= Date.parse(this.#source.at));
   }
 
   #isCopy(): boolean {
@@ -161,6 +152,17 @@ export class RestoredLogins {
     const grants = [...secrets].filter(([name]) => name.startsWith(grantPrefix));
     return new Map(grants.map(([name, grant]) => [name.slice(grantPrefix.length), grant]));
   }
+}
+
+/** Whether this cluster's secrets were kept since the time of some data. Another environment never had them, and `destroy --delete-data` deletes all. */
+export async function hasRecordsSince(
+  session: ClusterSession,
+  { environment, at }: Pick<RestoredSource, 'at' | 'environment'>,
+): Promise<boolean> {
+  if (environment !== session.config.environment) return false;
+  const { nodes, operators } = secretsOf(session);
+  const times = [...(await nodes.modified()).values(), ...(await operators.modified()).values()];
+  return times.some((time) => time.getTime() <= Date.parse(at));
 }
 
 function listApplications(logins: readonly ApplicationLogin[]): readonly string[] {

@@ -210,8 +210,8 @@ export function canRecover(service: Pick<ServiceDefinition, 'backup'>): boolean 
 }
 
 /**
- * Safety rule: a survivor is offered before a backup. Without one, the next command only lists backups, because `destroy` and `restore`
- * discard the remaining data and there may be no backup.
+ * Safety rule: a survivor is offered before a backup. Without one, the next command only lists backups, because `restore` discards
+ * the remaining data and there may be no backup.
  */
 function adviseRestore(
   { release, typed }: Advised,
@@ -231,12 +231,10 @@ function adviseRestore(
       ],
       next: typed.other('restore', '--from-survivor'),
     };
-  // A service that loads backups online needs healthy members, so its cluster is created again.
-  const commands = backup.loader.kind === 'offline' ? ['restore'] : ['destroy', 'restore'];
   return {
     problems: [
       'Only if a backup is listed, replace all data with it. The remaining data is kept in snapshots:',
-      ...commands.map((command) => `  ${typed.other(command)}`),
+      `  ${typed.other('restore')}`,
     ],
     next: typed.other('backup', 'list'),
   };

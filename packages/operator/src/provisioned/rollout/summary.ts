@@ -11,6 +11,7 @@ import {
 import type { Provisioning } from '@moult/service';
 import { leadershipLine, leadershipOf } from '../../render/leadership.js';
 import { hostOf } from '../../account/host-of.js';
+import { type AgentStatus, formatAgents, summariseAgents } from '../../render/agent-lines.js';
 import { columnLines } from '../../render/column-lines.js';
 import { type DataRepairStatus, formatDataRepairs } from '../../render/data-repair-lines.js';
 import { sayDetails } from '../../program/say.js';
@@ -49,7 +50,7 @@ interface NodeLine {
 }
 
 /** The cluster as it is now. */
-export interface ClusterSummary extends DataRepairStatus {
+export interface ClusterSummary extends AgentStatus, DataRepairStatus {
   readonly environment: string;
   readonly cluster: string;
   readonly release: string;
@@ -94,6 +95,7 @@ export function summarise(
     leadership: leadershipLine(null, leadership) ?? noLeadership(seen),
     warnings: [...warningsOf(seen), ...unsafeOf(seen), ...(seen.service.cautions ?? []), ...cautions],
     nodes: lines,
+    ...summariseAgents(seen.service),
     ...(seen.service.facts?.['access control'] === 'on' ? { login: 'asked' } : {}),
     ...(connect === null ? {} : { connect }),
   };
@@ -257,6 +259,10 @@ export function summaryLines(summary: ClusterSummary, roles?: RoleNames): readon
     `${summary.environment}/${summary.cluster}, ${summary.release}: ${renameRoles(summary.leadership, roles)}`,
     ...columnLines([head, ...rows]),
     ...summary.nodes.flatMap(describeNode),
+    ...formatAgents(
+      summary,
+      summary.nodes.flatMap(({ version }) => version ?? []),
+    ),
     ...(summary.warnings ?? []).map((warning) => `warning: ${warning}`),
     ...formatDataRepairs(summary),
   ];

@@ -1,0 +1,267 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { removeResource } from '@moult/aws';
+import { asService } from '@moult/cli';
+import { imageStore, Laboratory } from '@moult/laboratory';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { AdvisedCluster, findNext } from './advised-cluster.js';
+import { ConsulAgent } from './consul-agent.js';
+import { loadService } from './load-service.js';
+import { defineSmallCluster } from './small-cluster.js';
+import { TeamFolder } from './team-folder.js';
+
+const stepMs = 1_200_000;
+const servers = ['consul-1', 'consul-2', 'consul-3'];
+const settings = { 'acl.token_ttl': '11s', performance: { rpc_hold_timeout: '8s' } };
+const patiently = { timeout: 90_000, interval: 1_000 };
+
+let team: TeamFolder;
+let lab: Laboratory;
+let cluster: AdvisedCluster;
+/** The agent with the traffic and the locks, which is never restarted. */
+let first: ConsulAgent;
+let second: ConsulAgent;
+const running: ConsulAgent[] = [];
+
+/** Runs `access`, and returns the folder that it names. */
+async function issue(line: string): Promise<string> {
+  return /^files: .* in (\S+)$/m.exec(await cluster.paste(line))?.[1] ?? '';
+}
+
+/** Runs a line in the login user's shell on a server. */
+async function runOnServer(line: string): Promise<string> {
+  await team.write('line.sh', line);
+  return cluster.paste('ssh dev consul-1 -- sh <line.sh');
+}
+
+function callApi(
+  method: string,
+  path: string,
+  token = '$(cat /run/consul/secrets/first-token)',
+): Promise<string> {
+  return lab.root(
+    'consul-1',
+    `echo "X-Consul-Token: ${token}" | curl -sS -H @- -X ${method} http://127.0.0.1:8500/v1/${path}`,
+  );
+}
+
+async function readRoot(): Promise<object> {
+  const { TrustDomain, ActiveRootID } = JSON.parse(await callApi('GET', 'connect/ca/roots')) as Record<
+    string,
+    string
+  >;
+  return { TrustDomain, ActiveRootID };
+}
+
+async function damage(nodes: readonly string[]): Promise<void> {
+  const file = '/var/lib/moult/data/consul/raft/raft.db';
+  const overwrite = `dd if=/dev/urandom of=${file} bs=1M count=1 conv=notrunc status=none`;
+  await Promise.all(
+    nodes.map((node) =>
+      lab.root(node, `systemctl stop consul; ${overwrite}; systemctl start --no-block consul`),
+    ),
+  );
+}
+
+/** Restores the newest backup once, and expects that every running agent works without a restart. Returns the output. */
+async function restoreUnnoticed(line: string, root: object): Promise<string> {
+  const processes = await Promise.all(running.map((agent) => agent.readProcess()));
+  const said = await cluster.paste(`${line} --yes`);
+  const end = Date.now();
+  expect(said).not.toContain('new service mesh CA');
+  await Promise.all(running.map((agent) => agent.expectToWrite()));
+  process.stdout.write(`every agent has written ${String(Date.now() - end)} ms after the restore\n`);
+  expect(await Promise.all(running.map((agent) => agent.readProcess()))).toEqual(processes);
+  expect(await readRoot()).toEqual(root);
+  return said;
+}
+
+beforeAll(async () => {
+  const service = await loadService('consul');
+  team = await TeamFolder.withCheckout();
+  lab = await Laboratory.open(asService(service), 3, [], { imageStore });
+  cluster = new AdvisedCluster(service, lab, team);
+  await defineSmallCluster(team, lab, { name: 'consul', settings });
+  await team.moult('apply dev --yes');
+  const folder = await issue('access dev issue orders');
+  [first, second] = await Promise.all([
+    ConsulAgent.launch(lab, 'orders-1', folder),
+    ConsulAgent.launch(lab, 'orders-2', folder),
+  ]);
+  running.push(first, second);
+  await Promise.all(running.map((agent) => agent.expectToWrite()));
+  await first.startTraffic();
+}, stepMs);
+
+afterAll(async () => {
+  await lab[Symbol.asyncDispose]();
+  await team[Symbol.asyncDispose]();
+});
+
+test('settings beside the reserved ones reach the servers', async () => {
+  expect(JSON.parse(await callApi('GET', 'agent/self'))).toMatchObject({
+    DebugConfig: { ACLTokenTTL: '11s', RPCHoldTimeout: '8s', ACLDefaultPolicy: 'deny' },
+  });
+});
+
+test('an agent has a token of its own, which answers DNS queries and cannot read the application’s keys', async () => {
+  expect(await first.countServersInDns()).toBe(3);
+  expect(await first.machine.root('consul kv get orders/probe/orders-1 2>&1 || :')).toContain('403');
+});
+
+test(
+  'status and plan count the agents, and the printed command lists them',
+  async () => {
+    const { said } = await cluster.readStatus();
+    expect(said).toMatch(/^agents: 2 alive \(2 on 1\.8\.7\)$/m);
+    expect(await cluster.paste('plan dev')).toMatch(/^agents: 2 alive/m);
+    expect(await runOnServer(/ then: (.+)$/m.exec(said)?.[1] ?? '')).toMatch(/^orders-2 .* alive /m);
+  },
+  stepMs,
+);
+
+test(
+  'an application keeps its own policy when it is issued again, and access end revokes all its tokens',
+  async () => {
+    await team.write('broken.hcl', 'key_prefix "vault/" { policy = ');
+    expect(await cluster.paste('access dev issue vault --policy broken.hcl', 4)).toContain(
+      'rejects the policy',
+    );
+    await team.write('vault.hcl', '\uFEFFkey_prefix "secrets/" {\r\n  policy = "write"\r\n}\r\n');
+    const folders = [
+      await issue('access dev issue vault --policy vault.hcl'),
+      await issue('access dev issue vault'),
+    ];
+    const tokens: string[] = [];
+    for (const folder of folders) {
+      const token = await readFile(join(folder, 'token'), 'utf8');
+      expect(await callApi('PUT', 'kv/secrets/a', token)).toBe('true');
+      expect(await callApi('PUT', 'kv/vault/a', token)).toContain('Permission denied');
+      const { acl } = JSON.parse(await readFile(join(folder, 'agent.json'), 'utf8')) as {
+        acl: { tokens: { agent: string } };
+      };
+      tokens.push(token, acl.tokens.agent);
+    }
+    expect(new Set(tokens).size).toBe(4);
+    await cluster.paste('access dev end vault');
+    for (const token of tokens)
+      expect(await callApi('GET', 'acl/token/self', token)).toContain('ACL not found');
+  },
+  stepMs,
+);
+
+test(
+  'a rotation locks out no agent, and an application keeps its lock and its writes',
+  async () => {
+    const session = await first.lock('orders/leader', 'release');
+    // A second issue, so that one more would revoke the token of the running agents.
+    const dead = await ConsulAgent.launch(lab, 'orders-dead', await issue('access dev issue orders'));
+    await dead.expectToWrite();
+    await dead.machine.root('systemctl kill -s KILL agent');
+    await second.machine.root('systemctl stop agent');
+    await cluster.awaitText(/^agents: 1 alive .*, 1 failed \(orders-dead\), 1 left \(orders-2\)$/m);
+
+    const refused = await cluster.paste('renew-certificates dev', 4);
+    const paused = await cluster.paste(
+      /instances are gone, run: npx moult (.+)$/m.exec(refused)?.[1] ?? '',
+      4,
+    );
+    expect(paused).toMatch(/are shut down, .*: orders-2\.$/m);
+    const folder = await issue(/^ +npx moult (access .* issue orders)$/m.exec(paused)?.[1] ?? '');
+    const during = await ConsulAgent.launch(lab, 'orders-3', folder);
+    await during.expectToWrite();
+
+    const done = await cluster.paste(findNext(paused));
+    expect(done).toMatch(/may have missed .*: orders-2\. .*"encrypt", and delete serf\/local.keyring/);
+    const after = await ConsulAgent.launch(lab, 'orders-4', folder);
+    await second.install(folder);
+    await second.machine.root('rm /opt/consul/serf/local.keyring');
+    await second.start();
+    running.push(during, after);
+    await Promise.all(running.map((agent) => agent.expectToWrite()));
+    await cluster.awaitText(/^agents: 4 alive \(4 on 1\.8\.7\)$/m);
+
+    expect(await first.readHolder('orders/leader')).toBe(session);
+    const acknowledged = await first.listAcknowledged();
+    expect(acknowledged.length).toBeGreaterThan(100);
+    expect(JSON.parse(await first.request('GET', 'kv/orders/traffic/?keys'))).toEqual(
+      expect.arrayContaining([...acknowledged]),
+    );
+    await Promise.all([dead, after].map(({ machine }) => machine[Symbol.asyncDispose]()));
+    running.pop();
+  },
+  stepMs,
+);
+
+test(
+  'after a rotation of the service mesh CA, agents keep working and access is issued',
+  async () => {
+    const before = await readRoot();
+    await cluster.paste('renew-certificates dev --mesh-ca');
+    expect(await readRoot()).not.toEqual(before);
+    const agent = await ConsulAgent.launch(lab, 'shipping-1', await issue('access dev issue shipping'));
+    await agent.expectToWrite('shipping/probe');
+    await Promise.all(running.map((one) => one.expectToWrite()));
+    await agent.machine[Symbol.asyncDispose]();
+  },
+  stepMs,
+);
+
+test(
+  'if all servers are damaged, one restore brings the agents back, and hands no lock back silently',
+  async () => {
+    const [root, earlier] = [await readRoot(), await first.lock('orders/primary', 'release')];
+    const ephemeral = await first.lock('orders/worker', 'delete');
+    await cluster.paste('backup dev');
+    await first.request('PUT', `session/destroy/${earlier}`);
+    await second.lock('orders/primary', 'release');
+
+    await damage(servers);
+    const status = await cluster.awaitCause(servers, 'damaged-data', /damaged/);
+    expect(status.said).not.toMatch(/moult (repair|destroy)/);
+    const said = await restoreUnnoticed(/^ +npx moult (restore .*)$/m.exec(status.said)?.[1] ?? '', root);
+
+    expect(said).toMatch(new RegExp(`${earlier} .* is ended, which has released "orders/primary"`));
+    expect(await first.readHolder('orders/primary')).toBeUndefined();
+    expect(await first.readHolder('orders/worker')).toBe(ephemeral);
+    await runOnServer(/To end it, run on a server: (.+)$/m.exec(said)?.[1] ?? '');
+    expect(await first.request('GET', 'kv/orders/worker')).toBe('');
+    await cluster.expectHealthy();
+  },
+  stepMs,
+);
+
+test(
+  'if all servers are terminated, one restore brings the agents back',
+  async () => {
+    const [root, { vpcId }] = [await readRoot(), await lab.describe()];
+    const instances = await Promise.all(servers.map((node) => lab.instanceOf(node)));
+    await Promise.all(instances.map((id) => removeResource(lab.clients.ec2, { kind: 'instance', id })));
+    await restoreUnnoticed('restore dev', root);
+    expect((await lab.describe()).vpcId).toBe(vpcId);
+    await expect.poll(() => first.countServersInDns(), patiently).toBe(3);
+  },
+  stepMs,
+);
+
+test(
+  'a CA that is newer than the backup is kept while one server can show it, and is otherwise announced',
+  async () => {
+    await cluster.paste('renew-certificates dev --mesh-ca');
+    const root = await readRoot();
+    await damage(servers.slice(1));
+    await restoreUnnoticed('restore dev', root);
+
+    await damage(servers);
+    expect(await cluster.paste('restore dev', 4)).toMatch(
+      /new service mesh CA.*replaced since the backup[^]*confirmation-required/,
+    );
+    await cluster.paste('restore dev --yes');
+    expect(await readRoot()).not.toEqual(root);
+    await second.machine.root('systemctl stop agent');
+    await second.start();
+    await second.expectToWrite();
+    expect((await cluster.readStatus()).said).not.toContain('name constraints');
+  },
+  stepMs,
+);

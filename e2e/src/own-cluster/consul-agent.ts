@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ClientMachine, type Laboratory } from '@moult/laboratory';
-import { expect } from 'vitest';
+import { expect, vi } from 'vitest';
 
 /** Agents need up to a minute to find new servers, and to drop a cached answer about their token. */
 const patiently = { timeout: 90_000, interval: 1_000 };
@@ -59,7 +59,10 @@ export class ConsulAgent {
 
   /** Waits until a write through the agent is acknowledged. */
   async expectToWrite(key = `orders/probe/${this.name}`): Promise<void> {
-    await expect.poll(() => this.request('PUT', `kv/${key}`, 'value'), patiently).toBe('true');
+    await vi.waitFor(
+      async () => expect(await this.request('PUT', `kv/${key}`, 'value')).toBe('true'),
+      patiently,
+    );
   }
 
   /** Creates a session, and locks a key with it. Returns the session's id. */

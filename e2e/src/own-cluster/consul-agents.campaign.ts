@@ -237,8 +237,10 @@ test(
     const [root, { vpcId }] = [await readRoot(), await lab.describe()];
     const instances = await Promise.all(servers.map((node) => lab.instanceOf(node)));
     await Promise.all(instances.map((id) => removeResource(lab.clients.ec2, { kind: 'instance', id })));
+    // The restore creates the servers from the edited definition.
+    await team.edit('"sizeGiB":1', '"sizeGiB":2');
     await restoreUnnoticed('restore dev', root);
-    expect((await lab.describe()).vpcId).toBe(vpcId);
+    expect(await lab.describe()).toMatchObject({ vpcId, choices: { dataVolumeGiB: 2 } });
     await expect.poll(() => first.countServersInDns(), patiently).toBe(3);
   },
   stepMs,

@@ -13,6 +13,7 @@ import { consulImage } from '../shared-2/index.js';
 
 const defaultVersion = '2.1.0';
 
+/** The name of a block matches only a value that is no object, because the settings in a block are named by their paths. */
 const reserved: readonly ReservedSettings[] = [
   {
     keys: [
@@ -39,6 +40,7 @@ const reserved: readonly ReservedSettings[] = [
       'client_addr',
       'serf_lan',
       'addresses',
+      'ports',
       ...['dns', 'grpc', 'grpc_tls', 'http', 'https', 'serf_lan', 'server'].map((name) => `ports.${name}`),
       'domain',
     ],
@@ -54,6 +56,7 @@ const reserved: readonly ReservedSettings[] = [
       ...['ca_file', 'ca_path', 'cert_file', 'key_file', 'use_auto_cert', 'verify_*'].map(
         (name) => `tls.*.${name}`,
       ),
+      'tls',
       'verify_*',
       'ca_file',
       'ca_path',
@@ -63,6 +66,7 @@ const reserved: readonly ReservedSettings[] = [
       'auto_config',
       'encrypt*',
       'disable_keyring_file',
+      'acl',
       'acl.enabled',
       'acl.default_policy',
       'acl.down_policy',

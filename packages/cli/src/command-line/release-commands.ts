@@ -2,6 +2,8 @@ import { Option } from 'commander';
 import { deadlineOption } from './deadline-option.js';
 import type { ReleaseCommandName } from '@moult/operator';
 import { alwaysJsonOption, eventsOption, resultAndEvents, resultOption } from './output-options.js';
+import { addNames } from './name-list.js';
+import { rotationOptions } from './rotation-options.js';
 import { unusedYesOption } from './yes-option.js';
 
 /** The definition of a release's command, such as `upgrade` of `infra-v2`. `run-release-command.ts` implements it. */
@@ -19,9 +21,6 @@ const jsonOption = (what: string): Option => new Option('--json', what);
 
 /** Disables the write probe, which writes one small key to measure availability while nodes are replaced. */
 export const noWrites: Option = new Option('--no-writes', 'do not write a test key while nodes are replaced');
-
-const addNames = (text: string, earlier: readonly string[] = []): readonly string[] =>
-  earlier.concat(text.split(',').map((name) => name.trim()));
 
 /** Declines the backup that precedes a change by default. */
 export const noBackupOption: Option = new Option('--no-backup', 'skip the backup of an irreversible change');
@@ -103,20 +102,7 @@ const rolls: readonly ReleaseCommand[] = [
     name: 'renew-certificates',
     says: "rotate the cluster's certificates and keys, or resume a rotation",
     options: [
-      new Option('--undo', 'roll back an unfinished rotation'),
-      new Option('--reread', 'only replace every node, so that it loads the stored secrets'),
-      new Option('--rpc-tls', 'only enable TLS for RPC; replaces every node twice'),
-      new Option(
-        '--authority',
-        'rotate the certificate authority (CA), if the service rotates it separately',
-      ),
-      new Option('--mesh-ca', "only rotate the CA of Consul's service mesh, which certifies its agents"),
-      new Option('--applications-ready', 'confirm that all applications have the new files, and continue'),
-      new Option('--remove-agents <names>', 'first remove these dead agents, separated by commas').argParser(
-        addNames,
-      ),
-      new Option('--passwords', 'rotate only the passwords of the users that Moult created'),
-      new Option('--reset-logins', 'only make the members accept the stored passwords and tokens again'),
+      ...rotationOptions,
       acceptLossOption,
       acceptDowntimeOption,
       unusedYesOption,

@@ -11,15 +11,19 @@ test('the current CA is the active root, or null before there is one', async () 
   expect(await told({ Roots: [] })).toBe(null);
 });
 
-test('a new CA is sent to Consul with its key, only in the request body', async () => {
-  const agent = fakeAgent(() => ({}));
+test('a new CA is sent to Consul with its key, only in the request body, and keeps its other settings', async () => {
+  const agent = fakeAgent(() => ({ json: { Provider: 'consul', Config: { LeafCertTTL: '24h' } } }));
   await consulAuthority(agent.transport, { token: 'first' }).replace({ certificate: 'c', key: 'k' });
   expect(agent.requests).toMatchObject([
+    { method: 'GET' },
     {
       method: 'PUT',
       path: '/v1/connect/ca/configuration',
       headers: { 'x-consul-token': 'first' },
-      body: JSON.stringify({ Provider: 'consul', Config: { PrivateKey: 'k', RootCert: 'c' } }),
+      body: JSON.stringify({
+        Provider: 'consul',
+        Config: { PrivateKey: 'k', RootCert: 'c', LeafCertTTL: '24h' },
+      }),
     },
   ]);
 });

@@ -10,14 +10,19 @@ import { z } from 'zod';
 import { consulTransport } from '../access/consul-api.js';
 import { ensureAccessSecrets, operatorSecretNames, serverSecretNames } from '../access/secrets.js';
 import { consulAcl } from '../client/acl.js';
-import { askFor } from '../client/ask.js';
+import { ask, askFor } from '../client/ask.js';
 import { consulClient } from '../client/client.js';
+import { readMeshRoot, readSessions } from '../snapshot/contents.js';
 import { ClientAgent } from '../test-support/client-agent.js';
 import { Cluster } from '../test-support/cluster.js';
 import { memoryStore } from '../test-support/memory-store.js';
 import { consulBackup } from './backup.js';
 import { accessToConsul } from './consul-access.js';
 import { gossipKeyName } from './gossip-key.js';
+import { consulLoader, takeSnapshot } from './loader.js';
+import { openManager } from './manager.js';
+import { isConstrained } from './mesh-ca.js';
+import { recordMeshRoot } from './mesh-record.js';
 import { certificatesFrom } from './server-certificates.js';
 
 interface Environment extends AsyncDisposable {
@@ -31,8 +36,8 @@ const roots = z.object({ TrustDomain: z.string(), Roots: z.array(z.object({ Root
 const caConfiguration = z.object({ Config: z.object({ PrivateKey: z.string() }) });
 const catalog = z.array(z.object({ Address: z.string() }));
 
-/** Starts servers with ACLs and TLS as `images/consul` configures them, and enables access as `create` does. */
-async function createEnvironment(environment: string, size: number): Promise<Environment> {
+/** Starts servers with ACLs and TLS as `images/consul` configures them, and enables access as `create` does, unless they stand for emptied ones. */
+async function createEnvironment(environment: string, size: number, isEmptied = false): Promise<Environment> {
   const gossipKey = randomBytes(32).toString('base64');
   const [secrets, operators] = [memoryStore({ [gossipKeyName]: gossipKey }), memoryStore()];
   const names = Array.from({ length: size }, (_, at) => `consul-${String(at + 1)}`);
@@ -68,7 +73,7 @@ auto_encrypt { allow_tls = true }`,
   const nodes = cluster.members.map(({ spec }) => ({ name: spec.node, serviceAddress: spec.address }));
   const description = { environment, cluster: 'consul', nodes };
   const context = { description, reach, secrets, operators, now } as unknown as AccessContext;
-  await accessToConsul.enable(context, 'if-wanted');
+  if (!isEmptied) await accessToConsul.enable(context, 'if-wanted');
   const caller = { transport: await consulTransport(context.reach, 'consul-1'), token, deadlineMs: 10_000 };
   return {
     cluster,
@@ -96,6 +101,17 @@ beforeAll(async () => {
   await using prod = await createEnvironment('prod', 3);
   const { token: shopToken = '' } = await issue(prod);
   await prod.cluster.member('consul-1').client.writeKey({ key: 'shop/kept', value: '1' });
+  const caller = await openManager(prod.context);
+  for (const Behavior of ['release', 'delete']) {
+    const body = JSON.stringify({ Name: `${Behavior}\nnext:`, Behavior, Checks: [] });
+    const { ID } = await askFor(
+      caller,
+      { method: 'PUT', path: '/v1/session/create', body },
+      z.object({ ID: z.string() }),
+    );
+    const value = Uint8Array.of(0xff, 0xc1);
+    await ask(caller, { method: 'PUT', path: `/v1/kv/locks/${Behavior}?acquire=${ID}`, body: value });
+  }
   const { Config } = await prod.get('/v1/connect/ca/configuration', caConfiguration);
   source = { caKey: Config.PrivateKey, shopToken };
   backup = {
@@ -159,4 +175,63 @@ test.each([
     expect((await client.readPrefix('shop/', 'consistent')).entries).toHaveLength(2);
   },
   180_000,
+);
+
+test('a snapshot tells its sessions with their locks, and a restore ends those whose end deletes no key', async () => {
+  const sessions = await readSessions(backup.snapshot);
+  expect(
+    sessions.flatMap(({ locks, deletesKeys }) => locks.map((key) => [key, deletesKeys])).toSorted(),
+  ).toEqual([
+    ['locks/delete', true],
+    ['locks/release', false],
+  ]);
+  await using target = await createEnvironment('prod', 1);
+  const caller = await openManager(target.context);
+  const body = JSON.stringify({ Name: 'ephemeral', Behavior: 'delete', Checks: [] });
+  const session = z.object({ ID: z.string() });
+  const [kept, ended] = await Promise.all(
+    [body, '{"Name":"a\\nnext: b"}'].map((one) =>
+      askFor(caller, { method: 'PUT', path: '/v1/session/create', body: one }, session),
+    ),
+  );
+  await ask(caller, { method: 'PUT', path: `/v1/kv/kept?acquire=${kept?.ID ?? ''}` });
+  await ask(caller, { method: 'PUT', path: `/v1/kv/ended?acquire=${ended?.ID ?? ''}` });
+  // Without a snapshot, the sessions are those of the running servers.
+  const lines = await consulBackup.releaseLocks?.({
+    ...target.context,
+    ...backup,
+    snapshot: new Uint8Array(),
+  });
+  expect(lines).toContainEqual(
+    expect.stringMatching(/"a\\nnext: b" on "consul-1" is ended, which has released "ended"$/),
+  );
+  expect(lines).toContainEqual(expect.stringContaining('holds "kept" again'));
+  expect(await target.get('/v1/session/list', z.array(session))).toEqual([kept]);
+  expect(await target.get('/v1/kv/?keys', z.array(z.string()))).toEqual(['ended', 'kept']);
+}, 120_000);
+
+test.each([
+  ['its own current CA', true],
+  ['a new CA with name constraints', false],
+])(
+  'emptied servers get %s',
+  async (_, isCurrent) => {
+    await using target = await createEnvironment('prod', 1, true);
+    const saved = await readMeshRoot(backup.snapshot);
+    await recordMeshRoot(target.context.operators, isCurrent ? saved : null);
+    const restoring = { ...target.context, ...backup, isOwnBackup: true };
+    const loaded = await until('the backup to load', () =>
+      consulLoader.load(restoring, null).then(
+        (warning) => ({ warning }),
+        () => null,
+      ),
+    );
+    const root = await readMeshRoot(await takeSnapshot(await openManager(target.context)));
+    expect([loaded.warning === null, root?.trustDomain === saved?.trustDomain]).toEqual([
+      isCurrent,
+      isCurrent,
+    ]);
+    expect(root !== null && isConstrained(root, 'prod')).toBe(true);
+  },
+  120_000,
 );

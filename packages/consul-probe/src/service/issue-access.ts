@@ -123,20 +123,11 @@ interface Given extends Pick<AgentTold, 'tls' | 'version'> {
 
 /** Builds the application's files for the HTTPS API and for its own agent. */
 async function buildFiles(
-  { description, secrets }: AccessContext,
+  context: AccessContext,
   application: ConsulApplication,
-  { pair, issuing, keyring, tokens, ...called }: Given,
+  given: Given,
 ): Promise<AccessIssued> {
-  const addresses = description.nodes.map(({ serviceAddress }) => serviceAddress);
-  const agent = consulAccess.agentConfiguration({
-    ...called,
-    ...(pair === null && { certifiedBy: 'servers' }),
-    token: (tokens?.agent ?? tokens?.application)?.secret ?? null,
-    datacenter: description.environment,
-    name: application.name,
-    servers: addresses,
-    gossipKey: keyring?.[0] ?? (await secrets.read([gossipKeyName])).get(gossipKeyName) ?? '',
-  });
+  const { pair, issuing, keyring, tokens } = given;
   const cautions = listCautions(application, keyring !== null);
   return {
     kind: 'issued',
@@ -147,12 +138,32 @@ async function buildFiles(
       'ca.pem': issuing.trusted,
       ...(tokens !== null && { token: tokens.application.secret }),
       ...splitPair(pair),
-      'agent.json': `${JSON.stringify(agent, null, 2)}\n`,
+      'agent.json': await buildAgentFile(context, application.name, given),
       ...(keyring !== null && { [keyringFile.name]: `${JSON.stringify(keyring)}\n` }),
     },
-    addresses: addresses.map((address) => `https://${address}:${String(httpsPort)}`),
+    addresses: context.description.nodes.map(
+      ({ serviceAddress }) => `https://${serviceAddress}:${String(httpsPort)}`,
+    ),
     ...(cautions.length > 0 && { cautions }),
   };
+}
+
+async function buildAgentFile(
+  { description, secrets }: AccessContext,
+  name: string,
+  { pair, keyring, tokens, tls, version }: Given,
+): Promise<string> {
+  const agent = consulAccess.agentConfiguration({
+    tls,
+    version,
+    ...(pair === null && { certifiedBy: 'servers' }),
+    token: (tokens?.agent ?? tokens?.application)?.secret ?? null,
+    datacenter: description.environment,
+    name,
+    servers: description.nodes.map(({ serviceAddress }) => serviceAddress),
+    gossipKey: keyring?.[0] ?? (await secrets.read([gossipKeyName])).get(gossipKeyName) ?? '',
+  });
+  return `${JSON.stringify(agent, null, 2)}\n`;
 }
 
 function splitPair(pair: string | null): Readonly<Record<string, string>> {

@@ -121,8 +121,10 @@ async function restoreBackup(
   const job = { ...content, ...chosen, backup, restore: id, isOwnBackup, hasWarned: kept?.warning != null };
   if (stack !== null) await prepareStack(session, stack, losses);
   if (creator === null) await openSsh(session);
-  const code = creator === null ? 0 : await createTarget(session, creator, { job, kept });
-  if (code !== 0) return code;
+  else {
+    const code = await createTarget(session, creator, { job, kept });
+    if (code !== 0) return code;
+  }
   const cautions = await session.interrupts.until('before the next step of the restore', () =>
     withClusterLease(creator?.session ?? session, (leased) => loadBackup(leased, job)),
   );

@@ -1,5 +1,4 @@
 import { type AgentSeen, formatNames, type ServiceSeen } from '@moult/rolling-upgrade';
-import { cautionLine } from './plan-lines.js';
 
 /** The field of `status --json` and `plan --json` about client agents. It is absent if the service has none, or no member answers. */
 export interface AgentStatus {
@@ -34,9 +33,7 @@ function nameOldAgents(agents: readonly AgentSeen[], versions: readonly string[]
   if (old.length === 0) return [];
   const names = formatNames(old.map((one) => `${one.name} (${nameVersion(one)})`));
   return [
-    cautionLine(
-      `These agents are older than the servers' ${newest}: ${names}. Upgrade them after the servers.`,
-    ),
+    `warning: These agents are older than the servers' ${newest}: ${names}. Upgrade them after the servers.`,
   ];
 }
 

@@ -6,6 +6,7 @@ import type { ClusterSession } from '../session/cluster-session.js';
 import type { ApplicationAccess } from '@moult/service';
 import { consul } from '@moult/consul-probe/service';
 import { account, testSession, description, instances } from '../../testing/test-session.js';
+import { readLoginEntries, recordLoginEvent } from '../logins/login-journal.js';
 import { access } from './access.js';
 
 const ends = '2027-03-21T12:00:00.000Z';
@@ -160,5 +161,36 @@ test('the steps that remain after a revocation are printed with their commands',
   expect(said).toEqual([
     'The machine of orders has a key yet.',
     'Renew it: npx infra-v1 renew-certificates --rpc-tls',
+  ]);
+});
+
+test('a service that takes no policy refuses one', async () => {
+  const { access: service, names } = given(true);
+  const { session } = sessionWith(service);
+  const asked = request('vault', join(session.folder, 'vault'));
+  await expect(
+    access(session, { ...asked, wanted: { ...asked.wanted, policy: 'rules' } }, yes),
+  ).rejects.toThrow('takes no policy');
+  expect(names).toEqual([]);
+});
+
+test("an agent's login is recorded too, and a grant that a restore has removed reaches the service", async () => {
+  const service = given(true).access;
+  const issue: ApplicationAccess['issue'] = async (context, wanted) => {
+    expect(wanted.lostGrant).toBe('its rules');
+    return { ...(await service.issue(context, wanted)), login: 'own', agentLogin: 'agent' };
+  };
+  const { session } = sessionWith({ ...service, issue });
+  await recordLoginEvent(session, {
+    kind: 'lost',
+    application: 'vault',
+    restore: 'restore-1',
+    grant: 'its rules',
+  });
+  await access(session, request('vault', join(session.folder, 'vault')), yes);
+  expect(await readLoginEntries(session)).toMatchObject([
+    { kind: 'lost' },
+    { login: 'agent' },
+    { login: 'own' },
   ]);
 });

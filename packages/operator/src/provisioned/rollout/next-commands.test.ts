@@ -110,12 +110,10 @@ test.each([
   expect(advice(scenario, await scenario.observe(), { service }).next).toBe(command);
 });
 
-const recreate = ['destroy', 'restore'];
-
 test.each([
   ['in place', withLoader('offline'), 'directory-emptied', ['restore']],
   ['in place if a volume is gone', withLoader('offline'), 'volume-deleted', ['restore']],
-  ['after destroy if the loader needs healthy members', withLoader('online'), 'directory-emptied', recreate],
+  ['in place if running members load it', withLoader('online'), 'directory-emptied', ['restore']],
   ['by hand if the service has no backups', { service: {} }, 'directory-emptied', []],
 ] as const)('the lost data of a quorum is restored %s', async (_, release, how, commands) => {
   const scenario = new Scenario({ seed: 1, nodes: 3 });

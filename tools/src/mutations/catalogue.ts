@@ -9,6 +9,7 @@ import { survivorInvariants } from './data/survivors.js';
 import { clusterNameInvariants } from './data/cluster-names.js';
 import { cassandraDataRepairInvariants } from './data/cassandra-data-repairs.js';
 import { cassandraInvariants } from './data/cassandra.js';
+import { consulAgentInvariants } from './data/consul-agents.js';
 import { definitionInvariants } from './data/definitions.js';
 import { carriedFileInvariants } from './data/carried-files.js';
 import { openSearchInvariants } from './data/opensearch.js';
@@ -136,6 +137,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...indexOrderInvariants,
   ...logicalSlotInvariants,
   ...onlyCopyInvariants,
+  ...consulAgentInvariants,
   ...imageInvariants,
   ...newerRecordInvariants,
   ...workloadInvariants,

@@ -58,8 +58,8 @@ export const cassandraInvariants: readonly DataInvariant[] = [
       {
         rule: 'empty nodes block other changes',
         file: `${operator}/restore-run.ts`,
-        find: "['load', 'start']",
-        put: "['load']",
+        find: "['load'] : ['load', 'start']",
+        put: "['load'] : ['load']",
         test: [ring, 'is abandoned before'],
       },
       {

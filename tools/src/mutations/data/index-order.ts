@@ -50,6 +50,13 @@ export const indexOrderInvariants: readonly DataInvariant[] = [
       ),
     ],
     callSites: [
+      {
+        rule: 'a run prepares the checks',
+        file: 'packages/postgres-probe/src/driver/driver.ts',
+        find: 'if (options.adopted !== true) await client.prepareOrderChecks',
+        put: 'if (false) await client.prepareOrderChecks',
+        test: ['packages/postgres-probe/src/driver/order-checks.test.ts', 'a run prepares the primary'],
+      },
       mutate(
         'other indexes than B-trees are read',
         'order.ts',

@@ -63,7 +63,7 @@ export const localSecretInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'new credentials are ignored before they exist',
-        file: `${operator}/provisioned/commands/access.ts`,
+        file: 'packages/operator/src/provisioned/commands/credentials-folder.ts',
         find: 'ignoreFolder(folder);',
         put: '',
         test: [`${operator}/provisioned/commands/access.test.ts`, 'ignores itself before'],

@@ -46,14 +46,14 @@ export const revokedLoginInvariants: readonly DataInvariant[] = [
       {
         rule: 'deleted records prove no revocation',
         file: `${operator}/provisioned/logins/restored-logins.ts`,
-        find: 'time.getTime() <= Date.parse(this.#source.at)',
+        find: 'time.getTime() <= Date.parse(at)',
         put: 'true',
         test: [loginTests, 'outlast the deletion'],
       },
       {
         rule: "a copy's grants prove no revocation",
         file: `${operator}/provisioned/logins/restored-logins.ts`,
-        find: 'if (this.#isCopy()) return false;',
+        find: 'if (environment !== session.config.environment) return false;',
         put: '',
         test: [loginTests, "a copy keeps its source's logins"],
       },
@@ -88,6 +88,23 @@ export const revokedLoginInvariants: readonly DataInvariant[] = [
     ],
     callSites: [
       {
+        rule: 'an idle command completes a killed rollback',
+        file: `${operator}/rollout/upgrade.ts`,
+        find: 'await cluster.completeLastRun?.();',
+        put: '',
+        test: [
+          `${operator}/provisioned/rollout/rolled-back-logins.test.ts`,
+          "repeats the last run's revocations",
+        ],
+      },
+      {
+        rule: 'a removed login can be revoked',
+        file: `${operator}/provisioned/commands/access.ts`,
+        find: '!(await isLost(session, name))',
+        put: 'true',
+        test: [loginTests, 'can be revoked, although'],
+      },
+      {
         rule: 'an end is recorded',
         file: `${operator}/provisioned/commands/access.ts`,
         find: 'given.end({ ...place, recordRevocation }, name)',
@@ -97,15 +114,15 @@ export const revokedLoginInvariants: readonly DataInvariant[] = [
       {
         rule: "a reissue's revocation is recorded",
         file: `${operator}/provisioned/commands/access.ts`,
-        find: 'given.issue({ ...place, recordRevocation }, wanted)',
-        put: 'given.issue(place, wanted)',
+        find: '{ ...place, recordRevocation }, { ...wanted',
+        put: 'place, { ...wanted',
         test: [loginTests, 'that a reissue has revoked'],
       },
       {
         rule: 'a new login is recorded',
         file: `${operator}/provisioned/commands/access.ts`,
-        find: 'login !== undefined',
-        put: 'false',
+        find: '[issued.agentLogin, issued.login]',
+        put: '[issued.agentLogin]',
         test: [loginTests, 'that a reissue has revoked'],
       },
       {

@@ -16,7 +16,7 @@ const rounds = 3;
 export function etcdDriver(options: EtcdDriverOptions): ServiceDriver {
   const context = contextOf(options, rounds);
   return driverFrom(context, {
-    observer: etcdObserver(context),
+    observer: etcdObserver(context, options.etcdctl),
     leadership,
     writeSentinel: async (client, entry, limits) => {
       const written = await writeSentinel(client, entry, limits);

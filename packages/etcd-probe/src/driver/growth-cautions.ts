@@ -1,5 +1,6 @@
 import type { EtcdClient } from '../client/client.js';
 import type { MemberFacts } from '../gather/seen.js';
+import { adviseCompaction, adviseShrinking, type EtcdctlAccess } from '../health/etcdctl.js';
 
 const mib = 2 ** 20;
 
@@ -22,13 +23,14 @@ export class GrowthCautions {
   async of(
     members: readonly Member[],
     leader: Pick<EtcdClient, 'quotaBytes'> | null,
+    access: EtcdctlAccess = 'plain',
   ): Promise<readonly string[]> {
     const bytes = Math.max(0, ...members.map(({ status }) => status.dbBytes));
     if (bytes >= largeBytes) this.#quota ??= leader?.quotaBytes?.().catch(() => null);
     const quota = (await this.#quota) ?? Infinity;
     const size = `${String(Math.round(bytes / mib))} MiB`;
-    const nearQuota = `The database has ${size}, and etcd stops accepting writes at its quota of ${String(Math.round(quota / mib))} MiB. Run etcdctl compact and etcdctl defrag, or raise the setting quota-backend-bytes.`;
-    const uncompacted = `The history of the database (${size}) has never been compacted. Unless the cluster is new, set auto-compaction-mode to periodic and auto-compaction-retention to 1h, or run etcdctl compact regularly.`;
+    const nearQuota = `The database has ${size}, and etcd stops accepting writes at its quota of ${String(Math.round(quota / mib))} MiB. Raise the setting quota-backend-bytes, or shrink the database. ${adviseShrinking(access)}`;
+    const uncompacted = `The history of the database (${size}) has never been compacted. Unless the cluster is new, set auto-compaction-mode to periodic and auto-compaction-retention to 1h. ${adviseCompaction(access)}`;
     return [
       ...(members.some(isUncompacted) ? [uncompacted] : []),
       ...(bytes >= nearShare * quota ? [nearQuota] : []),

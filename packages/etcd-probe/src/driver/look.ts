@@ -3,6 +3,7 @@ import type { EtcdClient } from '../client/client.js';
 import type { KeysRead } from '../client/kv.js';
 import { memberFacts, withHash } from '../gather/gather.js';
 import type { HashSeen, MemberFacts } from '../gather/seen.js';
+import type { EtcdctlAccess } from '../health/etcdctl.js';
 import { findCorruptMember } from '../health/hashes.js';
 import { judge } from '../health/judge.js';
 import { classifyReasons } from '../health/reason.js';
@@ -14,7 +15,10 @@ import type { DriverContext } from './options.js';
 import { unsafeSettings } from './unsafe.js';
 
 /** Queries every member, then the leader for the sentinels and every member for the hash of its data. */
-export function etcdObserver(context: DriverContext): Observer<EtcdClient, MemberFacts, KeysRead> {
+export function etcdObserver(
+  context: DriverContext,
+  access: EtcdctlAccess = 'plain',
+): Observer<EtcdClient, MemberFacts, KeysRead> {
   const turns = new HashTurns(context);
   const growth = new GrowthCautions();
   // Give the health endpoint less time than the whole query. It blocks without a quorum, and that must not make the member count as
@@ -41,7 +45,7 @@ export function etcdObserver(context: DriverContext): Observer<EtcdClient, Membe
       const seen = { at, members: members.map((report, index) => withHash(report, hashes[index])) };
       const judged = judge(seen);
       const corrupt = findCorruptMember(seen);
-      const cautions = await growth.of(answersOf(seen), leader);
+      const cautions = await growth.of(answersOf(seen), leader, access);
       return {
         answerOf: ({ label, answer, sentinels }, index) =>
           memberAnswer(
@@ -54,6 +58,7 @@ export function etcdObserver(context: DriverContext): Observer<EtcdClient, Membe
             classifyReasons(
               judged.members[index]?.reasons,
               ownName(answer) === corrupt ? answer.status.memberId : undefined,
+              access,
             ),
           ),
         guard: { kind: 'not-needed' },

@@ -9,6 +9,7 @@ import {
   type Words,
 } from '@moult/member-probe';
 import type { MemberProblem, Remedy } from '@moult/rolling-upgrade';
+import { type EtcdctlAccess, logins } from './etcdctl.js';
 
 /** Why a member does not count as healthy, with what decided it. */
 export type MemberReason =
@@ -58,16 +59,19 @@ export function describeMemberReason(reason: MemberReason): string {
 export function classifyReasons(
   reasons: readonly MemberReason[] = [],
   corruptId?: string,
+  access: EtcdctlAccess = 'plain',
 ): readonly MemberProblem[] {
   const hasAlarm = reasons.some((one) => one.kind === 'complains' && one.says.includes('alarm:'));
   const problems = toProblems(reasons, describeMemberReason, { complains: hasAlarm ? 'blocked' : 'unknown' });
   if (corruptId === undefined) return problems;
-  return problems.map((one) => (one.kind === 'blocked' ? { ...one, remedy: adviseRemoval(corruptId) } : one));
+  return problems.map((one) =>
+    one.kind === 'blocked' ? { ...one, remedy: adviseRemoval(corruptId, access) } : one,
+  );
 }
 
 /** Every member is unhealthy during the alarm, so the corrupt one cannot be rebuilt. Once it is removed, its log leads to the rebuild. */
-function adviseRemoval(memberId: string): Remedy {
-  const line = `etcdctl member remove ${BigInt(memberId).toString(16)} && etcdctl alarm disarm`;
+function adviseRemoval(memberId: string, access: EtcdctlAccess): Remedy {
+  const line = `${logins[access]}etcdctl member remove ${BigInt(memberId).toString(16)} && etcdctl alarm disarm`;
   return {
     instruction:
       'Its data differs from that of all other members. Remove it and clear the alarm, after which status advises its rebuild.',

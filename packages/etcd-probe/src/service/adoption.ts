@@ -41,7 +41,7 @@ export const etcdAdoption: AdoptionSupport = {
       return {
         reason: 'learner',
         says: 'it is a learner, which has no vote.',
-        next: 'Promote it or remove it: etcdctl member promote ID.',
+        next: 'Find its ID with "etcdctl member list" on a voting member. Then run "etcdctl member promote ID" or "etcdctl member remove ID" there.',
       };
     if (!/^404\b/.test(error.says)) return undefined;
     // Look for etcd's configuration file: if one is used, the JSON gateway that Moult needs is off by default.

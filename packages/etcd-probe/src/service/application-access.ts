@@ -2,6 +2,7 @@ import { applicationLogins } from '../access/application-logins.js';
 import { type Grant, endOfGrant } from '../access/grant.js';
 import { etcdAccess } from '../access/etcd-access.js';
 import type { EtcdAccessRefusal } from '../access/place.js';
+import { advisePasswordChange } from '../health/etcdctl.js';
 import { dateText } from '@moult/rolling-upgrade';
 import type { AccessGrant, AccessContext, AccessRefused, ApplicationAccess } from '@moult/service';
 
@@ -94,8 +95,7 @@ function reasonOf(refusal: EtcdAccessRefusal): Omit<AccessRefused, 'kind'> {
       };
     case 'foreign-root':
       return {
-        because:
-          'Authentication was enabled outside Moult, which does not know the password of root: change it with etcdctl user passwd.',
+        because: `Authentication was enabled outside Moult, which does not know the password of root. ${advisePasswordChange()}`,
       };
   }
 }

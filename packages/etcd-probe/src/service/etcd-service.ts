@@ -2,6 +2,7 @@ import type { ServiceDriver, ServiceRules, ServiceSeen } from '@moult/rolling-up
 import type { EtcdClient } from '../client/client.js';
 import { etcdDriver } from '../driver/driver.js';
 import { etcdRules } from '../driver/rules.js';
+import type { EtcdctlAccess } from '../health/etcdctl.js';
 import { certificateEnd } from '../secrets/certificate-end.js';
 import type { OperatorSecrets } from '../secrets/access-authority.js';
 import type { Credentials } from '../client/login.js';
@@ -105,23 +106,34 @@ export const etcdService = {
     reach: EtcdReach,
     snapshots: string,
     snapshotKey?: DriverInput['snapshotKey'],
-  ): ServiceDriver => {
-    const driver = etcdDriver({
-      rules,
-      nodes: reach.nodes,
-      connect: (node) => memberOf(reach, node),
-      snapshots: snapshotFolder(snapshots, snapshotKey),
-      now: reach.now,
-      timing: reach,
-    });
-    // The warnings concern certificates and passwords that Moult manages, which an adopted cluster does not have.
-    if (reach.adopted !== undefined) return driver;
-    return { ...driver, look: async (nodes) => withCertificates(await driver.look(nodes), reach) };
-  },
+  ): ServiceDriver => createDriver(rules, reach, snapshotFolder(snapshots, snapshotKey), 'connect'),
+  /** Creates the driver of an etcd that serves another service on the same nodes, and that `connect` therefore does not reach. */
+  companionDriver: (rules: ServiceRules, reach: EtcdReach, snapshots: string): ServiceDriver =>
+    createDriver(rules, reach, snapshotFolder(snapshots), 'node'),
   /** The command that inspects a member manually, as root on its instance. */
   byHand:
     'etcdctl --cacert /run/etcd/secrets/client-ca --cert /run/etcd/secrets/server-* --key /run/etcd/secrets/server-* member list',
 };
+
+function createDriver(
+  rules: ServiceRules,
+  reach: EtcdReach,
+  snapshots: ReturnType<typeof snapshotFolder>,
+  etcdctl: EtcdctlAccess,
+): ServiceDriver {
+  const driver = etcdDriver({
+    rules,
+    nodes: reach.nodes,
+    connect: (node) => memberOf(reach, node),
+    snapshots,
+    now: reach.now,
+    timing: reach,
+    etcdctl: reach.adopted === undefined ? etcdctl : 'plain',
+  });
+  // The warnings concern certificates and passwords that Moult manages, which an adopted cluster does not have.
+  if (reach.adopted !== undefined) return driver;
+  return { ...driver, look: async (nodes) => withCertificates(await driver.look(nodes), reach) };
+}
 
 /**
  * Warns of an unfinished password rotation. It checks only if authentication is enabled, in which case the login has already fetched the

@@ -1,6 +1,9 @@
+import { quoteForShell } from '@moult/member-probe';
 import type { ClientPort, ClientSupport, Provisioning, Rotation, ServiceDefinition } from '@moult/service';
 import { memberOf } from '../access/reach.js';
+import { rootLoginVariable } from '../health/etcdctl.js';
 import { etcdSecretNames } from '../secrets/new-etcd-secrets.js';
+import { credentialsOf } from '../secrets/passwords.js';
 import { findDataDamage } from '../version/version-path.js';
 import { etcdAdoption } from './adoption.js';
 import { accessToEtcd } from './application-access.js';
@@ -25,6 +28,7 @@ const client: ClientSupport = {
   addresses: 'each',
   settings: (addresses, secrets) => {
     const login = etcdService.loginOfPeople(secrets);
+    const root = credentialsOf('root', secrets);
     return {
       variables: {
         // Before 3.4, etcdctl defaults to the v2 API.
@@ -35,9 +39,13 @@ const client: ClientSupport = {
         ETCDCTL_KEY: { file: 'operator.pem', as: 'path' },
         ETCDCTL_USER: login?.name ?? null,
         ETCDCTL_PASSWORD: login === null ? null : { file: 'password', as: 'text' },
+        [rootLoginVariable]: { file: 'root-login', as: 'path' },
       },
       files: {
         ...(login === null ? {} : { password: login.password }),
+        // The file is empty without authentication, so that the advised commands have one form.
+        'root-login':
+          root === null ? '' : `export ETCDCTL_USER=root ETCDCTL_PASSWORD=${quoteForShell(root.password)}\n`,
         'ca.pem': secrets.get(etcdSecretNames.clientAuthority) ?? '',
         // The operator's PEM file contains both the key and the certificate.
         'operator.pem': secrets.get(etcdSecretNames.operator) ?? '',
@@ -76,10 +84,11 @@ const provisioning: Provisioning = {
   logins: etcdLogins,
   limits: etcdQuota,
   certificates: createCertificateSupport(rotation, ['etcd']),
-  // The command runs in a root shell, because only root can read the key files and expand the wildcards in their names.
   inspectCommand: {
+    // The command runs in a root shell, because only root can read the key files and expand the wildcards in their names.
     anonymous: `sudo sh -c "${etcdService.byHand}"`,
-    authenticated: `sudo sh -c "${etcdService.byHand} --user operator"`,
+    // A node has no password, and the metrics port needs none.
+    authenticated: 'curl -sS http://127.0.0.1:2381/health',
   },
 };
 

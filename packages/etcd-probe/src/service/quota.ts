@@ -9,6 +9,7 @@ import {
 } from '@moult/service';
 import { memberOf } from '../access/reach.js';
 import type { MemberStatus } from '../client/status.js';
+import { adviseShrinking } from '../health/etcdctl.js';
 import { clearAlarms } from './alarms.js';
 
 const setting = 'quota-backend-bytes';
@@ -70,8 +71,7 @@ function judgeQuota(members: readonly Member[], wanted: number, isWhole: boolean
     return isFull ? { kind: 'cures', says } : { kind: 'fits' };
   }
   if (!isFull && members.every(({ quota }) => quota <= wanted)) return { kind: 'fits' };
-  const remedy =
-    'Set that in service.settings and apply it, or shrink the database with etcdctl del, compact and defrag.';
+  const remedy = `Set that in service.settings and apply it, or delete keys and shrink the database. ${adviseShrinking('connect')}`;
   return { kind: 'refused', because: `${describeShortage(bytes, wanted)} ${remedy}` };
 }
 

@@ -19,9 +19,14 @@ test('etcdctl gets the address of every member, and secrets only as paths', () =
     "export ETCDCTL_CACERT='/tmp/it'\\''s here/ca.pem'",
     "export ETCDCTL_CERT='/tmp/it'\\''s here/operator.pem'",
     "export ETCDCTL_KEY='/tmp/it'\\''s here/operator.pem'",
+    "export MOULT_ETCD_ROOT_LOGIN='/tmp/it'\\''s here/root-login'",
     'unset ETCDCTL_USER ETCDCTL_PASSWORD',
   ]);
-  expect(settings.files).toEqual({ 'ca.pem': 'AUTHORITY', 'operator.pem': 'KEY AND CERTIFICATE' });
+  expect(settings.files).toEqual({
+    'ca.pem': 'AUTHORITY',
+    'operator.pem': 'KEY AND CERTIFICATE',
+    'root-login': '',
+  });
 });
 
 test('with authentication, etcdctl gets the operator user, whose password is in a file', () => {
@@ -34,11 +39,13 @@ test('with authentication, etcdctl gets the operator user, whose password is in 
   ] as const) {
     const settings = etcdDefinition.client?.settings(members, known);
     if (settings === undefined) throw new Error('etcd has a client');
-    expect(shellLines(settings, '/tmp/x').slice(-2)).toEqual([
+    expect(shellLines(settings, '/tmp/x').slice(-3)).toEqual([
       `export ETCDCTL_USER=${user}`,
       'export ETCDCTL_PASSWORD="$(cat /tmp/x/password)"',
+      'export MOULT_ETCD_ROOT_LOGIN=/tmp/x/root-login',
     ]);
     expect(settings.files['password']).toBe(password);
+    expect(settings.files['root-login']).toBe("export ETCDCTL_USER=root ETCDCTL_PASSWORD='everything'\n");
   }
 });
 

@@ -148,10 +148,12 @@ test('a user’s own pgBackRest archives once Patroni is configured for it', asy
     leader,
     `${patronictl} edit-config --force -p archive_mode=on -p 'archive_command=pgbackrest --stanza=shop --pg1-path=$PWD archive-push %p'`,
   );
+  // The command skips a member that has not yet noticed the new value.
+  const restart = `${patronictl} restart postgres --pending --force`;
   await expect
     .poll(status, { timeout: 60_000, interval: 1_000 })
-    .toMatch(new RegExp(`${phrases.restartPending}.* archive_mode.* patronictl restart postgres`));
-  await atLength(leader, `${patronictl} restart --force postgres`);
+    .toMatch(new RegExp(`\\S+, \\S+, \\S+ ${phrases.restartPending}.* archive_mode.*"${restart}"`));
+  await atLength(leader, restart);
   await expect.poll(status, { timeout: 60_000, interval: 1_000 }).not.toContain(phrases.restartPending);
   await expect
     .poll(status, { timeout: 60_000, interval: 1_000 })

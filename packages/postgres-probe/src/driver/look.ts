@@ -34,6 +34,7 @@ export function postgresObserver(
   context: DriverContext,
 ): Observer<PostgresClient, MemberFacts, readonly KeyValue[]> {
   const orders = new OrderChecks();
+  const origin = context.adopted === true ? 'adopted' : 'created';
   return {
     status: async (client, limits) => {
       const facts = await memberFacts(client, { ...limits, order: 'no' });
@@ -57,7 +58,7 @@ export function postgresObserver(
       const primary = members.find(({ label }) => label === leader?.patroni.name);
       const written = primary?.client ? primary.sentinels : null;
       const { nodes, adopted = false } = context;
-      const slots = judgeSlots(answersOf(seen), leader, adopted ? 'adopted' : 'created');
+      const slots = judgeSlots(answersOf(seen), leader, origin);
       const layout = adopted ? layoutCautions(leader, nodes) : [];
       return {
         answerOf: ({ label, answer, sentinels }, index) => {
@@ -70,21 +71,21 @@ export function postgresObserver(
               ...(answer.database.kept === undefined ? {} : { keepsOtherData: true }),
               ...(leader === null ? {} : { mayLead: mayLead(leader, label) }),
             },
-            classifyReasons(judged.members[index]?.reasons),
+            classifyReasons(judged.members[index]?.reasons ?? [], answer.patroni, origin),
           );
           return adopted && own.kind === 'answered' ? adoptedAnswer(own, answer, nodes) : own;
         },
         guard: guardIn(leader?.settings),
-        unsafe: [...unsafeSettings(seen, consensus), ...(adopted ? unsafeLayout(leader, nodes) : [])],
+        unsafe: [...unsafeSettings(seen, consensus, origin), ...(adopted ? unsafeLayout(leader, nodes) : [])],
         ...slots,
         cautions: [
-          ...cautionsOf(seen, consensus),
+          ...cautionsOf(seen, consensus, origin),
           ...layout,
           ...slots.cautions,
-          ...warnOfRejectedPlugins(leader),
+          ...warnOfRejectedPlugins(leader, origin),
         ],
         ...keptBy(seen),
-        ...retentionOf(leader ?? answersOf(seen)[0]),
+        ...retentionOf(leader ?? answersOf(seen)[0], origin),
         ...(await measureChecks(members, seen, orders)),
       };
     },

@@ -108,7 +108,7 @@ describe('before and during an upgrade the driver', () => {
       },
     });
     expect((await driver.look(nodes)).cautions).toEqual([
-      'PostgreSQL on pg-1, pg-2 needs a restart for the new value of archive_mode: run patronictl restart shop.',
+      'PostgreSQL on pg-1, pg-2 needs a restart for the new value of archive_mode. If clusterSettings has the value, apply restarts the members. Otherwise run "sudo -u postgres patronictl -c /run/postgres/patroni.json restart shop --pending --force" on pg-1, which interrupts writes while the primary restarts.',
     ]);
   });
 });

@@ -3,11 +3,16 @@ import type { UnsafeSetting } from '@moult/rolling-upgrade';
 import type { ClusterSeen, MemberFacts } from '../gather/seen.js';
 import { type Consensus, findUpstreamStandby, isDelayed } from '../health/consensus.js';
 import { synchronousMode } from '../health/judge.js';
+import { type ClusterOrigin, formatPatronictl, formatPsql } from '../health/printed-commands.js';
 
 /** Settings that make an upgrade unsafe, each with its remedy. */
-export function unsafeSettings(seen: ClusterSeen, { leader }: Consensus): readonly UnsafeSetting[] {
+export function unsafeSettings(
+  seen: ClusterSeen,
+  { leader }: Consensus,
+  origin: ClusterOrigin,
+): readonly UnsafeSetting[] {
   return [
-    ...(leader === null ? [] : [...paused(leader), ...unarchived(leader)]),
+    ...(leader === null ? [] : [...paused(leader, origin), ...unarchived(leader)]),
     ...answersOf(seen).flatMap(ownSettings),
     ...answersOf(seen).flatMap(reportCascade),
     ...answersOf(seen).flatMap(reportDeniedArchive),
@@ -21,9 +26,9 @@ function reportCascade(facts: MemberFacts): readonly UnsafeSetting[] {
   return value === null ? [] : [{ node: facts.patroni.name, setting: 'replicatefrom', value, because }];
 }
 
-function paused({ patroni }: MemberFacts): readonly UnsafeSetting[] {
-  const because =
-    'Patroni is paused, so stopping it would leave PostgreSQL running; run patronictl resume first';
+function paused({ patroni }: MemberFacts, origin: ClusterOrigin): readonly UnsafeSetting[] {
+  const resume = formatPatronictl(origin, 'resume', patroni.scope);
+  const because = `Patroni is paused, so stopping it would leave PostgreSQL running; run "${resume}" on ${patroni.name} first`;
   return patroni.paused ? [{ node: patroni.name, setting: 'pause', value: 'true', because }] : [];
 }
 
@@ -91,7 +96,11 @@ function ownSettings({ patroni: { name, version }, order = [] }: MemberFacts): r
 }
 
 /** Warnings that do not block an upgrade. */
-export function cautionsOf(seen: ClusterSeen, { leader }: Consensus): readonly string[] {
+export function cautionsOf(
+  seen: ClusterSeen,
+  { leader }: Consensus,
+  origin: ClusterOrigin,
+): readonly string[] {
   const early = answersOf(seen).filter(({ patroni }) => isOlder(patroni.version, '4.0.0'));
   return [
     ...(leader !== null && synchronousMode(leader.settings) === 'off'
@@ -106,8 +115,8 @@ export function cautionsOf(seen: ClusterSeen, { leader }: Consensus): readonly s
           `${name} has a recovery_min_apply_delay. Remove it before an upgrade, which waits for members to replay the WAL.`,
       ),
     ...early.map(
-      ({ patroni: { name, version } }) =>
-        `Patroni ${version} on ${name} retains no WAL for an absent member: one that is down for long needs patronictl reinit.`,
+      ({ patroni: { name, version, scope } }) =>
+        `Patroni ${version} on ${name} retains no WAL for an absent member: one that is down for long needs ${origin === 'created' ? 'replace NODE --rebuild' : `"${formatPatronictl(origin, 'reinit', scope, 'MEMBER')}"`}.`,
     ),
     ...answersOf(seen).flatMap(({ patroni: { name }, database: { failedBackup = null } }) =>
       failedBackup === null
@@ -116,13 +125,13 @@ export function cautionsOf(seen: ClusterSeen, { leader }: Consensus): readonly s
             `The last base backup failed; see journalctl -u postgres-backups on ${name}: ${failedBackup.trim()}`,
           ],
     ),
-    ...waitingSettings(seen),
-    ...oldIndexes(seen, leader),
+    ...waitingSettings(seen, origin),
+    ...oldIndexes(seen, leader, origin),
   ];
 }
 
 /** Warns of settings that need a restart. Without one, WAL archiving can look enabled although it is not. */
-function waitingSettings(seen: ClusterSeen): readonly string[] {
+function waitingSettings(seen: ClusterSeen, origin: ClusterOrigin): readonly string[] {
   const waiting = answersOf(seen).flatMap(({ patroni: { name, scope, pendingRestart = null } }) =>
     pendingRestart === null ? [] : [{ name, scope, pendingRestart }],
   );
@@ -130,8 +139,13 @@ function waitingSettings(seen: ClusterSeen): readonly string[] {
   if (first === undefined) return [];
   const settings = [...new Set(waiting.flatMap(({ pendingRestart }) => pendingRestart))].join(', ');
   const members = waiting.map(({ name }) => name).join(', ');
+  const restart = formatPatronictl(origin, 'restart', first.scope, '--pending', '--force');
+  const intro =
+    origin === 'created'
+      ? 'If clusterSettings has the value, apply restarts the members. Otherwise run'
+      : 'Run';
   return [
-    `PostgreSQL on ${members} needs a restart for the new value of ${settings || 'a setting'}: run patronictl restart ${first.scope}.`,
+    `PostgreSQL on ${members} needs a restart for the new value of ${settings || 'a setting'}. ${intro} "${restart}" on ${first.name}, which interrupts writes while the primary restarts.`,
   ];
 }
 
@@ -139,7 +153,7 @@ function waitingSettings(seen: ClusterSeen): readonly string[] {
  * Advises rebuilding indexes after a locale change, but only once every member has the new locale versions. An index rebuilt earlier would
  * still use the old sort order.
  */
-function oldIndexes(seen: ClusterSeen, leader: MemberFacts | null): readonly string[] {
+function oldIndexes(seen: ClusterSeen, leader: MemberFacts | null, origin: ClusterOrigin): readonly string[] {
   const answers = answersOf(seen);
   if (
     answers.length < seen.members.length ||
@@ -155,7 +169,7 @@ function oldIndexes(seen: ClusterSeen, leader: MemberFacts | null): readonly str
   return [
     leader?.database.rebuildsIndexes === true
       ? `${old} ${leader.patroni.name} rebuilds them by itself, from five minutes after the upgrade; journalctl -u postgres-indexes there says what it waits for.${blocksCreateDatabase ? ' Until then no database can be created.' : ''}`
-      : `${old} Rebuild them in each of these databases, with psql: ${byHand}.${blocksCreateDatabase ? ' Begin with template1: until then no database can be created.' : ''}`,
+      : `${old} Rebuild them in each of these databases, with "${formatPsql(origin, '-d', 'NAME')}" on the primary: ${byHand}.${blocksCreateDatabase ? ' Begin with template1: until then no database can be created.' : ''}`,
   ];
 }
 

@@ -4,6 +4,7 @@ import { DeadlinePassed, poll } from '@moult/service';
 import type { PostgresClient } from '../client/client.js';
 import type { ClusterSettings } from '../client/patroni.js';
 import type { MemberFacts } from '../gather/seen.js';
+import { type ClusterOrigin, formatPatronictl } from '../health/printed-commands.js';
 
 /**
  * The Patroni setting for how long the primary retains WAL for an absent member.
@@ -31,16 +32,29 @@ export function guardIn(settings: ClusterSettings | undefined): GuardSeen {
 }
 
 /** How long the primary retains WAL for an absent member during a run, according to one member's copy of the settings. */
-export function retentionOf(member: MemberFacts | undefined): Pick<ServiceSeen, 'catchUp'> {
+export function retentionOf(
+  member: MemberFacts | undefined,
+  origin: ClusterOrigin,
+): Pick<ServiceSeen, 'catchUp'> {
   if (member === undefined) return {};
   // A plan only warns, because existing definitions give `prove` hours for the index check, during which the member is up.
   const windowMs = Math.max(guardSeconds, secondsOf(member.settings[setting])) * 1_000;
+  const { name, scope } = member.patroni;
+  const raise = formatPatronictl(
+    origin,
+    'edit-config',
+    scope,
+    '--force',
+    '--quiet',
+    '-s',
+    `${setting}=SECONDS`,
+  );
   return {
     catchUp: {
-      node: member.patroni.name,
+      node: name,
       setting,
       windowMs,
-      remedy: 'Raise it with patronictl edit-config',
+      remedy: `To raise it, run "${raise}" on ${name}`,
       warnsOnly: true,
     },
   };

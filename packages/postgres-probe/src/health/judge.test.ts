@@ -102,7 +102,7 @@ it('a standby whose WAL was removed names the remedy', () => {
       ? facts
       : { ...facts, database: { ...facts.database, slots: [{ name: 'pg_2', wal: 'lost' }] } };
   });
-  expect(reasons(lost)[0]).toMatch(/^pg-2 receives no WAL: .* run patronictl reinit$/);
+  expect(reasons(lost)[0]).toMatch(/^pg-2 receives no WAL: .* run patronictl reinit SCOPE MEMBER$/);
 });
 
 describe('a quiet WAL stream', () => {

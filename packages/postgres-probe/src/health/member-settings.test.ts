@@ -23,8 +23,8 @@ function evaluate(
   const consensus = consensusOf(seen);
   return {
     isHealthy: judge(seen).kind === 'healthy',
-    unsafe: unsafeSettings(seen, consensus).map(({ setting }) => setting),
-    cautions: cautionsOf(seen, consensus),
+    unsafe: unsafeSettings(seen, consensus, 'created').map(({ setting }) => setting),
+    cautions: cautionsOf(seen, consensus, 'created'),
   };
 }
 

@@ -9,6 +9,8 @@ import {
   type Words,
 } from '@moult/member-probe';
 import type { MemberProblem } from '@moult/rolling-upgrade';
+import type { PatroniStatus } from '../client/patroni.js';
+import { type ClusterOrigin, formatPatronictl, formatPsql } from './printed-commands.js';
 
 /** Why a member is unhealthy, with the values that show it. */
 export type MemberReason =
@@ -35,6 +37,8 @@ export type ClusterReason =
   | { readonly kind: 'no-candidate' }
   | { readonly kind: 'paused' };
 
+const walGone = 'receives no WAL: the primary has removed the WAL that it needs';
+
 const words: Words<MemberReason> = {
   ...memberWords,
   'no-leader': () => 'follows no primary',
@@ -42,9 +46,7 @@ const words: Words<MemberReason> = {
   behind: ({ entries, allowed }) => `has ${sizeText(entries)} of WAL to replay, ${sizeText(allowed)} allowed`,
   'other-system': ({ id, most }) => `has data of another cluster: system ${id}, the others ${most}`,
   'not-streaming': ({ log }) =>
-    log === 'gone'
-      ? 'receives no WAL: the primary has removed the WAL that it needs; run patronictl reinit'
-      : 'receives no WAL from the primary',
+    log === 'gone' ? `${walGone}; run patronictl reinit SCOPE MEMBER` : 'receives no WAL from the primary',
   'sender-silent': ({ silentMs, allowedMs }) =>
     `has had no contact with the primary for ${String(Math.round(silentMs))} ms, ${String(allowedMs)} ms allowed while it writes`,
   'other-history': ({ timeline }) =>
@@ -65,10 +67,24 @@ export function describeMemberReason(reason: MemberReason): string {
 }
 
 /** Converts a member's reasons to the problems that the engine reports. */
-export function classifyReasons(reasons: readonly MemberReason[] = []): readonly MemberProblem[] {
-  const isWalGone = reasons.some((one) => one.kind === 'not-streaming' && one.log === 'gone');
-  const problems = toProblems(reasons, describeMemberReason, {
-    'not-streaming': isWalGone ? 'stale-data' : 'unknown',
+export function classifyReasons(
+  reasons: readonly MemberReason[],
+  { name, scope }: Pick<PatroniStatus, 'name' | 'scope'>,
+  origin: ClusterOrigin,
+): readonly MemberProblem[] {
+  const reinit = formatPatronictl(origin, 'reinit', scope, name, '--force');
+  const reset = formatPsql(origin, '-d', 'DATABASE', '-c', 'SELECT pg_stat_reset()');
+  // The cures for members that cannot be rebuilt, because too few others are healthy.
+  const remedies: Partial<Record<MemberProblem['kind'], string>> = {
+    'damaged-data': `Its log names the damaged relations. Once they are repaired or dropped, clear the count for each of their databases: run "${reset}" on ${name}.`,
+    'stale-data': `To replace its data with a copy of the primary's, run "${reinit}" on ${name}.`,
+  };
+  // Remedies are not printed for an adopted cluster, so its message has the command.
+  const stale = origin === 'created' ? walGone : `${walGone}; run "${reinit}"`;
+  const describe = (reason: MemberReason): string =>
+    isWalGone(reason) ? stale : describeMemberReason(reason);
+  const problems = toProblems(reasons, describe, {
+    'not-streaming': reasons.some(isWalGone) ? 'stale-data' : 'unknown',
     'sender-silent': 'no-quorum',
     'damaged-pages': 'damaged-data',
     'order-unread': 'catching-up',
@@ -80,12 +96,9 @@ export function classifyReasons(reasons: readonly MemberReason[] = []): readonly
   });
 }
 
-/** The cures for members that cannot be rebuilt, because too few others are healthy. */
-const remedies: Partial<Record<MemberProblem['kind'], string>> = {
-  'damaged-data':
-    'Its log names the damaged relations. Once they are repaired or dropped, clear the count with pg_stat_reset() in their databases.',
-  'stale-data': 'Copy its data from the primary again with patronictl reinit.',
-};
+function isWalGone(reason: MemberReason): boolean {
+  return reason.kind === 'not-streaming' && reason.log === 'gone';
+}
 
 const ofCluster: Words<ClusterReason> = {
   ...clusterWords,

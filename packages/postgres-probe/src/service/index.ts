@@ -6,6 +6,7 @@ import { withLocalEtcd } from '../adopted/local-etcd.js';
 import { databasePort, passwordNames, patroniPort, postgresMember } from '../client/member.js';
 import { postgresDriver } from '../driver/driver.js';
 import { postgresRules } from '../driver/rules.js';
+import { formatPatronictl } from '../health/printed-commands.js';
 import { clusterSettings } from '../settings/cluster-settings.js';
 import { openSlotCopies } from '../slots/slot-copies.js';
 import { SlotKeeper } from '../slots/slot-keeper.js';
@@ -84,7 +85,7 @@ const provisioning: Provisioning = {
   passwords,
   logins,
   certificates: createCertificateSupport(postgresRenewal, ['etcd', 'postgres']),
-  inspectCommand: { anonymous: 'sudo -u postgres patronictl -c /run/postgres/patroni.json list' },
+  inspectCommand: { anonymous: formatPatronictl('created', 'list') },
 };
 
 /** PostgreSQL under Patroni, with an etcd for the leader lock on the same nodes. */
@@ -105,7 +106,7 @@ export const postgres: ServiceDefinition = {
     if (connection.adopted !== undefined)
       return withLocalEtcd(postgresDriver({ ...options, adopted: true }), connection);
     // The etcd driver only observes here and takes no snapshots, so nothing is written to its snapshot folder.
-    return postgresDriver({ ...options, vote: etcd.driver(etcd.rules(), connection, tmpdir()) });
+    return postgresDriver({ ...options, vote: etcd.companionDriver(etcd.rules(), connection, tmpdir()) });
   },
   adoption: postgresAdoption,
   provisioning,

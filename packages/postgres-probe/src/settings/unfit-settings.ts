@@ -1,3 +1,4 @@
+import { formatReset } from '../health/printed-commands.js';
 import { slotName } from '../health/judge-member.js';
 import { matchesDeclaration, type SlotDeclaration } from '../slots/declared.js';
 import type { ClusterValues, MemberValues, ParameterState } from './read-settings.js';
@@ -61,8 +62,7 @@ function findUnsettable(
     const nodes = members
       .filter(({ parameters }) => parameters[name]?.overriddenBy === source)
       .map(({ node }) => node);
-    const remedy =
-      source === 'the image' ? 'remove it from one of them' : `run ALTER SYSTEM RESET ${name} there`;
+    const remedy = source === 'the image' ? 'remove it from one of them' : `run "${formatReset(name)}" there`;
     return nodes.length === 0
       ? []
       : [`${key} is overridden by ${String(source)} on ${nodes.join(', ')}: ${remedy}.`];

@@ -47,7 +47,9 @@ test('a declared slot is lost only by a major upgrade', async () => {
 
 test('a declared slot is at risk while a standby sends no feedback', async () => {
   const { atRisk } = await observe(declared, (node) => ({ sendsFeedback: node !== 'pg-3' }));
-  expect(atRisk?.[0]?.says).toContain('hot_standby_feedback is off on pg-3');
+  expect(atRisk?.[0]?.says).toContain(
+    `hot_standby_feedback is off on pg-3. Turn it on with "sudo -u postgres psql -h /run/postgres -c 'ALTER SYSTEM RESET hot_standby_feedback' -c 'SELECT pg_reload_conf()'" there.`,
+  );
 });
 
 test("an adopted cluster's undeclared slot is at risk, and the advice fits its owner's tools", async () => {

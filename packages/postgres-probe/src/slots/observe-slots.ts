@@ -1,8 +1,8 @@
 import type { ServiceSeen } from '@moult/rolling-upgrade';
 import type { MemberFacts } from '../gather/seen.js';
+import type { ClusterOrigin } from '../health/printed-commands.js';
 import { readDeclaredSlots } from './declared.js';
 import {
-  type ClusterOrigin,
   findSlotsAtRisk,
   findUnconvertedSlots,
   listSlotCautions,
@@ -28,7 +28,7 @@ export function judgeSlots(
     ...(atRisk.length > 0 && { atRisk }),
     cautions: [
       ...unsafe.map(({ says }) => says),
-      ...listSlotCautions(holders, declared, leader?.database.position ?? 0),
+      ...listSlotCautions(holders, declared, leader?.database.position ?? 0, origin),
       ...(origin === 'created' ? warnOfOlderImage(holders, declared) : []),
     ],
   };

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { PostgresClient } from '../client/client.js';
 import type { ClusterSettings } from '../client/patroni.js';
 import type { MemberFacts } from '../gather/seen.js';
+import { type ClusterOrigin, formatPatronictl } from '../health/printed-commands.js';
 import { readDeclaredSlots } from './declared.js';
 
 /** The parameter that lists the output plugins that slots may use. It exists since PostgreSQL 15.19, 18.6 and the releases of the same day. */
@@ -69,11 +70,14 @@ export async function findPluginObstacle(
 }
 
 /** Warns if the primary rejects the consumers of a declared slot. Pure. */
-export function warnOfRejectedPlugins(leader: MemberFacts | null): readonly string[] {
+export function warnOfRejectedPlugins(leader: MemberFacts | null, origin: ClusterOrigin): readonly string[] {
   if (leader === null) return [];
   const rejected = listRejectedPlugins(leader.database.outputPlugins, listDeclaredPlugins(leader.settings));
   if (rejected.length === 0) return [];
+  const { name, scope } = leader.patroni;
+  const value = `${pluginsParameter}=${addPlugins(leader.database.outputPlugins ?? '', rejected)}`;
+  const edit = formatPatronictl(origin, 'edit-config', scope, '--force', '--quiet', '-p', value);
   return [
-    `The primary rejects logical consumers, because ${pluginsParameter} lacks ${rejected.join(', ')}. Apply the definition, or add that with patronictl edit-config.`,
+    `The primary rejects logical consumers, because ${pluginsParameter} lacks ${rejected.join(', ')}. ${origin === 'created' ? 'Apply the definition, or run' : 'Run'} on ${name}: ${edit}`,
   ];
 }

@@ -1,5 +1,6 @@
 import type { StateAtRisk } from '@moult/rolling-upgrade';
 import type { LogicalSlot, MemberSlots } from '../client/logical-slots.js';
+import { type ClusterOrigin, formatPsql, formatReset } from '../health/printed-commands.js';
 import { sizeText } from '../health/reason.js';
 import { matchesDeclaration, type SlotDeclaration } from './declared.js';
 
@@ -9,12 +10,12 @@ export interface SlotHolder extends MemberSlots {
   readonly isPrimary: boolean;
 }
 
-/** Whether Moult has created the cluster, or adopted it. */
-export type ClusterOrigin = 'adopted' | 'created';
-
 /** Where the operator declares a slot, and how they turn `hot_standby_feedback` on. */
 const advice = {
-  created: { declare: 'logicalSlots, and apply that edit alone', feedback: 'ALTER SYSTEM RESET' },
+  created: {
+    declare: 'logicalSlots, and apply that edit alone',
+    feedback: `"${formatReset('hot_standby_feedback')}" there`,
+  },
   adopted: { declare: '"slots" with patronictl edit-config', feedback: 'patronictl edit-config' },
 } as const;
 
@@ -71,11 +72,14 @@ export function listSlotCautions(
   members: readonly SlotHolder[],
   declared: Declared,
   position: number,
+  origin: ClusterOrigin,
 ): readonly string[] {
   const primary = members.find(({ isPrimary }) => isPrimary);
   const kept = listKeptSlots(members, declared);
   return [
-    ...(primary?.slots ?? []).flatMap((slot) => warnOfBacklog(slot, position)),
+    ...(primary?.slots ?? []).flatMap((slot) =>
+      slot.isInvalid ? warnOfInvalidSlot(slot, primary?.node ?? '', origin) : warnOfBacklog(slot, position),
+    ),
     ...kept.flatMap((slot) => warnOfMissingCopies(slot, members)),
   ];
 }
@@ -89,14 +93,12 @@ export function warnOfOlderImage(members: readonly SlotHolder[], declared: Decla
 const olderImage =
   'This image cannot fetch the WAL of a logical replication slot, so a rebuilt or added member keeps restarting until the consumers have caught up. Update the image with build --refresh.';
 
-function warnOfBacklog(
-  { name, isInvalid, restart, safeBytes }: LogicalSlot,
-  position: number,
-): readonly string[] {
-  if (isInvalid)
-    return [
-      `The logical replication slot ${name} is invalid: the primary has removed WAL that its consumer had not read (max_slot_wal_keep_size). Drop it with pg_drop_replication_slot, and give the consumer a new snapshot.`,
-    ];
+function warnOfInvalidSlot({ name, database }: LogicalSlot, primary: string, origin: ClusterOrigin): string {
+  const drop = formatPsql(origin, '-d', database, '-c', `SELECT pg_drop_replication_slot('${name}')`);
+  return `The logical replication slot ${name} is invalid: the primary has removed WAL that its consumer had not read (max_slot_wal_keep_size). The consumer needs a new snapshot. To drop the slot, run on ${primary}: ${drop}`;
+}
+
+function warnOfBacklog({ name, restart, safeBytes }: LogicalSlot, position: number): readonly string[] {
   if (restart === null || safeBytes === null || safeBytes > position - restart) return [];
   return [
     `The logical replication slot ${name} retains ${sizeText(position - restart)} of WAL, and is invalidated after ${sizeText(Math.max(0, safeBytes))} more (max_slot_wal_keep_size). Check its consumer.`,

@@ -66,7 +66,7 @@ export const newNodeInvariants: readonly DataInvariant[] = [
       {
         rule: 'the retention of WAL is reported',
         file: 'packages/postgres-probe/src/driver/look.ts',
-        find: '...retentionOf(leader ?? answersOf(seen)[0]),',
+        find: '...retentionOf(leader ?? answersOf(seen)[0], origin),',
         put: '',
         test: ['packages/postgres-probe/src/driver/order-checks.test.ts', 'WAL retention limits'],
       },

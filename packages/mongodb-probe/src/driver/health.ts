@@ -86,7 +86,8 @@ export function clusterFindings(all: readonly MemberFacts[]): Omit<ServiceSeen, 
       node: shortest.name,
       setting: 'oplog window',
       windowMs: oplogWindowMs(shortest.oplog),
-      remedy: 'Enlarge the oplog of every member with { replSetResizeOplog: 1, size: MEGABYTES }',
+      remedy:
+        'Connect mongosh to each member, and run "db.adminCommand({ replSetResizeOplog: 1, size: MEGABYTES })"',
     },
   };
 }

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { AdvisedCluster, findNext } from './advised-cluster.js';
 import { outliveChangedLogin, outliveDeletedCertificate, outliveDeletedSecrets } from './changed-login.js';
 import { loadService } from './load-service.js';
+import { listPrintedCommands } from './printed-commands.js';
 import { defineSmallCluster } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
 import { data, troubles } from './troubles.js';
@@ -46,6 +47,23 @@ async function outgrowFullDisk(cluster: AdvisedCluster, staysBlocked = false) {
   await raiseSize(cluster, said);
   const applied = await cluster.follow(next, 'apply', staysBlocked ? 4 : 0);
   if (staysBlocked) await cluster.follow(findNext(applied), 'ssh');
+}
+
+async function outliveBadSetting(cluster: AdvisedCluster, setting: { file: string; filter: string }) {
+  const { name } = cluster.service;
+  const [, node = ''] = await cluster.listNodes();
+  const [folder, from] = [`/etc/systemd/system/${name}.service.d`, cluster.printed.length];
+  const script = `cat >/root/spoil <<'END'
+for file in ${setting.file}; do text=$(jq '${setting.filter}' "$file") && printf '%s\\n' "$text" >"$file"; done
+END
+mkdir -p ${folder}
+printf '[Service]\\nExecStartPre=+/bin/sh /root/spoil\\n' >${folder}/zz-spoil.conf
+systemctl daemon-reload`;
+  await restartWith(cluster, node, script);
+  const { next } = await cluster.awaitCause([node], 'bad-setting', /rejects its settings: ".+"/);
+  expect(await cluster.team.moult(next)).toContain(node);
+  expect(cluster.printed.slice(from).join('\n')).not.toContain('--rebuild');
+  await restartWith(cluster, node, `rm ${folder}/zz-spoil.conf\nsystemctl daemon-reload`);
 }
 
 /** The faults that halt a run. The flow is the same for every service, so each runs on one. */
@@ -95,6 +113,11 @@ describe.each(Object.entries(troubles))('%s', { timeout }, (name, trouble) => {
     for (const one of cleanUp.toReversed()) await one[Symbol.asyncDispose]();
   }, timeout);
 
+  test.each(listPrintedCommands(name))('the printed commands %s', async (_, follow) => {
+    await follow(cluster);
+    await cluster.expectHealthy();
+  });
+
   test('its own trouble is named and cured', () =>
     cluster.writeDuring(async () => {
       const [leader = '', follower = ''] = await cluster.listNodes();
@@ -103,21 +126,7 @@ describe.each(Object.entries(troubles))('%s', { timeout }, (name, trouble) => {
     }));
 
   test('a bad setting is named, and never leads to a rebuild', () =>
-    cluster.writeDuring(async () => {
-      const [, node = ''] = await cluster.listNodes();
-      const [folder, from] = [`/etc/systemd/system/${name}.service.d`, cluster.printed.length];
-      const script = `cat >/root/spoil <<'END'
-for file in ${setting.file}; do text=$(jq '${setting.filter}' "$file") && printf '%s\\n' "$text" >"$file"; done
-END
-mkdir -p ${folder}
-printf '[Service]\\nExecStartPre=+/bin/sh /root/spoil\\n' >${folder}/zz-spoil.conf
-systemctl daemon-reload`;
-      await restartWith(cluster, node, script);
-      const { next } = await cluster.awaitCause([node], 'bad-setting', /rejects its settings: ".+"/);
-      expect(await cluster.team.moult(next)).toContain(node);
-      expect(cluster.printed.slice(from).join('\n')).not.toContain('--rebuild');
-      await restartWith(cluster, node, `rm ${folder}/zz-spoil.conf\nsystemctl daemon-reload`);
-    }));
+    cluster.writeDuring(() => outliveBadSetting(cluster, setting)));
 
   test('damaged files lead to a rebuild', () =>
     cluster.writeDuring(async () => {

@@ -172,7 +172,7 @@ test(
     await during.expectToWrite();
 
     const done = await cluster.paste(findNext(paused));
-    expect(done).toMatch(/may have missed .*: orders-2\. .*"encrypt", and delete serf\/local.keyring/);
+    expect(done).toMatch(/have missed .*: orders-2\.[^]*"encrypt", and delete serf\/local.keyring/);
     const after = await ConsulAgent.launch(lab, 'orders-4', folder);
     await second.install(folder);
     await second.machine.root('rm /opt/consul/serf/local.keyring');

@@ -85,5 +85,5 @@ test('files that are issued during a rotation have both keys, and revoke no toke
 });
 
 test('a rollback says that the files of the rotation no longer work', () => {
-  expect(describeEnd([], true, '/moult/prod/consul')).toEqual([expect.stringContaining('earlier files')]);
+  expect(describeEnd(true, '/moult/prod/consul')[0]).toContain('earlier files');
 });

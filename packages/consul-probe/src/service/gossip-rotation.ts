@@ -31,10 +31,15 @@ export const gossipRotation: Rotation = {
     const transports = await Promise.all(reach.nodes.map((node) => consulTransport(reach, node)));
     const caller = await callerOf(reach);
     await writeGossipStage(secrets, step, { keyrings: transports.map((one) => consulKeyring(one, caller)) });
+    // A server forgets the agents that have left when it is replaced, so they are named as soon as the key has changed.
+    const away = step.from === null ? [] : listLeftAgents(await listMembers(context));
+    if (away.length > 0)
+      say?.(
+        `These agents are shut down, and have missed the change of the gossip key: ${formatNames(away)}.`,
+      );
     if (step.to !== null) return 'unchanged';
     const isUndone = next !== undefined && (await secrets.read([gossipKeyName])).get(gossipKeyName) !== next;
-    const away = listLeftAgents(await listMembers(context));
-    for (const line of describeEnd(away, isUndone, secrets.path)) say?.(line);
+    for (const line of describeEnd(isUndone, secrets.path)) say?.(line);
     return 'unchanged';
   },
   says: gossipStageSays,
@@ -72,13 +77,12 @@ async function requireReadyApplications(
 }
 
 /** Says what agents need after a rotation or its rollback. `path` is the folder of the servers' secrets. Pure. */
-export function describeEnd(away: readonly string[], isUndone: boolean, path: string): readonly string[] {
+export function describeEnd(isUndone: boolean, path: string): readonly string[] {
   const files = isUndone
     ? 'Files that were issued during the rotation have a gossip key that is now removed. New agents need the earlier files again.'
     : `New agents need the new gossip key as "encrypt". It is in the SSM parameter ${path}/${gossipKeyName}, and in all files issued since the rotation began. They no longer need ${keyringFile.name}.`;
-  if (away.length === 0) return [files];
   return [
     files,
-    `These agents are shut down, and may have missed the change of the gossip key: ${formatNames(away)}. Before you start one, give it the current key as "encrypt", and delete ${keyringFile.place}.`,
+    `Before you start an agent that was shut down meanwhile, give it the current key as "encrypt", and delete ${keyringFile.place}.`,
   ];
 }

@@ -56,9 +56,10 @@ export function adviseOnProblem(hints: CommandHints, node: string, { kind, remed
     const { via, words } = remedy.command;
     const [sentence, line] = [`${node}: ${remedy.instruction}`, words.map(shellWord).join(' ')];
     if (via === 'connect') return { sentence, next: hints.other(via, `-- ${line}`), cure: 'in-place' };
+    // The words of `ssh` are joined into one line for the node's shell.
     return isDefined
       ? { sentence, next: hints.other(via, `${node} -- ${line}`), cure: 'in-place' }
-      : { sentence: `${sentence} Run on its machine: ${line}`, cure: 'in-place' };
+      : { sentence: `${sentence} Run on its machine: ${words.join(' ')}`, cure: 'in-place' };
   }
   if (kind === 'catching-up')
     return {

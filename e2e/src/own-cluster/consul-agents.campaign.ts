@@ -255,7 +255,7 @@ test(
     await restoreUnnoticed('restore dev', root);
 
     await damage(servers);
-    expect(await cluster.paste('restore dev', 4)).toMatch(
+    expect(await cluster.paste('restore dev', 1)).toMatch(
       /new service mesh CA.*replaced since the backup[^]*confirmation-required/,
     );
     await cluster.paste('restore dev --yes');

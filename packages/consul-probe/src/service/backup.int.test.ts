@@ -5,7 +5,7 @@ import { gunzipSync } from 'node:zlib';
 import { until } from '@moult/member-fixture';
 import { httpTransport } from '@moult/member-probe';
 import type { AccessContext, RestoreContext } from '@moult/service';
-import { beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test, vi } from 'vitest';
 import { z } from 'zod';
 import { consulTransport } from '../access/consul-api.js';
 import { ensureAccessSecrets, operatorSecretNames, serverSecretNames } from '../access/secrets.js';
@@ -121,15 +121,14 @@ beforeAll(async () => {
   expect(gunzipSync(backup.snapshot).includes(source.caKey)).toBe(true);
 }, 120_000);
 
-/** Runs each step twice, as a resumed restore does. */
+/** Runs each step twice, as a resumed restore does. It retries them as a restore does, because servers know no token right after a load. */
 async function restore({ context }: Environment): Promise<void> {
   const { loader } = consulBackup;
   if (loader.kind !== 'online') throw new Error('Consul loads snapshots online');
   const restoring = { ...context, ...backup };
-  await loader.load(restoring, null);
-  await loader.load(restoring, null);
-  await consulBackup.repairLogins(restoring);
-  await consulBackup.repairLogins(restoring);
+  const [load, repair] = [() => loader.load(restoring, null), () => consulBackup.repairLogins(restoring)];
+  for (const step of [load, load, repair, repair])
+    await vi.waitFor<unknown>(step, { timeout: 60_000, interval: 500 });
 }
 
 async function expectOwnTokensOnly({ context }: Environment): Promise<void> {
@@ -168,7 +167,9 @@ test.each([
     const address = addresses[0]?.replace(/\d+$/, '21') ?? '';
     const configuration = JSON.parse(files['agent.json'] ?? '') as object;
     await using agent = await ClientAgent.start({ address, configuration, authority: files['ca.pem'] ?? '' });
-    const client = consulClient(httpTransport({ scheme: 'http', host: address, port: 8500 }));
+    const client = consulClient(httpTransport({ scheme: 'http', host: address, port: 8500 }), {
+      token: files['token'] ?? '',
+    });
     const write = () => client.writeKey({ key: 'shop/new', value: '2' }).catch(() => null);
     expect(await until('the agent to write', write)).toBe('written');
     expect(await agent.said()).toContain('automatically upgraded to TLS');

@@ -68,6 +68,8 @@ export interface OfflineLoader {
 export interface VolumeSource {
   /** A shell script for root that fails unless the image can start from the snapshot that is mounted at `source`. */
   verify(source: string): string;
+  /** A warning before the confirmation, if clients depend on something that such a snapshot takes back in time. */
+  readonly warning?: string;
   readonly loader: OfflineLoader;
 }
 

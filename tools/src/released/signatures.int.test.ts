@@ -29,10 +29,29 @@ function listSessionFields(...names: readonly string[]): readonly string[] {
   return names.map((name) => `ClusterSession.${name}: removed`);
 }
 
+/** The manual shows none of these names. */
+const consulChanges = [
+  'ConsulAcl.secretOf: required',
+  'ConsulAuthority.provider: required',
+  'consulAccess.issueToken: removed',
+];
+
+/** The manual does not show this loader, which only Consul has. */
+const onlineLoaderChanges = [
+  'buildResetScript: required',
+  'load(): narrower void',
+  'load(): wider null',
+  'load(): wider string',
+  'load(kept): required',
+  'noteKept: required',
+  'readKept: required',
+].map((change) => `OnlineLoader.${change}`);
+
 /** Changes that cannot be undone without breaking the programs of another released commit. Each entry needs its reason. */
 const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
   '8a8bce09': [
     ...listSessionFields('renewal'),
+    ...consulChanges,
     // A result has these sources only if the caller's definition does.
     'BuildResult.sources.kind: wider "conda"',
     'BuildResult.sources.kind: wider "maven"',
@@ -71,6 +90,10 @@ const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
   ],
   eb48edb5: [
     ...listSessionFields('beforeApply', 'renewal'),
+    ...consulChanges,
+    ...onlineLoaderChanges,
+    // A release's service may have that loader.
+    'releaseProgram(release): narrower ClusterRelease',
     // No export takes an `AcceptedPlan`, and programs of 5c8f9523 may read `run`.
     'AcceptedPlan.run: required',
     // A description has these values only if its file uses syntax that this commit refused. The compatibility page shows the migration.
@@ -95,6 +118,8 @@ const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
   ],
   '5c8f9523': [
     ...listSessionFields('afterApply', 'beforeApply', 'beforeRollout', 'hasShownPlan'),
+    ...consulChanges,
+    ...onlineLoaderChanges,
     ...listSessionFields('keepsVolumes', 'onResized', 'renewal', 'resize'),
     // Programs of this commit supply a string, and those of eb48edb5 a function. Both work.
     'RecoveryContext.finishRollback: wider (release: string) => string',
@@ -103,6 +128,7 @@ const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
     // A description's program lacks `run` only if its file uses `script`, which this commit refused.
     'Program.run: wider undefined',
     // The mode is only an argument of `renewCertificates`, so no program receives the new one.
+    'RenewalMode: wider "mesh-ca"',
     'RenewalMode: wider "reset-logins"',
     // A definition has this value only if its author writes it.
     'ClusterOptions.backup.maxAge: wider false',

@@ -86,7 +86,7 @@ export const soakParts: Parts = {
   hosts: ['e2e/src/hosts/'],
   vm: ['e2e/src/vm/'],
   recovery: [
-    'e2e/src/own-cluster/consul-agents.',
+    'e2e/src/own-cluster/client-agents.',
     'e2e/src/own-cluster/data-from.',
     'e2e/src/own-cluster/diagnosis.',
     'e2e/src/own-cluster/dropped-database.',

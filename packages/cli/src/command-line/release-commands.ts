@@ -121,7 +121,10 @@ const access: ReleaseCommand = {
       '--prefix <prefix>',
       'key prefix or database that the application may use; default: NAME/ or NAME',
     ),
-    new Option('--policy <file>', "the application's own ACL rules, instead of a prefix; only for Consul"),
+    new Option(
+      '--policy <file>',
+      "the application's own ACL rules, instead of a prefix, if the service has such rules",
+    ),
     new Option('--days <number>', 'days until the credentials expire, at most 365; default: 90'),
     new Option(
       '--out <folder>',

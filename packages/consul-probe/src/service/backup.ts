@@ -6,7 +6,7 @@ import { operatorSecretNames, readAccessMode, serverSecretNames } from '../acces
 import { consulAcl } from '../client/acl.js';
 import { ask, askFor } from '../client/ask.js';
 import { versionPath } from '../version/version-path.js';
-import { consulLoader, takeSnapshot } from './loader.js';
+import { consulLoader, installRotationKeys, recordRunningCa, takeSnapshot } from './loader.js';
 import { openManager, requestMs } from './manager.js';
 import { fromVolume, readPosition } from './recovery.js';
 import { endRestoredSessions } from './restored-sessions.js';
@@ -44,6 +44,9 @@ export const consulBackup: BackupSupport = {
   repairLogins: async (context) => {
     await replaceTokens(context);
     await deregisterOldServers(context);
+    // Servers that have started from a volume have not been through the loader.
+    await installRotationKeys(context);
+    await recordRunningCa(context);
   },
 };
 

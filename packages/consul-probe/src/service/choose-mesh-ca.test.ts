@@ -41,6 +41,11 @@ test.each<[string, Partial<MeshFacts>, string]>([
     { shown: { root: current, hasLeader: false }, recorded: null },
     'server',
   ],
+  [
+    'a lone server shows the successor of the recorded CA',
+    { shown: { root: { ...unconstrained, retired: [current.certificate] }, hasLeader: false } },
+    'server',
+  ],
   ['a leader shows that there is none', { shown: { root: null, hasLeader: true }, recorded: null }, 'server'],
   ['a lone server has outdated data', { shown: { root: retired, hasLeader: false } }, 'backup'],
   [

@@ -35,8 +35,12 @@ function isShownCurrent({ shown, recorded }: MeshFacts): boolean {
   if (shown === null) return false;
   if (shown.root === null) return shown.hasLeader && recorded === null;
   if (recorded === null) return true;
-  const { trustDomain, root } = toMeshRecord(shown.root);
-  return shown.hasLeader ? trustDomain === recorded.trustDomain : root === recorded.root;
+  const { trustDomain, certificate, retired = [] } = shown.root;
+  if (shown.hasLeader) return trustDomain === recorded.trustDomain;
+  // A server that does not know the recorded root has outdated data.
+  return [certificate, ...retired].some(
+    (one) => toMeshRecord({ trustDomain, certificate: one }).root === recorded.root,
+  );
 }
 
 /**

@@ -1,8 +1,10 @@
 import type { AccessContext, RotationContext } from '@moult/service';
 import { expect, test } from 'vitest';
 import { cluster, issue } from '../test-support/fake-acl-cluster.js';
+import { description } from '../test-support/layout.js';
 import { consul } from './consul-for-clients.js';
 import { describeEnd } from './gossip-rotation.js';
+import { fromVolume } from './recovery.js';
 
 const rotation = consul.rotations?.['default'];
 const [alive, left, failed] = [1, 3, 4];
@@ -86,4 +88,34 @@ test('files that are issued during a rotation have both keys, and revoke no toke
 
 test('a rollback says that the files of the rotation no longer work', () => {
   expect(describeEnd(true, '/moult/prod/consul')[0]).toContain('earlier files');
+});
+
+test('a caller who cannot read the grants does not begin a rotation', async () => {
+  const { place } = await cluster('require');
+  const denied = toContext(place, { operators: () => Promise.resolve(undefined) });
+  await expect(rotation?.check?.(place.secrets, begin, denied)).rejects.toMatchObject({
+    reasons: ['secrets-access-denied'],
+  });
+});
+
+test('a CA without name constraints does not keep a known application from its files for the rotation', async () => {
+  const { place, own, tokens } = await cluster('require', true);
+  tokens.add('t-orders-1');
+  own.provider = 'vault';
+  for (const name of ['old', 'new']) await place.secrets.replace(`renewal-${name}-gossip-key`, name);
+  expect((await issue(place, { name: 'orders' })).files).toHaveProperty(['local.keyring']);
+  await expect(issue(place)).rejects.toThrow('custom CA');
+});
+
+test("servers keep a survivor's gossip keys, but not those of an older snapshot", () => {
+  const input = {
+    cluster: description,
+    node: 'consul-1',
+    restore: 'a',
+    ageMs: 0,
+    volume: '/data',
+    source: '/source',
+  };
+  expect(fromVolume.loader.script({ ...input, survivor: 'consul-2' })).toContain('.keyring');
+  expect(fromVolume.loader.script(input)).not.toContain('.keyring');
 });

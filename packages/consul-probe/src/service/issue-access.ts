@@ -38,11 +38,13 @@ export async function issueAccess(
   const [server, all] = [await observeServer(context), await consulAccess.list(operators)];
   const decided = decideApplication(wanted, { nodes: description.nodes, server, all, now });
   if (typeof decided === 'string') return refused(decided);
-  const unconstrained = server.certifies ? await checkMeshCa(context) : null;
+  const keyring = await readRotationKeyring(secrets);
+  // The CA cannot be rotated until the gossip key is, which waits for these files. They have no new token.
+  const isRenewal = keyring !== null && all.some(({ name }) => name === wanted.name);
+  const unconstrained = server.certifies && !isRenewal ? await checkMeshCa(context) : null;
   if (unconstrained !== null) return unconstrained;
   const issuing = await consulAccess.issuingAuthority(context);
   const application = { ...decided, authority: issuing.name };
-  const keyring = await readRotationKeyring(secrets);
   const given = { ...server.called, issuing, keyring, pair: await issuePair(context, application, issuing) };
   if (!server.hasAcls) {
     await consulAccess.keep(operators, application);

@@ -3,12 +3,14 @@ import type { KeptState, OnlineLoader, RestoreContext, RestorePreview } from '@m
 import { operatorSecretNames } from '../access/secrets.js';
 import { agentMembers } from '../client/agent.js';
 import { ask, type Caller } from '../client/ask.js';
+import { consulKeyring } from '../client/keyring.js';
 import { statusLeader } from '../client/raft.js';
 import { receiveSnapshot } from '../client/snapshot.js';
 import { readAgentAddresses, readMeshRoot } from '../snapshot/contents.js';
 import { inspectSnapshot } from '../snapshot/inspect.js';
 import { readCa, replaceCa } from '../snapshot/replace-ca.js';
 import { chooseMeshCa, type MeshChoice, type MeshFacts } from './choose-mesh-ca.js';
+import { readRotationKeyring } from './gossip-renewal.js';
 import { openManager } from './manager.js';
 import { certifiesAgents, constrainMeshCa, openAuthority } from './mesh-ca.js';
 import { readMeshRecord, recordMeshRoot } from './mesh-record.js';
@@ -26,8 +28,8 @@ export const consulLoader: OnlineLoader = {
   noteKept: async (context) => {
     const root = await (await openAuthority(context)).current();
     const recorded = await readMeshRecord(context.operators);
-    // Another trust domain is that of the empty cluster which an abandoned restore has left.
-    if (root !== null && (recorded?.trustDomain ?? root.trustDomain) === root.trustDomain)
+    // Another trust domain is that of the empty cluster which an abandoned restore has left, unless that had given the CA up.
+    if (root !== null && ['', root.trustDomain].includes(recorded?.trustDomain ?? ''))
       await recordMeshRoot(context.operators, root);
   },
   // A server that starts without a Raft folder begins to certify agents. Safety rule: it must not with a kept CA, which may lack name
@@ -53,8 +55,11 @@ async function showCa(caller: Caller, hasLeader: boolean): Promise<ShownCa> {
   return { hasLeader, root: await readMeshRoot(snapshot), records: await readCa(snapshot) };
 }
 
-/** The CA according to the leader, or else to the first server that can take a snapshot. */
-async function findCa({ reach, ...stores }: RestorePreview): Promise<ShownCa | null> {
+/** The CA according to the leader, or else to the first server whose data has the current one. */
+async function findCa(
+  { reach, ...stores }: RestorePreview,
+  facts: Omit<MeshFacts, 'shown'>,
+): Promise<ShownCa | null> {
   if (reach === undefined) return null;
   const attempts = await Promise.allSettled(
     reach.nodes.map(async (node) => {
@@ -67,21 +72,21 @@ async function findCa({ reach, ...stores }: RestorePreview): Promise<ShownCa | n
     (one, other) => Number(other.hasLeader) - Number(one.hasLeader),
   )) {
     const shown = await showCa(caller, hasLeader).catch(() => null);
-    if (shown !== null) return shown;
+    if (shown !== null && (hasLeader || chooseMeshCa({ ...facts, shown }).source === 'server')) return shown;
   }
   return null;
 }
 
-async function readFacts(preview: RestorePreview, shown: ShownCa | null): Promise<MeshFacts> {
+async function readFacts(preview: RestorePreview): Promise<Omit<MeshFacts, 'shown'>> {
   const { environment, snapshot, operators, isOwnBackup = false } = preview;
   const [backup, recorded] = [await readMeshRoot(snapshot), await readMeshRecord(operators)];
-  return { environment, shown, backup, isOwnBackup, recorded };
+  return { environment, backup, isOwnBackup, recorded };
 }
 
 async function readKept(preview: RestorePreview): Promise<KeptState> {
-  const shown = await findCa(preview);
-  const facts = await readFacts(preview, shown);
-  const choice = chooseMeshCa(facts);
+  const facts = await readFacts(preview);
+  const shown = await findCa(preview, facts);
+  const choice = chooseMeshCa({ ...facts, shown });
   const root = { server: shown?.root ?? null, backup: facts.backup, new: null }[choice.source];
   return {
     data: choice.source === 'server' ? (shown?.records ?? null) : null,
@@ -100,12 +105,30 @@ async function load(context: RestoreContext, kept: Uint8Array | null): Promise<s
   const caller = await openManager(context);
   const { records, choice } = kept === null ? await selectCa(context, caller) : { records: kept };
   const body = await replaceCa(context.snapshot, records, context.revokedLogins);
+  await installRotationKeys(context);
   if (context.isOwnBackup === true) await joinAgents(context);
   await ask(caller, { method: 'PUT', path: '/v1/snapshot', body, isUpload: true, deadlineMs: loadMs });
+  await recordRunningCa(context);
+  return choice?.source === 'new' ? choice.warning : null;
+}
+
+/** Records the CA that a restored cluster has. */
+export async function recordRunningCa(context: RestoreContext): Promise<void> {
   const root = await (await openAuthority(context)).current();
   if (root === null) await context.operators.delete([operatorSecretNames.meshRoot]);
   else await recordMeshRoot(context.operators, root);
-  return choice?.source === 'new' ? choice.warning : null;
+}
+
+/**
+ * Safety rule: restored servers get both gossip keys of an unfinished rotation. They start with only the stored one, and agents with the
+ * rotation's files already encrypt with the other.
+ */
+export async function installRotationKeys(context: RestoreContext): Promise<void> {
+  for (const key of (await readRotationKeyring(context.secrets)) ?? [])
+    for (const node of context.reach.nodes) {
+      const { transport, token } = await openManager(context, node);
+      await consulKeyring(transport, token === null ? {} : { token }).install(key);
+    }
 }
 
 /** Chooses between the CA of the running servers, which may have been emptied, and the backup's. */
@@ -116,9 +139,8 @@ async function selectCa(
   // Safety rule: an empty cluster's CA gets its name constraints before the snapshot brings tokens.
   if (await certifiesAgents(context.reach, caller.token)) await constrainMeshCa(context);
   const shown = await showCa(caller, true);
-  const choice = chooseMeshCa(
-    await readFacts({ ...context, environment: context.description.environment }, shown),
-  );
+  const facts = await readFacts({ ...context, environment: context.description.environment });
+  const choice = chooseMeshCa({ ...facts, shown });
   return { choice, records: choice.source === 'backup' ? await readCa(context.snapshot) : shown.records };
 }
 

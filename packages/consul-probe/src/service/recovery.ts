@@ -32,6 +32,8 @@ export const fromVolume: VolumeSource = {
   verify: (source) =>
     `${refuseLinks(source)}
 [ -s ${source}/consul/raft/raft.db ] || [ -d ${source}/consul/raft/wal ] || { echo 'the snapshot has no Raft log' >&2; exit 1; }`,
+  warning:
+    "This snapshot brings back its own service mesh CA. If the cluster's CA has been replaced since, restart all client agents and mesh proxies after the restore, and rotate a CA that may have leaked with renew-certificates --mesh-ca.",
   loader: { kind: 'offline', directory: 'consul', script: buildLoadScript },
 };
 
@@ -46,7 +48,7 @@ done`;
  * The servers get new node IDs, so that a former server has no vote. Without the file `bootstrapped`, they join each other's gossip pool at
  * their start; otherwise the first leader would remove the others from Raft as unknown.
  */
-function buildLoadScript({ cluster, node, restore, source, volume }: LoadInput): string {
+function buildLoadScript({ cluster, node, restore, source, volume, survivor }: LoadInput): string {
   const deriveId = (name: string): string =>
     createHash('sha256')
       .update(`${restore} ${name}`)
@@ -56,12 +58,14 @@ function buildLoadScript({ cluster, node, restore, source, volume }: LoadInput):
     id: deriveId(name),
     address: `${serviceAddress}:8300`,
   }));
+  // Safety rule: only a survivor has the agents' gossip keys. An older snapshot's may have been rotated, and Consul prefers them to SSM's.
+  const copyKeyrings = `for keyring in ${source}/consul/serf/*.keyring; do [ ! -e "$keyring" ] || cp -a "$keyring" $copy/serf; done`;
   return `${refuseLinks(source)}
 copy=${volume}/consul.restored
 rm -rf $copy ${volume}/bootstrapped
 mkdir -p $copy/serf
 cp -a ${source}/consul/raft $copy/raft
-for keyring in ${source}/consul/serf/*.keyring; do [ ! -e "$keyring" ] || cp -a "$keyring" $copy/serf; done
+${survivor === undefined ? '' : copyKeyrings}
 printf %s ${deriveId(node)} >$copy/node-id
 chown -R consul: $copy
 echo '${JSON.stringify(peers)}' | ${asConsul} tee $copy/raft/peers.json >/dev/null

@@ -20,21 +20,25 @@ const wouldDeleteKeys = ({ deletesKeys, locks }: StoredSession): boolean => dele
  */
 export async function endRestoredSessions(context: RestoreContext): Promise<readonly string[]> {
   const caller = await openManager(context);
+  const readLive = async (): Promise<readonly StoredSession[]> => readSessions(await takeSnapshot(caller));
   // The servers have started from a copy of a volume if there is no snapshot.
-  const sessions = await readSessions(
-    context.snapshot.byteLength > 0 ? context.snapshot : await takeSnapshot(caller),
-  );
-  const ending = sessions.filter((session) => !wouldDeleteKeys(session));
-  for (let first = 0; first < ending.length; first += atOnce) {
-    const paths = ending.slice(first, first + atOnce).map(({ id }) => `/v1/session/destroy/${id}`);
-    await Promise.all(paths.map((path) => ask(caller, { method: 'PUT', path })));
-  }
+  const restored = context.snapshot.byteLength > 0 ? await readSessions(context.snapshot) : await readLive();
+  // Clients are served already, so a session that deletes its keys may have taken a lock since.
+  const isIdle = ({ deletesKeys, locks }: StoredSession): boolean => deletesKeys && locks.length === 0;
+  const live = new Map((restored.some(isIdle) ? await readLive() : []).map((one) => [one.id, one]));
+  const sessions = restored.map((one) => (isIdle(one) ? (live.get(one.id) ?? one) : one));
+  // The idle ones come first, because their clients may be waiting for the locks that the others release.
+  for (const group of [sessions.filter(isIdle), sessions.filter(({ deletesKeys }) => !deletesKeys)])
+    for (let first = 0; first < group.length; first += atOnce) {
+      const paths = group.slice(first, first + atOnce).map(({ id }) => `/v1/session/destroy/${id}`);
+      await Promise.all(paths.map((path) => ask(caller, { method: 'PUT', path })));
+    }
   const remaining = await askFor(caller, { method: 'GET', path: '/v1/session/list' }, sessionsSchema);
   return describeSessions(sessions, new Set(remaining.map(({ ID }) => ID)));
 }
 
 /** Lists the restored sessions, and says what their clients need. `remaining` are the ids of those that still exist. Pure. */
-export function describeSessions(
+function describeSessions(
   sessions: readonly StoredSession[],
   remaining: ReadonlySet<string>,
 ): readonly string[] {

@@ -17,6 +17,11 @@ const before = 'new-key';
 export function withTokens(gossip: Rotation): Rotation {
   return {
     ...gossip,
+    check: async (secrets, step, place) => {
+      // Safety rule: a caller who cannot see which applications have access changes no gossip key.
+      await operatorsOf(secrets, place);
+      await gossip.check?.(secrets, step, place);
+    },
     next: (from, direction) => {
       if (from === stage) return direction === 'forward' ? null : before;
       return from === before && direction === 'forward' ? stage : gossip.next(from, direction);

@@ -21,6 +21,8 @@ export interface MeshRoot {
   /** The active root's certificate, as PEM. */
   readonly certificate: string;
   readonly trustDomain: string;
+  /** The certificates of the earlier roots that servers still trust. */
+  readonly retired?: readonly string[];
 }
 
 /** Consul encodes binary values as strings too, so strings are decoded only where a schema asks for one. */
@@ -74,7 +76,8 @@ export async function readMeshRoot(snapshot: Uint8Array): Promise<MeshRoot | nul
       trustDomain = `${parse(configurationSchema, record).ClusterID}.consul`;
   });
   const active = roots.find(({ Active }) => Active);
-  return active === undefined ? null : { certificate: active.RootCert, trustDomain };
+  const retired = roots.filter(({ Active }) => !Active).map(({ RootCert }) => RootCert);
+  return active === undefined ? null : { certificate: active.RootCert, trustDomain, retired };
 }
 
 /** Lists the addresses of the agents that were alive when a verified snapshot was taken, including the servers. */

@@ -66,7 +66,7 @@ test.each([1, 3])(
     using starts = vi.spyOn(SshGuests.prototype, 'startService');
     using sent = vi.spyOn(session.clients.ec2Reads, 'send');
     expect(await restore(session, newest)).toBe(0);
-    const order = ['record', 'stop i-3', 'snapshot', 'load i-1', 'start i-1', 'upload with 7'].map((step) =>
+    const order = ['stop i-3', 'snapshot', 'record', 'load i-1', 'start i-1', 'upload with 7'].map((step) =>
       account.steps.indexOf(step),
     );
     expect(order).toEqual(order.filter((at) => at >= 0).toSorted((one, other) => one - other));
@@ -118,4 +118,15 @@ test('emptied members that have not loaded the backup block other changes, also 
   await expect(restore(session, newest)).rejects.toThrow('The load has failed.');
   await abandonRestore(session);
   expect(await readRestoreBlocker(recordsOf(session))).toMatchObject({ stage: 'abandoned', mixed: true });
+});
+
+test("a volume snapshot's warning is printed before the confirmation", async () => {
+  const account = new FailingAccount();
+  Object.assign(account.session.release.service.backup ?? {}, { warning: 'It brings its own CA.' });
+  await takeBackup(account);
+  const said: string[] = [];
+  const confirm = () => Promise.resolve(said.includes('It brings its own CA.'));
+  expect(
+    await restore({ ...account.session, say: (line) => void said.push(line) }, { ...newest, confirm }),
+  ).toBe(0);
 });

@@ -85,7 +85,7 @@ export class OnlineData {
   readonly #job: RestoreJob;
   readonly #loader: OnlineLoader;
   /** The state for emptied members. It may hold keys, so it is kept only in memory, and a resumed restore looks for it again. */
-  #kept: Uint8Array | null = null;
+  #kept: KeptState | null = null;
 
   constructor(nodes: RestoreNodes, job: RestoreJob, loader: OnlineLoader) {
     this.#nodes = nodes;
@@ -107,8 +107,7 @@ export class OnlineData {
       const because = 'The cluster has changed since the confirmation. Run the restore again to accept this:';
       throw CommandFailed.of('member-unhealthy', 4, [because, kept.warning], session.typed.again);
     }
-    await kept.record();
-    this.#kept = kept.data;
+    this.#kept = kept;
     session.say('not all members are healthy, so all start empty before they load the backup');
   }
 
@@ -116,7 +115,9 @@ export class OnlineData {
   async load(): Promise<void> {
     const nodes = this.#nodes;
     if (this.#job.reset !== true) return;
-    const reset = this.#loader.buildResetScript(dataPath, this.#kept);
+    // Until here the restore can be abandoned, and the cluster keeps the state that it has.
+    await this.#kept?.record();
+    const reset = this.#loader.buildResetScript(dataPath, this.#kept?.data ?? null);
     const script = `${buildStoppedGuard(nodes.target.service.name)}\n${reset}\nsync -f ${dataPath}`;
     // Stops all members again, because one may have been started by hand while the restore was interrupted.
     await runOnEach(nodes.members, (member) => nodes.stop(member));
@@ -129,7 +130,9 @@ export class OnlineData {
   /** Loads the backup into the started members. */
   async upload(context: RestoreContext): Promise<void> {
     const nodes = this.#nodes;
-    const warning = await nodes.retry('the backup to load', () => this.#loader.load(context, this.#kept));
+    const warning = await nodes.retry('the backup to load', () =>
+      this.#loader.load(context, this.#kept?.data ?? null),
+    );
     if (warning !== null) nodes.leased.session.say(`warning: ${warning}`);
     if (this.#job.reset !== true) return;
     // Safety rule: an instance must not keep the permission to format its volume and to bootstrap a cluster.

@@ -41,7 +41,7 @@ export interface RestoreJob extends BackupContent, Omit<Restorable, 'read'> {
 const lazyFactor = 3;
 
 /** How a service verifies and loads a snapshot of a data volume, if it can. Pure. */
-function findVolumeSource(support: BackupSupport): VolumeSource | undefined {
+export function findVolumeSource(support: BackupSupport): VolumeSource | undefined {
   return support.method === 'volume' ? support : support.fromVolume;
 }
 

@@ -4,6 +4,7 @@ import { requireCapability } from '@moult/service';
 import { isPartitioned } from '../provisioned/rollout/lost-replicas.js';
 import { canRecover } from '../provisioned/rollout/repair-advice.js';
 import { clusterLabel, type ClusterSession, secretsOf } from '../provisioned/session/cluster-session.js';
+import { findVolumeSource } from './restore-data.js';
 import { hasCreatedCluster } from './restore-run.js';
 import { backupsOf, type Restorable } from './stored-backups.js';
 import { upgradeCopies } from './upgrade-copies.js';
@@ -19,6 +20,7 @@ export async function sayLostWrites(
     say(`backup ${manifest.id} of ${manifest.environment}: ${manifest.service} ${manifest.serviceVersion}`);
   say(`All data of ${clusterLabel(config)} is replaced. Writes after ${manifest.at} are lost${earlier}.`);
   sayLostSettings(session);
+  sayVolumeWarning(session, manifest);
   const isOwn = manifest.environment === config.environment;
   if (!isOwn) sayCopyIsSeparate(session, manifest.environment);
   if (!isOwn || time !== undefined) return;
@@ -38,6 +40,11 @@ function sayCopyIsSeparate({ release, say }: ClusterSession, source: string): vo
   say(`${source} keeps its data.`);
   if (release.service.backup?.describeCopy !== undefined)
     say('The copy starts with subscriptions and scheduled jobs disabled.');
+}
+
+function sayVolumeWarning({ release, say }: ClusterSession, { data }: BackupManifest): void {
+  const warning = findVolumeSource(requireCapability(release.service, 'backup'))?.warning;
+  if (data.kind === 'volume' && warning !== undefined) say(warning);
 }
 
 function sayLostSettings({ release, say }: ClusterSession): void {

@@ -105,7 +105,7 @@ async function runStages(
   );
   const mixedStages = listMixedStages(nodes, job, isOnline);
   const members = new RestoreStages(nodes, job);
-  if (remaining.includes('stop')) await members.keepState();
+  if (remaining.includes('load')) await members.keepState();
   for (const stage of remaining) {
     // A recovery has stopped the members and taken their snapshots in order to choose its source.
     if (stage === 'stop' && job.recovery !== undefined) continue;

@@ -39,8 +39,8 @@ export const consulAgentInvariants: readonly DataInvariant[] = [
       {
         rule: "a lone server's CA must be current",
         file: `${service}/choose-mesh-ca.ts`,
-        find: 'root === recorded.root',
-        put: 'true',
+        find: 'one }).root === recorded.root',
+        put: "one }).root !== ''",
         test: [`${service}/choose-mesh-ca.test.ts`, 'the CA is kept if'],
       },
       {
@@ -74,8 +74,8 @@ export const consulAgentInvariants: readonly DataInvariant[] = [
       {
         rule: 'a session whose end deletes keys is kept',
         file: `${service}/restored-sessions.ts`,
-        find: 'sessions.filter((session) => !wouldDeleteKeys(session))',
-        put: 'sessions',
+        find: 'sessions.filter(({ deletesKeys }) => !deletesKeys)',
+        put: 'sessions.filter((one) => !isIdle(one))',
         test: [`${service}/restored-sessions.test.ts`, 'deletes no key'],
       },
     ],

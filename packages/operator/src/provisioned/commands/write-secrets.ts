@@ -1,6 +1,6 @@
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { type ClusterConnection, CommandFailed, type Rotation, type RotationContext } from '@moult/service';
-import { openSsh, readRunningStack } from '../../backup/cluster-state.js';
+import { openSsh } from '../rollout/open-ssh.js';
 import {
   type ClusterSession,
   stateLocation,
@@ -63,7 +63,7 @@ export async function removeAgents(session: ClusterSession, names: readonly stri
   if (rotation?.removeAgents === undefined)
     throw CommandFailed.of('not-supported', 1, `--remove-agents: ${name} has no agents.`);
   await openSsh(session);
-  const description = await readRunningStack(session);
+  const description = await describe(session);
   await using opened = await openObservedCluster(session, description);
   await rotation.removeAgents(names, buildContext(session, description, opened.reach));
 }

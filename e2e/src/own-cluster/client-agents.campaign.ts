@@ -247,6 +247,23 @@ test(
 );
 
 test(
+  'a restore during the pause of a rotation keeps the agents that have the new files',
+  async () => {
+    expect(await cluster.paste('renew-certificates dev', 4)).toContain('applications-not-ready');
+    await cluster.paste('backup dev');
+    const during = await ConsulAgent.launch(lab, 'orders-5', await issue('access dev issue orders'));
+    await during.expectToWrite();
+    running.push(during);
+    const root = await readRoot();
+    await damage(servers);
+    await restoreUnnoticed('restore dev', root);
+    expect(await cluster.paste('renew-certificates dev --undo')).toContain('need the earlier files');
+    await during.expectToWrite();
+  },
+  stepMs,
+);
+
+test(
   'a CA that is newer than the backup is kept while one server can show it, and is otherwise announced',
   async () => {
     await cluster.paste('renew-certificates dev --mesh-ca');

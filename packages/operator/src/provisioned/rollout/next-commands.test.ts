@@ -139,3 +139,15 @@ test.each([[['directory-emptied']], [['directory-emptied', 'directory-emptied']]
     expect(advised.problems.join()).not.toMatch(/--rebuild|restore/);
   },
 );
+
+test('a restore is offered beside the repair only if no instance is left to report damage', async () => {
+  const scenario = new Scenario({ seed: 1, nodes: 3 });
+  const offers: boolean[] = [];
+  for (const node of ['kv-1', 'kv-2', 'kv-3']) {
+    breakNode(scenario, node, 'terminated');
+    scenario.world.time.pass(2 * scenario.world.profile.staleMs);
+    const { problems } = advice(scenario, await scenario.observe());
+    offers.push(problems.some((line) => line.endsWith(typed.other('restore'))));
+  }
+  expect(offers).toEqual([false, false, true]);
+});

@@ -107,8 +107,10 @@ function chooseRepair(advised: Advised, stack: Stack, seen: Observation, diagnos
       advised.release.service.backup !== undefined,
     );
   const comesFirst = lost.length > 0 || out.length > stack.nodes.length / 2;
-  if (next.kind === 'replace')
-    return { out, comesFirst, ...adviseReplacement(advised, diagnosis, next.nodes) };
+  if (next.kind === 'replace') {
+    const advice = adviseReplacement(advised, diagnosis, next.nodes);
+    return { out, comesFirst, ...advice, problems: [...advice.problems, ...offerRestore(advised, seen)] };
+  }
   if (next.kind === 'stop') {
     // Safety rule: stopping instances is never the next command, because a timeout does not show that they have failed.
     const decision = `Decide whether ${next.instances.join(', ')} in ${stack.region} hang, from their EC2 status checks and your clients. Stop only those that do.`;
@@ -127,6 +129,15 @@ function chooseRepair(advised: Advised, stack: Stack, seen: Observation, diagnos
     cure: 'new-data',
     comesFirst,
   };
+}
+
+/** Only a member can report damage, so without any instance the operator may know more than Moult. */
+function offerRestore({ release, typed }: Advised, { cloud }: Observation): readonly string[] {
+  if (release.service.backup === undefined || cloud.instances.some(({ state }) => state !== 'terminated'))
+    return [];
+  return [
+    `New instances start from the data on the volumes. Only if you know that it is damaged, replace it instead: ${typed.other('restore')}`,
+  ];
 }
 
 /** A recovery may need fewer of a member's files than its start does, so a damaged one can be a better source than a backup. Pure. */

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
-import { decode } from '@msgpack/msgpack';
+import { Decoder } from '@msgpack/msgpack';
 import { z } from 'zod';
 import { fileOf } from './archive-file.js';
 import { recordTypes, selectRecords } from './records.js';
@@ -29,13 +29,16 @@ export interface MeshRoot {
 const text = z.instanceof(Uint8Array).transform((bytes) => Buffer.from(bytes).toString());
 
 const sessionSchema = z.object({ ID: text, Name: text, Node: text, Behavior: text });
-const keySchema = z.object({ Key: text, Session: text.optional() });
+const lockedSchema = z.object({ Key: text, Session: text });
 const rootSchema = z.object({ Active: z.boolean(), RootCert: text });
 const configurationSchema = z.object({ ClusterID: text });
 const checkSchema = z.object({ Address: text, Check: z.object({ CheckID: text, Status: text }) });
 
-const parse = <Value>(schema: z.ZodType<Value>, record: Buffer): Value =>
-  schema.parse(decode(record.subarray(1), { rawStrings: true }));
+const decoder = new Decoder({ rawStrings: true });
+
+const decode = (record: Buffer): unknown => decoder.decode(record.subarray(1));
+
+const parse = <Value>(schema: z.ZodType<Value>, record: Buffer): Value => schema.parse(decode(record));
 
 /** Passes each record of a verified snapshot to `visit`, without keeping it in memory. */
 async function visitRecords(
@@ -59,7 +62,10 @@ export async function readSessions(snapshot: Uint8Array): Promise<readonly Store
     }
     // Consul writes all sessions before the first key.
     if (type === recordTypes.key && sessions.size > 0) {
-      const { Key, Session = '' } = parse(keySchema, record);
+      // Few keys are locked, and the schema would take most of the time.
+      const entry = decode(record) as { readonly Session?: Uint8Array };
+      if ((entry.Session?.length ?? 0) === 0) return;
+      const { Key, Session } = lockedSchema.parse(entry);
       sessions.get(Session)?.locks.push(Key);
     }
   });

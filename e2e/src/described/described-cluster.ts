@@ -83,6 +83,7 @@ export default defineCluster({
     await using opened = await this.lab.openForObservation('dev', name);
     const states: string[][] = [];
     for (const protection of provisioning?.dataProtections ?? []) {
+      if (typeof protection.command !== 'string') throw new Error('a description has only shell commands');
       const before = await protection.check(opened.reach, node);
       await this.team.moult(`ssh dev ${node} -- ${protection.command}`);
       states.push([before, await protection.check(opened.reach, node)]);

@@ -136,7 +136,12 @@ export const survivorInvariants: readonly DataInvariant[] = [
       ),
     ],
     callSites: [
-      mutate('a load is marked', 'backup/abandon-restore', ['{ mixed: true }', '{}'], 'a released version began'),
+      mutate(
+        'a load is marked',
+        'backup/abandon-restore',
+        ['{ mixed: true }', '{}'],
+        'a released version began',
+      ),
       mutate(
         'an empty cluster stays guarded',
         'backup/restore-run',

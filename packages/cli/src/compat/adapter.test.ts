@@ -59,8 +59,9 @@ test.each([
   },
 );
 
-test('a copy keeps its rotations, by identity', () => {
-  expect(serviceDefinition({ ...consulForClients }).rotations).toEqual(consul.rotations);
+test('a copy keeps the rotations that its form has, by identity', () => {
+  const { mesh: _, ...rotations } = consul.rotations ?? {};
+  expect(serviceDefinition({ ...consulForClients }).rotations).toEqual(rotations);
   expect(serviceDefinition({ ...consulForClients }).rotations?.['rpc']).toBe(consulForClients.rpcTls);
 });
 

@@ -2,7 +2,7 @@ import type { MeshRoot } from '../snapshot/contents.js';
 import { isConstrained } from './mesh-ca.js';
 import { type MeshRecord, toMeshRecord } from './mesh-record.js';
 
-/** What is known about the service mesh CA before a restore. */
+/** The facts about the service mesh CA before a restore. */
 export interface MeshFacts {
   readonly environment: string;
   /** The CA that a server has shown. Without a leader, that server's data may be outdated. Null if no server could show it. */

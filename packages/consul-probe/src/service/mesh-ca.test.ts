@@ -60,3 +60,11 @@ test('issuing access records the CA, and so does a backup unless its trust domai
     toMeshRecord({ certificate: own.root, trustDomain: 'a.consul' }),
   );
 });
+
+// A server that starts without a Raft folder begins to certify agents, whatever its CA allows.
+test('an emptied server gets a Raft folder only if it keeps the CA that a server has shown', () => {
+  expect(consulLoader.buildResetScript('/data', Uint8Array.of(1))).toMatch(
+    /^install .* \/data\/consul\/raft$/m,
+  );
+  expect(consulLoader.buildResetScript('/data', null)).not.toContain('raft');
+});

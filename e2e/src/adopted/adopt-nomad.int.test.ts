@@ -42,19 +42,19 @@ test('Nomad servers with ACLs are checked, adopted and upgraded from 1.9 to 1.11
   const moult = moultWith(owner, { NOMAD_TOKEN: token });
   const machines = '--tag Role=nomad --reached-at private';
 
-  const cleanUpDeadServers = (CleanupDeadServers: boolean) =>
-    call('operator/autopilot/configuration', {
-      CleanupDeadServers,
-      LastContactThreshold: '200ms',
-      MaxTrailingLogs: 250,
-      ServerStabilizationTime: '10s',
-    });
-  await cleanUpDeadServers(true);
+  await call('operator/autopilot/configuration', {
+    CleanupDeadServers: true,
+    LastContactThreshold: '200ms',
+    MaxTrailingLogs: 250,
+    ServerStabilizationTime: '10s',
+  });
   const checked = await moult(`service check nomad ${machines}`, 4);
   say(checked.data);
   expectReasons(checked, ['unsafe-setting']);
   expect(checked.data.match(/pilot\.CleanupDeadServers/g)).toHaveLength(3);
-  await cleanUpDeadServers(false);
+  const [, line = ''] = /run (nomad operator [\w =-]+)/.exec(checked.data) ?? [];
+  const [node = ''] = Object.keys(await owner.nodes());
+  await owner.onNodes(`PATH=/opt/conda/bin NOMAD_TOKEN=${token} ${line}`, [node]);
 
   await moult(`adopt own ${machines} --terraform ignores-ami --yes`);
   expectPauseMeasured(

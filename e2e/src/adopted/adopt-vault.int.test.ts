@@ -66,6 +66,13 @@ test('Vault with KMS auto-unseal is adopted, halts at an image without its audit
   const adopt = 'adopt own --tag Role=vault --reached-at private --terraform ignores-ami --yes';
 
   expectReason(await moultWith(owner, {})(adopt, 4), 'not-let-in');
+  const [node = ''] = Object.keys(await owner.nodes());
+  const asRoot = `PATH=/opt/conda/bin VAULT_ADDR=http://${addresses[0] ?? ''}:8200 VAULT_TOKEN=${root}`;
+  const enableCleanup = 'vault operator raft autopilot set-config -cleanup-dead-servers -min-quorum=3';
+  await owner.onNodes(`${asRoot} ${enableCleanup}`, [node]);
+  const unsafe = await moult('service check vault --tag Role=vault --reached-at private', 4);
+  const [, line = ''] = /run (vault operator [\w =-]+)/.exec(unsafe.data) ?? [];
+  await owner.onNodes(`${asRoot} ${line}`, [node]);
   await moult(adopt);
   const lacking = `own --image ${owner.images.v2} --service-version 2.0.1`;
   const planned = await moultWith(owner, { VAULT_TOKEN: limited })(`cluster plan ${lacking}`, 2);

@@ -219,11 +219,21 @@ test(
 );
 
 test('an upgraded cluster is finalized, and keeps its minimum of in-sync replicas', { timeout }, async () => {
+  await administer(
+    'ConfigCommand --alter --entity-type brokers --entity-name 1 --add-config min.insync.replicas=3',
+  );
+  const refusal = await team.moult('finalize dev --yes', 4);
+  const [, line = ''] = /First run on a broker: (.+=3)/.exec(refusal) ?? [];
+  expect(line, refusal).not.toBe('');
+  await team.moult(`ssh dev kafka-2 -- ${line}`);
   await team.moult('finalize dev --yes');
   expect(await administer('FeatureCommand describe')).toMatch(
     /metadata\.version.*FinalizedVersionLevel: 4\.1/,
   );
-  expect(await administer('TopicCommand --describe --topic orders')).toContain('min.insync.replicas=2');
+  expect(await administer('TopicCommand --describe --topic orders')).toContain('min.insync.replicas=3');
+  await administer(
+    'ConfigCommand --alter --entity-type brokers --entity-default --add-config min.insync.replicas=2',
+  );
   expectReason({ said: await team.moult('rollback dev', 4) }, 'no-way-back');
   await expectAllRecords();
 });

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { AdvisedCluster, findNext } from './advised-cluster.js';
 import { outliveChangedLogin, outliveDeletedCertificate, outliveDeletedSecrets } from './changed-login.js';
 import { loadService } from './load-service.js';
-import { listPrintedCommands } from './printed-commands.js';
+import { listPrintedCommands } from './printed-commands/scenarios.js';
 import { defineSmallCluster } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
 import { data, troubles } from './troubles.js';

@@ -107,15 +107,20 @@ const { MongoClient } = require(${JSON.stringify(createRequire(import.meta.url).
 function connect(uri) {
   const client = new MongoClient(uri);
   const send = (command) => client.db('admin').command(command).finally(() => client.close());
-  return { fsyncLock: () => send({ fsync: 1, lock: true }), fsyncUnlock: () => send({ fsyncUnlock: 1 }) };
+  return { adminCommand: send, fsyncLock: () => send({ fsync: 1, lock: true }), fsyncUnlock: () => send({ fsyncUnlock: 1 }) };
 }
 eval(process.argv.at(-1));
 `;
 
-async function lockPrimary({ team, leader }: Scene): Promise<string> {
+/** Puts a stand-in for the MongoDB shell at the end of the team's `PATH`, so that an installed shell takes precedence. */
+export async function installMongosh(team: TeamFolder): Promise<void> {
   await team.write('mongosh', mongosh);
   await team.run('chmod', '+x', 'mongosh');
   team.variables = { ...team.variables, PATH: `${process.env['PATH'] ?? ''}:${team.path}` };
+}
+
+async function lockPrimary({ team, leader }: Scene): Promise<string> {
+  await installMongosh(team);
   await team.moult('connect dev -- mongosh --nodb --eval connect(process.env.MONGODB_URI).fsyncLock()');
   return leader;
 }

@@ -41,7 +41,7 @@ test.each([
   using member = new Member({ major: '17' }, etcd, primary('on'));
   member.installVersions('17', '18');
   const { status, said } = member.run('convert-data', 'check', '18');
-  expect([status, said]).toEqual([1, expect.stringMatching(/slots feed would .* edit-config, drop them/)]);
+  expect([status, said]).toEqual([1, expect.stringMatching(/slots feed would .* edit-config .*, drop them/)]);
 });
 
 test('declared physical slots do not prevent a conversion', () => {

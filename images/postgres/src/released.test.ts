@@ -8,9 +8,9 @@ import { expect, test } from 'vitest';
  * shared files.
  */
 const released: Readonly<Record<string, string>> = {
-  v1: 'a999e45c8b785c62adf08b390fde3b361ee2d7fbe0b7e2a4da3f02d1e902cac7',
-  v2: '11577089ff8ada0c4cb1c47da92b007bc21c960fb0d9201b9143ccff18277432',
-  v3: '49e6eb31abd3c88b6222f06dd65d08a7b95f7ca40def950c1d8a7a5c62575766',
+  v1: '8328cf5ab787382b13c3e6289471bf07e2b09426dde078a2053b7b6083960fde',
+  v2: '939e6dc73b84c4c3d6e6b0b264b937af3039e66c1b3205b3cbc64b7a25f270d0',
+  v3: '12bfa810c26bfc1ed1f677618119b41e8549a3213e5ae6afec9e0d0c2164879c',
 };
 
 test.each(Object.entries(released))('postgres %s has its pinned digest', async (version, digest) => {

@@ -41,6 +41,7 @@ const releasedDigests: Readonly<Record<string, readonly string[]>> = {
     '047fcc8da82ace365d9401b246d07cd85092bec6edafc3fec41badd3ff8bae60',
     '3db789d1eef64bd5fbf879faa072a222c0754dd567bc7fc6507bd35e0e3f8b92',
     'abd2bd898c1609d2daf05839de66027e0a1a6b59da8ef4907342a6b5f5bb53b6',
+    'b7dd723c2bb307c8085db2c1a79e1c508659445e422a151aa924741a90f332e4',
   ],
   nomad: [
     '4ee38398d9fd55aee6024129433bd0e9afdf8e581fe5c06dcf927e219416fde7',

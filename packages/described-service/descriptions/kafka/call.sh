@@ -176,13 +176,16 @@ refuse() {
 
 # Safety rule: finalizing never lowers min.insync.replicas. From 4.1, it enables eligible leader replicas, which could.
 require_minimum_to_survive() {
-  local prediction before after
+  local prediction before after tool
+  find_client_settings
+  tool="kafka-configs.sh --bootstrap-server ${bootstrap_servers:-$SERVER} --command-config $client_properties"
   case $release in 3.* | 4.0.*) return ;; esac
   prediction=$(predict_minimum 2>/dev/null) ||
     refuse 'min.insync.replicas of the brokers cannot be read. The principal needs DescribeConfigs on the cluster.'
   read -r before after <<<"$prediction"
+  [ -z "$MOULT_CONFIG" ] || tool='sudo -u kafka kafka-admin ConfigCommand'
   [ "$after" -ge "$before" ] ||
-    refuse "min.insync.replicas could fall from $before to $after. First run: kafka-configs.sh --alter --entity-type brokers --entity-default --add-config min.insync.replicas=$before"
+    refuse "min.insync.replicas could fall from $before to $after. First run on a broker: $tool --alter --entity-type brokers --entity-default --add-config min.insync.replicas=$before"
 }
 
 finalize() {

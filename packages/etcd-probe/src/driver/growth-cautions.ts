@@ -30,7 +30,12 @@ export class GrowthCautions {
     const quota = (await this.#quota) ?? Infinity;
     const size = `${String(Math.round(bytes / mib))} MiB`;
     const nearQuota = `The database has ${size}, and etcd stops accepting writes at its quota of ${String(Math.round(quota / mib))} MiB. Raise the setting quota-backend-bytes, or shrink the database. ${adviseShrinking(access)}`;
-    const uncompacted = `The history of the database (${size}) has never been compacted. Unless the cluster is new, set auto-compaction-mode to periodic and auto-compaction-retention to 1h. ${adviseCompaction(access)}`;
+    // The user cannot change the settings of an etcd that serves another service.
+    const settings =
+      access === 'node'
+        ? ''
+        : ' Unless the cluster is new, set auto-compaction-mode to periodic and auto-compaction-retention to 1h.';
+    const uncompacted = `The history of the database (${size}) has never been compacted.${settings} ${adviseCompaction(access)}`;
     return [
       ...(members.some(isUncompacted) ? [uncompacted] : []),
       ...(bytes >= nearShare * quota ? [nearQuota] : []),

@@ -34,7 +34,7 @@ export function adviseShrinking(access: EtcdctlAccess): string {
 
 /** A sentence with the command that changes a password of `root` that only the operator knows. It ends with the command. Pure. */
 export function advisePasswordChange(): string {
-  return `To change it, enter the old password and then the new one when you ${describeRun('node', 'etcdctl --user root user passwd root')}`;
+  return `To change it, enter the new password twice and then the old one when you ${describeRun('node', 'etcdctl --user root user passwd root')}`;
 }
 
 function describeRun(access: EtcdctlAccess, script: string): string {

@@ -1,10 +1,22 @@
 import type { MemberProblem, ProblemKind } from '@moult/rolling-upgrade';
 import { breakNode } from '@moult/rolling-upgrade/simulator';
 import { describe, expect, test, vi } from 'vitest';
+import { hintsFor } from '../adopted/adopted-command-hints.js';
 import { growFileSystems } from '../provisioned/rollout/grow-file-systems.js';
 import { writeReport } from '../report/write-report.js';
 import { createCluster, lock, problem } from '../testing/troubled-cluster.js';
 import { runUntil } from '../testing/unfinished-operations.js';
+import { adviseOnProblem } from './remedies.js';
+
+test("a remedy for a cluster without the command ssh is printed for the node's own shell", () => {
+  const hints = hintsFor('own', { options: {}, args: [], environment: {} });
+  const command = { via: 'ssh', words: ['sudo mv a b && sudo systemctl restart kv'] } as const;
+  const remedy = { instruction: 'Move the file.', command };
+  expect(adviseOnProblem(hints, 'kv-2', { ...problem('blocked'), remedy })).toEqual({
+    sentence: 'kv-2: Move the file. Run on its machine: sudo mv a b && sudo systemctl restart kv',
+    cure: 'in-place',
+  });
+});
 
 describe('status', () => {
   test.each<[ProblemKind, string | null]>([

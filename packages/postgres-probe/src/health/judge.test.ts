@@ -102,7 +102,7 @@ it('a standby whose WAL was removed names the remedy', () => {
       ? facts
       : { ...facts, database: { ...facts.database, slots: [{ name: 'pg_2', wal: 'lost' }] } };
   });
-  expect(reasons(lost)[0]).toMatch(/^pg-2 receives no WAL: .* run patronictl reinit SCOPE MEMBER$/);
+  expect(reasons(lost)[0]).toMatch(/^pg-2 receives no WAL: .* removed the WAL that it needs$/);
 });
 
 describe('a quiet WAL stream', () => {
@@ -174,9 +174,7 @@ describe('no failover is possible', () => {
 
   it('while Patroni is paused', () => {
     const paused = everywhere(({ patroni }) => ({ patroni: { ...patroni, paused: true } }));
-    expect(reasons(paused)).toEqual([
-      'Patroni is paused: no member takes over if the primary is lost (patronictl resume)',
-    ]);
+    expect(reasons(paused)).toEqual(['Patroni is paused: no member takes over if the primary is lost']);
   });
 });
 

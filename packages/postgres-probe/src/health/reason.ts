@@ -45,8 +45,7 @@ const words: Words<MemberReason> = {
   'old-term': ({ term, highest }) => `is on timeline ${String(term)}, the primary on ${String(highest)}`,
   behind: ({ entries, allowed }) => `has ${sizeText(entries)} of WAL to replay, ${sizeText(allowed)} allowed`,
   'other-system': ({ id, most }) => `has data of another cluster: system ${id}, the others ${most}`,
-  'not-streaming': ({ log }) =>
-    log === 'gone' ? `${walGone}; run patronictl reinit SCOPE MEMBER` : 'receives no WAL from the primary',
+  'not-streaming': ({ log }) => (log === 'gone' ? walGone : 'receives no WAL from the primary'),
   'sender-silent': ({ silentMs, allowedMs }) =>
     `has had no contact with the primary for ${String(Math.round(silentMs))} ms, ${String(allowedMs)} ms allowed while it writes`,
   'other-history': ({ timeline }) =>
@@ -109,7 +108,7 @@ const ofCluster: Words<ClusterReason> = {
   'no-synchronous-standby': ({ strict }) =>
     `no standby is synchronous: ${strict ? 'commits wait for one' : 'commits are acknowledged by the primary alone'}`,
   'no-candidate': () => 'no other member can be promoted if the primary fails',
-  paused: () => 'Patroni is paused: no member takes over if the primary is lost (patronictl resume)',
+  paused: () => 'Patroni is paused: no member takes over if the primary is lost',
 };
 
 /** Describes a cluster's reason as a phrase without a full stop. */

@@ -49,13 +49,14 @@ prepare() {
 refuse_obstacles() {
   # Safety rule: go-back.sh relies on a primary stopping when its leader lock expires. In failsafe mode it would go on.
   settings=$(settings_of "$(scope_of "$old")")
+  edit="sudo -u postgres patronictl -c $run/patroni.json edit-config --force --quiet -s"
   ! is_enabled failsafe_mode "$settings" ||
-    die "failsafe_mode could let two versions accept writes: turn it off with patronictl edit-config until the upgrade is complete"
+    die "failsafe_mode could let two versions accept writes: turn it off until the upgrade is complete, with \"$edit failsafe_mode=false\""
   found=$(query "select string_agg(spcname, ', ') from pg_tablespace where spcname not in ('pg_default', 'pg_global')")
   [ -z "$found" ] || die "the tablespaces $found cannot be converted: move what is in them to pg_default, and drop them"
   # Safety rule: Patroni would create a declared slot again at the current position, and its consumer would silently miss changes.
   found=$(printf '%s' "$settings" | jq -r '.slots // {} | with_entries(select(.value | objects | .type == "logical" or (.database and .plugin))) | keys | join(", ")')
-  [ -z "$found" ] || die "the logical replication slots $found would lose their position: remove them from slots with patronictl edit-config," \
+  [ -z "$found" ] || die "the logical replication slots $found would lose their position: remove each with \"$edit slots.NAME=null\"," \
     "drop them, and declare them again after the upgrade"
   found=$(query "select string_agg(slot_name, ', ') from pg_replication_slots where slot_type = 'logical'")
   [ -z "$found" ] || die "the logical replication slots $found would be lost: drop them, and create them again afterwards"
@@ -63,7 +64,7 @@ refuse_obstacles() {
   found=$(query "select string_agg(subname, ', ') from pg_subscription")
   [ -z "$found" ] || die "the logical subscriptions $found would stop, and lose their position: drop them, and create them again afterwards"
   found=$(query "select string_agg(name, ', ') from pg_file_settings where sourcefile like '%postgresql.auto.conf'")
-  [ -z "$found" ] || die "the settings $found, made by ALTER SYSTEM, would be lost: make them by patronictl edit-config, and reset them"
+  [ -z "$found" ] || die "the settings $found, made by ALTER SYSTEM, would be lost: reset each, and set it with \"$edit postgresql.parameters.NAME=VALUE\""
 }
 
 check_data() {

@@ -56,7 +56,7 @@ const changeRootPassword: Scenario = async ({ service, lab }) => {
     description: { nodes: [] },
     operators: { list: () => Promise.resolve([]) },
   };
-  const refusal = await service.access?.renewPasswords(context as never);
+  const refusal = await service.access?.renewPasswords?.(context as never);
   const because = refusal?.kind === 'refused' ? refusal.because : '';
   const { line } = findCommand(because, 'enter the new password twice and then the old one');
   // `script` gives the prompts a terminal.

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import type { ViteUserConfig } from 'vitest/config';
 import { unitTests } from '../vitest.shared.mjs';
+import { matchInProjects } from './src/workspace/match-in-projects.js';
 
 const unit = unitTests(resolve(import.meta.dirname, '..'));
 
@@ -9,7 +10,7 @@ const config: ViteUserConfig = {
   ...unit,
   test: {
     ...unit.test,
-    include: ['{e2e,tools}/src/**/*.test.ts', '{images,infra,packages}/*/src/**/*.test.ts'],
+    include: matchInProjects('src/**/*.test.ts'),
     exclude: ['**/*.int.test.ts', '**/node_modules'],
     setupFiles: [resolve(import.meta.dirname, 'src/test-inputs/setup.ts')],
     // Vitest's default of one worker fewer than there are cores would leave one of two cores idle.

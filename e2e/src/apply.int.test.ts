@@ -1,7 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { etcdService } from '@moult/cli';
+import { etcd } from '@moult/etcd-probe/service';
 import { bakerySubnet, imageStore, Laboratory, settingsWith } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import { workspace } from '@moult/rehearsal';
 import { expect, test } from 'vitest';
 import { defineSmallCluster } from './own-cluster/small-cluster.js';
@@ -12,13 +13,13 @@ const apply = `apply dev --yes --settings ${settingsWith()}`;
 
 test('apply creates a defined cluster, is killed in its upgrade, and resumes without losing data', async () => {
   await using folder = await TeamFolder.withCheckout();
-  await using lab = await Laboratory.open(etcdService, 1, [], { imageStore });
+  await using lab = await Laboratory.open(etcd, 1, [], { imageStore });
   const team = folder.withProgram([join(workspace, 'packages/moult/dist/main.js')]);
   await defineSmallCluster(team, lab, { name: 'etcd', version: '3.5.16' });
   expect(await team.moult(apply)).toContain('3.5.16');
   {
     await using cluster = await lab.openForObservation();
-    await etcdService.members(cluster.reach).write(values);
+    await clusterValues(etcd, cluster.reach).write(values);
   }
   const [instances, volumes] = [await lab.instances(), await lab.volumes()];
 
@@ -34,7 +35,7 @@ test('apply creates a defined cluster, is killed in its upgrade, and resumes wit
   expect(await lab.volumes()).toEqual(volumes);
   expect(await lab.census()).toMatchObject({ instance: 3, volume: 3, 'root volume': 3 });
   await using cluster = await lab.openForObservation();
-  expect(await etcdService.members(cluster.reach).missing(values)).toEqual([]);
+  expect(await clusterValues(etcd, cluster.reach).missing(values)).toEqual([]);
 
   // The laboratory compares calls with policies only if they have a command's own key.
   const callers = lab.cloud.calls({ action: 'CreateRole' }).map(({ caller }) => caller.principal);

@@ -2,10 +2,10 @@ import { spawnSync } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { onSignals } from '@moult/cli';
 import { judge, parseFinalReads, parseHistory } from '@moult/history-checker';
 import { headlineOf, type ImageFacts, parseReport, type RunReport } from '@moult/report';
 import { phrases } from '@moult/laboratory';
+import { onSignals } from '@moult/operator';
 import {
   type JudgedResult,
   loadRehearsal,

@@ -20,8 +20,8 @@ import {
   poll,
   tagKeys,
 } from '@moult/aws';
-import { defaultStateBucket } from '@moult/cli';
 import { LocalCloud } from '@moult/local-cloud';
+import { defaultStateBucket } from '@moult/operator';
 import { parseReport } from '@moult/report';
 import {
   imageStore,

@@ -9,8 +9,8 @@ import {
   RegisterImageCommand,
 } from '@aws-sdk/client-ec2';
 import { DeleteObjectCommand, ListBucketsCommand, PutObjectCommand } from '@aws-sdk/client-s3';
-import type { Reason } from '@moult/cli';
 import { expectReason, expectReasons } from '@moult/laboratory';
+import type { Reason } from '@moult/service';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { OwnersTraffic } from './owners-traffic.js';
 import { type Ended, OwnersCluster } from './owners-cluster.js';

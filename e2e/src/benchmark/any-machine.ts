@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { clusterInstances, type HostKey, type Pins, SshPool, type SshSession } from '@moult/aws';
-import type { ServiceReach } from '@moult/cli';
+import { type ClusterConnection, requireCapability } from '@moult/service';
 import type { Procedure } from './nodes.js';
 
 /** Polling interval for new instances, and the timeout of each SSH attempt (ms). */
@@ -16,13 +16,16 @@ export async function onAnyMachine({
   reach,
   privateKey,
 }: Pick<Procedure, 'description' | 'privateKey' | 'reach' | 'session'>): Promise<
-  ServiceReach & AsyncDisposable
+  ClusterConnection & AsyncDisposable
 > {
   const { ec2Reads } = session.clients;
   const pool = new SshPool({
     ec2Reads,
     pins: pinsInMemory(),
-    login: { user: session.release.service.loginUser, auth: { kind: 'key', privateKey } },
+    login: {
+      user: requireCapability(session.release.service, 'provisioning').loginUser,
+      auth: { kind: 'key', privateKey },
+    },
     hostOf: ({ privateAddress }) => privateAddress,
   });
   let open: readonly { readonly node: string | undefined; readonly ssh: SshSession }[] = [];

@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { asService } from '@moult/cli';
 import { imageStore, Laboratory } from '@moult/laboratory';
 import { expect, test } from 'vitest';
 import { CassandraApplication } from '../own-cluster/cassandra-application.js';
@@ -23,7 +22,7 @@ const findMedian = (values: readonly number[]) =>
 test('Cassandra takes writes at QUORUM in each mode of its commit log', async () => {
   await using team = await TeamFolder.withCheckout();
   const service = await loadService('cassandra');
-  await using lab = await Laboratory.open(asService(service), 3, [], { imageStore });
+  await using lab = await Laboratory.open(service, 3, [], { imageStore });
   await defineSmallCluster(team, lab, 'cassandra');
   await team.edit('"volume":', '"clients":["10.0.0.0/8"],"volume":');
   await team.moult('apply dev --yes');

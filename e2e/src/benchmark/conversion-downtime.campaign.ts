@@ -1,5 +1,4 @@
 import { dataPath } from '@moult/aws';
-import { postgresService } from '@moult/cli';
 import {
   askPostgres,
   foundAnew,
@@ -9,6 +8,7 @@ import {
   postgresSettings,
   scripts,
 } from '@moult/laboratory';
+import { postgres } from '@moult/postgres-probe/service';
 import { secondsText } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
 import { measureDowntime } from './write-downtime.js';
@@ -23,7 +23,7 @@ const addRows = 'insert into ballast select repeat(md5(random()::text), 30) from
 const checksum = 'select count(*), sum(hashtext(value)) from ballast';
 
 test('PostgreSQL is converted from 15 to 17, at one and ten times the size', async () => {
-  await using lab = await Laboratory.open(postgresService, 5, ['images/postgres/v3'], { imageStore });
+  await using lab = await Laboratory.open(postgres, 5, ['images/postgres/v3'], { imageStore });
   const made = await lab.type([scripts.postgres.v3, 'create'], { env });
   expect(made.code, made.said).toBe(0);
   const nodes = (await lab.describe()).nodes.map(({ name }) => name);

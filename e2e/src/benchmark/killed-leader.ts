@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { LocalCloud } from '@moult/local-cloud';
 import {
   type ClusterSession,
   commandHints,
   create,
   neverInterrupted,
   openThrowaway,
-  readStack,
-  upgrade,
-} from '@moult/cli';
-import type { LocalCloud } from '@moult/local-cloud';
+  readStackDescription,
+  upgradeWithBackup,
+} from '@moult/operator';
 import { secondsText } from '@moult/rolling-upgrade';
 import {
   configOf,
@@ -76,7 +76,7 @@ export async function compareWithKilledLeader(options: KilledLeaderOptions): Pro
   try {
     const { session } = throwaway;
     if ((await create(session)) !== 0) throw new Error('the cluster could not be created');
-    const { description } = await readStack(place.clients.s3, {
+    const description = await readStackDescription(place.clients.s3, {
       bucket: session.stateBucket,
       environment: session.config.environment,
       cluster: session.release.service.name,
@@ -126,7 +126,7 @@ async function measureUpgrade(
   using clients = await startClients({ way, seed, prefix: 'rehearsal/upgrade/', host: null });
   const watch = new RunWatch();
   watch.onReplaced = (replaced) => clients.inPlace(reach.nodes.filter((node) => !replaced.has(node)));
-  const code = await upgrade({
+  const code = await upgradeWithBackup({
     ...session,
     release: service.to,
     onEvent: (event) => {

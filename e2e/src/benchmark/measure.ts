@@ -1,16 +1,16 @@
 import { join } from 'node:path';
 import {
+  type ClusterSession,
+  commandHints,
   type Config,
   create,
-  type ClusterSession,
   neverInterrupted,
   openThrowaway,
-  readStack,
+  readStackDescription,
   removeEnvironment,
   type Throwaway,
-  commandHints,
-  upgrade,
-} from '@moult/cli';
+  upgradeWithBackup,
+} from '@moult/operator';
 import { type Entry, errorMessage } from '@moult/rolling-upgrade';
 import {
   absencesOf,
@@ -115,7 +115,7 @@ async function inEnvironment(
   const created = splitOf(await entriesOf(session));
   const ofRoll = created === null ? 0 : created.bootMs + created.stateMs + created.serviceMs + created.ownMs;
   parts.say(`created: ${JSON.stringify({ createMs, restMs: createMs - ofRoll, ...created })}`);
-  const { description } = await readStack(parts.place.clients.s3, {
+  const description = await readStackDescription(parts.place.clients.s3, {
     bucket: session.stateBucket,
     environment: session.config.environment,
     cluster: session.release.service.name,
@@ -172,7 +172,7 @@ async function entriesOf(session: ClusterSession): Promise<readonly Entry[]> {
 
 /** Upgrades the cluster with Moult. Returns null instead of each node's replacement time, because the journal records those times. */
 async function rollOut(session: ClusterSession): Promise<null> {
-  const code = await upgrade(session);
+  const code = await upgradeWithBackup(session);
   if (code !== 0) throw new Error(`the upgrade ended with exit code ${String(code)}`);
   return null;
 }

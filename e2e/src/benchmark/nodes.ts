@@ -1,16 +1,17 @@
 import { DescribeInstancesCommand, type Instance } from '@aws-sdk/client-ec2';
 import { clusterInstances, dial, poll, readHostKeys, type SshSession } from '@moult/aws';
-import type { ClusterSession, ServiceReach } from '@moult/cli';
 import type { ClusterDescription } from '@moult/cluster-stack';
+import type { ClusterSession } from '@moult/operator';
 import type { Stretch } from '@moult/report';
 import type { RehearsedService } from '@moult/rehearsal';
+import { type ClusterConnection, requireCapability } from '@moult/service';
 
 /** The cluster and credentials for an upgrade procedure that does not use Moult's engine. */
 export interface Procedure {
   readonly session: ClusterSession;
   readonly description: ClusterDescription;
   readonly service: RehearsedService;
-  readonly reach: ServiceReach;
+  readonly reach: ClusterConnection;
   readonly privateKey: string;
   readonly image: string;
 }
@@ -46,7 +47,7 @@ export async function openSsh(
   const hostKeys = await readHostKeys(ec2Reads, instanceId, { deadlineMs: backMs, everyMs: 300 });
   const { Reservations } = await ec2Reads.send(new DescribeInstancesCommand({ InstanceIds: [instanceId] }));
   const host = Reservations?.[0]?.Instances?.[0]?.PrivateIpAddress ?? '';
-  const user = clusterSession.release.service.loginUser;
+  const user = requireCapability(clusterSession.release.service, 'provisioning').loginUser;
   return dial(
     { name: instanceId, host, user, auth: { kind: 'key', privateKey }, hostKeys },
     { deadlineMs: sshMs },

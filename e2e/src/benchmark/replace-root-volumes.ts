@@ -1,6 +1,5 @@
 import { connect } from 'node:net';
 import { poll } from '@moult/aws';
-import type { ServiceReach } from '@moult/cli';
 import { consulAccess } from '@moult/consul-probe';
 import { parseEntry } from '@moult/rolling-upgrade';
 import {
@@ -13,6 +12,7 @@ import {
   Sampler,
   openTargets,
 } from '@moult/rehearsal';
+import type { ClusterConnection } from '@moult/service';
 import { OwnersCluster } from '../adopted/owners-cluster.js';
 import { writeSteadily } from './steady-writes.js';
 import type { Measurement } from './rows.js';
@@ -97,7 +97,7 @@ export async function replaceRootVolumes({
 }
 
 /** Connects directly to the members' addresses, as the owner's applications do. */
-function directly(addresses: ReadonlyMap<string, string>, token: string): ServiceReach {
+function directly(addresses: ReadonlyMap<string, string>, token: string): ClusterConnection {
   return {
     nodes: [...addresses.keys()],
     forward: (node, port) =>

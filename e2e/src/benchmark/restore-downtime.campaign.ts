@@ -1,6 +1,5 @@
 import { resolve } from 'node:path';
 import { dataPath } from '@moult/aws';
-import { asService } from '@moult/cli';
 import { imageStore, Laboratory, phrases } from '@moult/laboratory';
 import { secondsText } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
@@ -59,7 +58,7 @@ async function measureRestore(
 test('PostgreSQL is restored from slowly loading snapshots, at one and ten times the size', async () => {
   const service = await loadService('postgres');
   await using team = await TeamFolder.withCheckout();
-  await using lab = await Laboratory.open(asService(service), 3, [], {
+  await using lab = await Laboratory.open(service, 3, [], {
     imageStore,
     lazyLoadMiBps,
     strict: against === undefined,

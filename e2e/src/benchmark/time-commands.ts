@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { etcdService } from '@moult/cli';
+import { etcd } from '@moult/etcd-probe/service';
 import { imageStore, Laboratory, settingsWith } from '@moult/laboratory';
 import { createSmallCluster } from '../own-cluster/small-cluster.js';
 import { TeamFolder } from '../own-cluster/team-folder.js';
@@ -10,7 +10,7 @@ import type { Timing } from './timing-table.js';
 /** Times `status`, `plan` and `apply` of each checkout's bundle by turns, on one etcd cluster that the first checkout creates. */
 export async function* timeCommands(checkouts: readonly string[], rounds: number): AsyncGenerator<Timing> {
   await using team = await TeamFolder.withCheckout();
-  await using lab = await Laboratory.open(etcdService, 1, [], { imageStore });
+  await using lab = await Laboratory.open(etcd, 1, [], { imageStore });
   const useBundle = (checkout = ''): TeamFolder =>
     team.withProgram([join(checkout, 'packages/moult/dist/main.js')]);
   const creator = useBundle(checkouts[0]);

@@ -1,10 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Laboratory } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 
 /** Writes twice a second during `work`, and returns the longest time without an acknowledged write (ms). */
 export async function measureDowntime(lab: Laboratory, work: () => Promise<unknown>): Promise<number> {
   await using opened = await lab.openForObservation();
-  const members = lab.service.members(opened.reach);
+  const members = clusterValues(lab.service, opened.reach);
   const times: number[] = [];
   const write = async (): Promise<void> => {
     await members.write(new Map([['moult/probe', String(times.length)]]));

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { etcdService } from '@moult/cli';
+import { etcd } from '@moult/etcd-probe/service';
 import { Laboratory, scripts } from '@moult/laboratory';
 import {
   condaFolder,
@@ -63,7 +63,7 @@ test.each(programs)(
   'create, plan and upgrade work with $name $version',
   async (pinned) => {
     const binary = await install(pinned);
-    await using lab = await Laboratory.open(etcdService, 1);
+    await using lab = await Laboratory.open(etcd, 1);
     const env = { MOULT_TERRAFORM: binary, MOULT_TF_CLI_CONFIG_FILE: await mirrorConfig(lab.folder) };
     const steps = [
       [v1, 'create', 0],

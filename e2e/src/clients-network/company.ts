@@ -97,7 +97,7 @@ export class Company implements AsyncDisposable {
     return `admin@${this.network.bastion.address}`;
   }
 
-  /** Runs a command of a release (such as `infra/etcd-v2`) as an operator would. */
+  /** Runs a command of a release (such as `infra/examples/releases/etcd-v2`) as an operator would. */
   async type(release: string, args: readonly string[]): Promise<Ended> {
     const { exitCode, stdout, stderr } = await execa(process.execPath, [`${release}/dist/main.js`, ...args], {
       cwd: workspace,

@@ -11,7 +11,7 @@ import { Company, outcome } from './company.js';
 import { nodesWithoutWrites } from './silent-turns.js';
 import { agentConfiguration } from './guide.js';
 
-const [before, after] = ['infra/v2', 'infra/v3'] as const;
+const [before, after] = ['infra/v2', 'infra/examples/releases/v3'] as const;
 
 const issuedSchema = z.object({ files: z.record(z.string(), z.string()) });
 const appliedSchema = z.object({

@@ -8,7 +8,7 @@ import { ApplicationMachine } from './application-machine.js';
 import { Company, outcome } from './company.js';
 import { nodesWithoutWrites } from './silent-turns.js';
 
-const [before, after] = ['infra/etcd-v2', 'infra/etcd-v3'] as const;
+const [before, after] = ['infra/examples/releases/etcd-v2', 'infra/examples/releases/etcd-v3'] as const;
 
 const issuedSchema = z.object({ files: z.record(z.string(), z.string()) });
 const appliedSchema = z.object({ orders: z.string(), stranger: z.string(), endpoints: z.array(z.string()) });

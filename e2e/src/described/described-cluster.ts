@@ -1,7 +1,6 @@
 import { cp, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { DeleteVolumeCommand, TerminateInstancesCommand } from '@aws-sdk/client-ec2';
-import { asService } from '@moult/cli';
 import { describedService, loadDescription } from '@moult/described-service';
 import { bakerySubnet, imageStore, Laboratory, takeBlock } from '@moult/laboratory';
 import { noMembersSeen } from '@moult/operator';
@@ -48,7 +47,7 @@ export class DescribedCluster implements AsyncDisposable {
     { name, path, version }: { readonly name: string; readonly path: string; readonly version: string },
   ): Promise<DescribedCluster> {
     const service = describedService(await loadDescription({ name, path }));
-    const lab = await Laboratory.open(asService(service), 3, [], { imageStore });
+    const lab = await Laboratory.open(service, 3, [], { imageStore });
     team.variables = { ...lab.env('dev'), ...terraformVariables(), MOULT_HOME: '' };
     const cidr = `10.${String(await takeBlock(64, 26))}.0.0/16`;
     const { electionTimeoutMs = 2_000 } = service.rules(noMembersSeen, version).traits;

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { asService } from '@moult/cli';
 import type { Laboratory } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import type { ProblemKind } from '@moult/rolling-upgrade';
 import type { ServiceDefinition } from '@moult/service';
 import { expect, vi } from 'vitest';
@@ -95,7 +95,7 @@ export class AdvisedCluster {
   async writeDuring(work: () => Promise<unknown>): Promise<void> {
     const stopping = new AbortController();
     await using opened = await this.lab.openForObservation();
-    const members = asService(this.service).members(opened.reach);
+    const members = clusterValues(this.service, opened.reach);
     const write = async (): Promise<void> => {
       const key = `moult/diagnosis/${String(Date.now())}`;
       await members.write(new Map([[key, 'kept']]));
@@ -117,7 +117,7 @@ export class AdvisedCluster {
     const nodes = [{ problems: [] }, { problems: [] }, { problems: [] }];
     await expect.poll(() => this.readStatus(), slowly).toMatchObject({ nodes, next: '' });
     await using opened = await this.lab.openForObservation();
-    const members = asService(this.service).members(opened.reach);
+    const members = clusterValues(this.service, opened.reach);
     await members.write(new Map([['moult/diagnosis/healthy', 'yes']]));
     await expect.poll(() => members.missing(this.#acknowledged), slowly).toEqual([]);
     process.stdout.write(`every member has the ${String(this.#acknowledged.size)} acknowledged writes\n`);

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { etcdService } from '@moult/cli';
+import { etcd } from '@moult/etcd-probe/service';
 import {
   expectReasons,
   imageStore,
@@ -8,6 +8,7 @@ import {
   settingsWith,
   type TypedEnd,
 } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createSmallCluster } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
@@ -29,10 +30,10 @@ let lab: Laboratory;
 
 beforeAll(async () => {
   team = await TeamFolder.withCheckout();
-  lab = await Laboratory.open(etcdService, Math.floor(Math.random() * 1_000), [], { imageStore });
+  lab = await Laboratory.open(etcd, Math.floor(Math.random() * 1_000), [], { imageStore });
   await createSmallCluster(team, lab, 'etcd');
   await using cluster = await lab.openForObservation();
-  await etcdService.members(cluster.reach).write(values);
+  await clusterValues(etcd, cluster.reach).write(values);
 }, 900_000);
 
 afterAll(async () => {
@@ -58,9 +59,9 @@ async function expectReplaced(instances: readonly string[], volumes: object): Pr
   expect(await lab.volumes()).toEqual(volumes);
   expect(await lab.census()).toMatchObject({ instance: 3, volume: 3, 'root volume': 3 });
   await using cluster = await lab.openForObservation();
-  expect(await etcdService.members(cluster.reach).missing(values)).toEqual([]);
+  expect(await clusterValues(etcd, cluster.reach).missing(values)).toEqual([]);
   // Negative control: a key that was never written is missing on every member.
-  expect(await etcdService.members(cluster.reach).missing(new Map([['kept/no', 'x']]))).toHaveLength(3);
+  expect(await clusterValues(etcd, cluster.reach).missing(new Map([['kept/no', 'x']]))).toHaveLength(3);
 }
 
 test('an apply that is killed before and after every step ends like an uninterrupted one', async () => {

@@ -1,6 +1,5 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { asService } from '@moult/cli';
 import { imageStore, Laboratory } from '@moult/laboratory';
 import { execa } from 'execa';
 import { expect, vi } from 'vitest';
@@ -39,7 +38,7 @@ export class ArchivingCluster implements AsyncDisposable {
 
   static async open(): Promise<ArchivingCluster> {
     const service = await loadService('postgres');
-    const lab = await Laboratory.open(asService(service), 3, [], { imageStore });
+    const lab = await Laboratory.open(service, 3, [], { imageStore });
     return new ArchivingCluster(await TeamFolder.withCheckout(), lab);
   }
 

@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RebootInstancesCommand } from '@aws-sdk/client-ec2';
 import { removeResource } from '@moult/aws';
-import { asService } from '@moult/cli';
 import { bakerySubnet, expectReason, imageStore, Laboratory } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { CassandraApplication } from './cassandra-application.js';
@@ -29,7 +28,7 @@ beforeAll(async () => {
   team = await TeamFolder.withCheckout();
   cleanUp.push(() => team[Symbol.asyncDispose]());
   const service = await loadService('cassandra');
-  lab = await Laboratory.open(asService(service), 3, [], { imageStore });
+  lab = await Laboratory.open(service, 3, [], { imageStore });
   cleanUp.push(() => lab[Symbol.asyncDispose]());
   // The cluster begins with the commit log of older images, which can lose acknowledged writes.
   await defineSmallCluster(team, lab, { name: 'cassandra', settings: { commitlog_sync: 'periodic' } });

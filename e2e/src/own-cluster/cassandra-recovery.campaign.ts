@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DescribeVolumesCommand } from '@aws-sdk/client-ec2';
 import { removeResource } from '@moult/aws';
-import { asService } from '@moult/cli';
 import { imageStore, Laboratory } from '@moult/laboratory';
 import { type ClusterConnection, requireCapability } from '@moult/service';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -26,7 +25,7 @@ const keys: string[] = [];
 beforeAll(async () => {
   team = await TeamFolder.withCheckout();
   cleanUp.push(() => team[Symbol.asyncDispose]());
-  lab = await Laboratory.open(asService(service), 3, [], { imageStore });
+  lab = await Laboratory.open(service, 3, [], { imageStore });
   cleanUp.push(() => lab[Symbol.asyncDispose]());
   await defineSmallCluster(team, lab, 'cassandra');
   await team.edit('"volume":', '"nodes":6,"volume":');

@@ -1,7 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { DescribeVolumesCommand } from '@aws-sdk/client-ec2';
-import { asService } from '@moult/cli';
 import { bakerySubnet, expectReason, imageStore, Laboratory, takeBlock } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { loadService } from './load-service.js';
@@ -43,7 +42,7 @@ beforeAll(async () => {
   team = await TeamFolder.withCheckout();
   cleanUp.push(() => team[Symbol.asyncDispose]());
   const service = await loadService('cassandra');
-  lab = await Laboratory.open(asService(service), 3, [], { imageStore });
+  lab = await Laboratory.open(service, 3, [], { imageStore });
   cleanUp.push(() => lab[Symbol.asyncDispose]());
   team.variables = { ...lab.env('dev'), ...terraformVariables(), MOULT_HOME: '' };
   build = `build --subnet ${await bakerySubnet(lab.clients.ec2)}`;

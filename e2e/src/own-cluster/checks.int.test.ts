@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { CloudWatchClient, PutMetricAlarmCommand, SetAlarmStateCommand } from '@aws-sdk/client-cloudwatch';
 import { DescribeInstancesCommand } from '@aws-sdk/client-ec2';
 import { clusterInstances } from '@moult/aws';
-import { etcdService } from '@moult/cli';
+import { etcd } from '@moult/etcd-probe/service';
 import { bakerySubnet, Laboratory } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import { expect, test } from 'vitest';
 import { terraformVariables } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
@@ -36,7 +37,7 @@ function definition(version: string, opensInMs: number): string {
 
 test('an upgrade with a window, hooks, approval and an alarm pauses, rolls back, and completes', async () => {
   await using team = await TeamFolder.withCheckout();
-  await using lab = await Laboratory.open(etcdService, 3);
+  await using lab = await Laboratory.open(etcd, 3);
   team.variables = { ...lab.env('dev'), ...terraformVariables(), MOULT_HOME: '' };
   const { endpoint, region, credentials } = lab.cloud;
   const cloudWatch = new CloudWatchClient({ endpoint, region, credentials });
@@ -55,7 +56,7 @@ test('an upgrade with a window, hooks, approval and an alarm pauses, rolls back,
   await team.moult('apply dev --yes');
   {
     await using opened = await lab.openForObservation('dev', 'orders');
-    await etcdService.members(opened.reach).write(values);
+    await clusterValues(etcd, opened.reach).write(values);
   }
   const [old] = await images();
   // Count an instance of the new image as upgraded only once it has a data volume, because the next node's replacement may already be
@@ -102,7 +103,7 @@ test('an upgrade with a window, hooks, approval and an alarm pauses, rolls back,
   const said = await team.moult('resume dev --because CHG-1');
   expect(await upgraded()).toBe(3);
   await using opened = await lab.openForObservation('dev', 'orders');
-  expect(await etcdService.members(opened.reach).missing(values)).toEqual([]);
+  expect(await clusterValues(etcd, opened.reach).missing(values)).toEqual([]);
 
   const events = (await readFile(join(team.path, 'events.jsonl'), 'utf8')).match(/(?<="event":")[\w-]+/g);
   const node = ['before-node', 'after-node'];

@@ -1,7 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { removeResource } from '@moult/aws';
-import { asService } from '@moult/cli';
 import { imageStore, Laboratory } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { AdvisedCluster, findNext } from './advised-cluster.js';
@@ -79,7 +78,7 @@ async function restoreUnnoticed(line: string, root: object): Promise<string> {
 beforeAll(async () => {
   const service = await loadService('consul');
   team = await TeamFolder.withCheckout();
-  lab = await Laboratory.open(asService(service), 3, [], { imageStore });
+  lab = await Laboratory.open(service, 3, [], { imageStore });
   cluster = new AdvisedCluster(service, lab, team);
   await defineSmallCluster(team, lab, { name: 'consul', settings });
   await team.moult('apply dev --yes');

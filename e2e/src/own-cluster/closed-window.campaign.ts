@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { GetParameterCommand } from '@aws-sdk/client-ssm';
-import { asService } from '@moult/cli';
 import {
   askPostgres,
   ClientMachine,
@@ -34,7 +33,7 @@ beforeAll(async () => {
   const service = await loadService('postgres');
   team = await TeamFolder.withCheckout();
   cleanUp.push(() => team[Symbol.asyncDispose]());
-  lab = await Laboratory.open(asService(service), 3, [], { imageStore });
+  lab = await Laboratory.open(service, 3, [], { imageStore });
   cleanUp.push(() => lab[Symbol.asyncDispose]());
   await defineSmallCluster(team, lab, 'postgres');
   await team.edit('"volume":', '"nodes":5,"volume":');

@@ -14,9 +14,10 @@ import {
 } from '@aws-sdk/client-ec2';
 import { ListObjectsV2Command } from '@aws-sdk/client-s3';
 import { clusterInstances, ClusterSecrets, listResources, tagKeys, tagOf } from '@moult/aws';
-import { etcdService, listClusterResources, resourceLines, serviceDefinition } from '@moult/cli';
 import { etcdMember } from '@moult/etcd-probe';
+import { etcd } from '@moult/etcd-probe/service';
 import { bakerySubnet, imageStore, Laboratory, takeBlock } from '@moult/laboratory';
+import { clusterValues, listClusterResources, resourceLines } from '@moult/operator';
 import { requireCapability } from '@moult/service';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
@@ -198,10 +199,10 @@ async function expectRefusal(team: TeamFolder, reason: string, next: string): Pr
 
 test('a rehearsal upgrades an isolated copy of the backup while a client writes to the original', async () => {
   await using team = await TeamFolder.withCheckout();
-  await using lab = await Laboratory.open(etcdService, 3, [], { imageStore });
+  await using lab = await Laboratory.open(etcd, 3, [], { imageStore });
   const build = await createProduction(team, lab);
   await using opened = await lab.openForObservation('live', cluster);
-  const members = etcdService.members(opened.reach);
+  const members = clusterValues(etcd, opened.reach);
   await members.write(backedUp);
   const changes = lab.changes();
   await expectRefusal(team, 'backup-not-found', 'backup live');
@@ -214,7 +215,7 @@ test('a rehearsal upgrades an isolated copy of the backup while a client writes 
 
   const written = new Map(backedUp);
   const stop = new AbortController();
-  const workload = await requireCapability(serviceDefinition(etcdService), 'workload')();
+  const workload = await requireCapability(etcd, 'workload')();
   const client = workload.target(`${cluster}-1`, opened.reach);
   const writing = (async () => {
     while (!stop.signal.aborted) {

@@ -1,4 +1,3 @@
-import { asService } from '@moult/cli';
 import { imageStore, Laboratory } from '@moult/laboratory';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { AdvisedCluster, findNext } from './advised-cluster.js';
@@ -102,7 +101,7 @@ describe.each(Object.entries(troubles))('%s', { timeout }, (name, trouble) => {
     const service = await loadService(name);
     const team = await TeamFolder.withCheckout();
     cleanUp.push(team);
-    const lab = await Laboratory.open(asService(service), 3, [], { imageStore });
+    const lab = await Laboratory.open(service, 3, [], { imageStore });
     cleanUp.push(lab);
     await defineSmallCluster(team, lab, name);
     if (name === 'mongodb') await team.edit('"rollout":{', '"rollout":{"deadlinesMs":{"prove":120000},');

@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { asService, builtInServices } from '@moult/cli';
+import { builtInServices } from '@moult/cli';
 import { bakerySubnet, imageStore, Laboratory, phrases, takeBlock } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import { expect, test } from 'vitest';
 import { packagedVersions, terraformVariables } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
@@ -75,7 +76,7 @@ test.each(services.filter((one) => one.provisioning !== undefined).map((one) => 
   async (name, service) => {
     await using team = await TeamFolder.withCheckout();
     const cloud = { imageStore, strict: true, defaultVpc: false, sessionSeconds, operatorLink };
-    await using lab = await Laboratory.open(asService(service), 3, [], cloud);
+    await using lab = await Laboratory.open(service, 3, [], cloud);
     const moult = async (line: string): Promise<string> => {
       await selectRole(team, lab, line);
       const began = Date.now();
@@ -87,11 +88,11 @@ test.each(services.filter((one) => one.provisioning !== undefined).map((one) => 
     };
     /** Uses the cluster as its applications do, which are not behind the operator's link. */
     const nearby = async <Result>(
-      work: (members: ReturnType<ReturnType<typeof asService>['members']>) => Promise<Result>,
+      work: (members: ReturnType<typeof clusterValues>) => Promise<Result>,
     ): Promise<Result> => {
       await lab.cloud.setOperatorLink(undefined);
       await using opened = await lab.openForObservation();
-      const result = await work(asService(service).members({ ...opened.reach, memberMs: 60_000 }));
+      const result = await work(clusterValues(service, { ...opened.reach, memberMs: 60_000 }));
       await lab.cloud.setOperatorLink(operatorLink);
       return result;
     };

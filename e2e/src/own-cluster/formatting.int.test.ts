@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import { DeleteTagsCommand, DescribeVolumesCommand, RebootInstancesCommand } from '@aws-sdk/client-ec2';
-import { etcdService } from '@moult/cli';
+import { etcd } from '@moult/etcd-probe/service';
 import { expectHalt, expectReason, imageStore, Laboratory } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { defineSmallCluster } from './small-cluster.js';
 import { builtMoult, TeamFolder } from './team-folder.js';
@@ -16,7 +17,7 @@ let volumes: Readonly<Record<string, string>>;
 
 beforeAll(async () => {
   team = await TeamFolder.withCheckout();
-  lab = await Laboratory.open(etcdService, 3, [], { imageStore, strict: true });
+  lab = await Laboratory.open(etcd, 3, [], { imageStore, strict: true });
   await defineSmallCluster(team, lab, 'etcd');
 }, stepMs);
 afterAll(async () => {
@@ -103,7 +104,7 @@ test(
     for (const node of Object.keys(volumes))
       expect(await tagsOf(node)).toMatchObject({ 'moult:format': 'done', 'moult:initialised': 'yes' });
     await using opened = await lab.openForObservation();
-    await etcdService.members(opened.reach).write(values);
+    await clusterValues(etcd, opened.reach).write(values);
     await team.moult('plan dev');
   },
   stepMs,

@@ -2,7 +2,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { removeResource } from '@moult/aws';
-import { etcdService } from '@moult/cli';
+import { etcd } from '@moult/etcd-probe/service';
 import { imageStore, Laboratory } from '@moult/laboratory';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
@@ -36,7 +36,7 @@ const findHosts = (log: string, event: 'starting' | 'closed') =>
 
 beforeAll(async () => {
   team = await TeamFolder.withCheckout();
-  lab = await Laboratory.open(etcdService, 0, [], { imageStore, strict: true });
+  lab = await Laboratory.open(etcd, 0, [], { imageStore, strict: true });
   await install('moult', `exec '${process.execPath}' '${builtMoult}' "$@"`);
   await createSmallCluster(team, lab, 'etcd');
   operator = await team.authorize('ssh dev');

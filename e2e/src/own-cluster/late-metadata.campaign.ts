@@ -1,6 +1,7 @@
 import { removeResource } from '@moult/aws';
-import { etcdService } from '@moult/cli';
+import { etcd } from '@moult/etcd-probe/service';
 import { imageStore, Laboratory } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { defineSmallCluster } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
@@ -15,7 +16,7 @@ let lab: Laboratory;
 
 beforeAll(async () => {
   team = await TeamFolder.withCheckout();
-  lab = await Laboratory.open(etcdService, 3, [], { imageStore });
+  lab = await Laboratory.open(etcd, 3, [], { imageStore });
   await defineSmallCluster(team, lab, 'etcd');
   lab.cloud.faults.add({ kind: 'tag-lag', in: 'metadata', seconds: lagMs / 1000 });
 });
@@ -35,12 +36,12 @@ async function runWithLag(line: string): Promise<void> {
 
 async function write(values: ReadonlyMap<string, string>): Promise<void> {
   await using opened = await lab.openForObservation();
-  await etcdService.members(opened.reach).write(values);
+  await clusterValues(etcd, opened.reach).write(values);
 }
 
 async function findMissing(values: ReadonlyMap<string, string>): Promise<readonly unknown[]> {
   await using opened = await lab.openForObservation();
-  return await etcdService.members(opened.reach).missing(values);
+  return await clusterValues(etcd, opened.reach).missing(values);
 }
 
 async function loseNode(node: string): Promise<void> {

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { etcdService } from '@moult/cli';
+import { etcd } from '@moult/etcd-probe/service';
 import { imageStore, Laboratory, phrases } from '@moult/laboratory';
 import { root } from '@moult/tools';
 import { expect, test } from 'vitest';
@@ -27,7 +27,7 @@ test("the manual's program compiles against the packed package, and runs a clust
   expect((await compile(program.replace("'interrupted'", "'stopped'"))).said).toContain('TS2345');
   expect(await compile(program)).toEqual({ code: 0, said: '' });
 
-  await using lab = await Laboratory.open(etcdService, 1, [], { imageStore });
+  await using lab = await Laboratory.open(etcd, 1, [], { imageStore });
   team.variables = { ...lab.env('staging'), ...terraformVariables(), MOULT_HOME: '' };
   await team.moult('init etcd --service-version 3.5.16');
   await team.edit('nodes: 3,', 'nodes: 3, volume: { sizeGiB: 1 },');

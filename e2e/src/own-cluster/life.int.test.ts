@@ -8,8 +8,9 @@ import {
   waitUntilInstanceTerminated,
 } from '@aws-sdk/client-ec2';
 import { clusterInstances, listResources } from '@moult/aws';
-import { etcdService } from '@moult/cli';
+import { etcd } from '@moult/etcd-probe/service';
 import { bakerySubnet, Laboratory } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { firstSteps, TeamFolder } from './team-folder.js';
 
@@ -45,7 +46,7 @@ async function onNode(environment: string, command: string): Promise<string> {
 
 async function missingValues(): Promise<readonly string[]> {
   await using opened = await lab.openForObservation('live', 'orders');
-  return await etcdService.members(opened.reach).missing(values);
+  return await clusterValues(etcd, opened.reach).missing(values);
 }
 
 test(
@@ -62,7 +63,7 @@ test(
 test(
   'apply creates staging and live from one pinned image, with the file and the setting',
   async () => {
-    lab = await Laboratory.open(etcdService, 3, [], { imageStore: join(team.path, '.moult/images') });
+    lab = await Laboratory.open(etcd, 3, [], { imageStore: join(team.path, '.moult/images') });
     cleanUp.push(() => lab[Symbol.asyncDispose]());
     // Set MOULT_NODES, which a cluster from `moult.config.ts` must ignore, like the ENV and MOULT_DATA_VOLUME_GIB that `lab.env` sets.
     team.variables = { ...lab.env('dev'), MOULT_HOME: '', MOULT_NODES: '5' };
@@ -86,7 +87,7 @@ test(
       '5.36870912e+08',
     );
     await using opened = await lab.openForObservation('live', 'orders');
-    await etcdService.members(opened.reach).write(values);
+    await clusterValues(etcd, opened.reach).write(values);
     await team.moult('plan live');
   },
   stepMs,

@@ -1,4 +1,3 @@
-import { asService } from '@moult/cli';
 import {
   Application,
   askPostgres,
@@ -28,7 +27,7 @@ beforeAll(async () => {
   const service = await loadService('postgres');
   team = await TeamFolder.withCheckout();
   cleanUp.push(() => team[Symbol.asyncDispose]());
-  lab = await Laboratory.open(asService(service), 3, [], { imageStore });
+  lab = await Laboratory.open(service, 3, [], { imageStore });
   cleanUp.push(() => lab[Symbol.asyncDispose]());
   await createSmallCluster(team, lab, 'postgres');
   consumer = await LogicalConsumer.launch(lab);

@@ -1,4 +1,3 @@
-import { asService } from '@moult/cli';
 import { askPostgres, bakerySubnet, imageStore, Laboratory, leaderOfPostgres } from '@moult/laboratory';
 import { expect, test } from 'vitest';
 import { loadService } from './load-service.js';
@@ -15,7 +14,7 @@ const declare = (name: string): string => `"${name}":{"database":"postgres","plu
 test('consumers with their own output plugins survive the release that restricts them', async () => {
   const service = await loadService('postgres');
   await using team = await TeamFolder.withCheckout();
-  await using lab = await Laboratory.open(asService(service), 3, [], { imageStore });
+  await using lab = await Laboratory.open(service, 3, [], { imageStore });
   const ask = async (statement: string) => askPostgres(lab, await leaderOfPostgres(lab), statement);
   const consume = (slot: string) =>
     ask(`set role reader; select data from pg_logical_slot_get_changes('${slot}', null, null)`);

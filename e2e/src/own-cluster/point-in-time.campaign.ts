@@ -1,4 +1,3 @@
-import { asService } from '@moult/cli';
 import { bakerySubnet, imageStore, Laboratory } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { loadService } from './load-service.js';
@@ -19,7 +18,7 @@ beforeAll(async () => {
   const service = await loadService('postgres');
   team = await TeamFolder.withCheckout();
   cleanUp.push(() => team[Symbol.asyncDispose]());
-  lab = await Laboratory.open(asService(service), 3, [], { imageStore });
+  lab = await Laboratory.open(service, 3, [], { imageStore });
   cleanUp.push(() => lab[Symbol.asyncDispose]());
   // Debian 12 and, after the major upgrade, Debian 13 have different versions of pgBackRest.
   const oldest = { name: 'postgres', version: '15.18', settings: {} };

@@ -1,5 +1,6 @@
-import { asService, builtInServices } from '@moult/cli';
+import { builtInServices } from '@moult/cli';
 import { bakerySubnet, expectReason, imageStore, Laboratory } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import { requireCapability, type ServiceDefinition } from '@moult/service';
 import { expect, test } from 'vitest';
 import { expireCertificates } from './expire-certificates.js';
@@ -17,13 +18,13 @@ const quota = (mib: number) => `"quota-backend-bytes":${String(mib * 2 ** 20)}`;
 
 async function write({ service, lab }: Place, values: ReadonlyMap<string, string>): Promise<void> {
   await using opened = await lab.openForObservation('dev');
-  await asService(service).members(opened.reach).write(values);
+  await clusterValues(service, opened.reach).write(values);
 }
 
 async function expectWritable(place: Place, after: string): Promise<void> {
   await write(place, new Map([['moult/after', after]]));
   await using opened = await place.lab.openForObservation('dev');
-  expect(await asService(place.service).members(opened.reach).missing(kept)).toEqual([]);
+  expect(await clusterValues(place.service, opened.reach).missing(kept)).toEqual([]);
   process.stdout.write(`${place.service.name} has its data and accepts writes after ${after}\n`);
 }
 
@@ -78,7 +79,7 @@ test.each(
   async (service) => {
     const hasQuota = service.name === 'etcd';
     await using team = await TeamFolder.withCheckout();
-    await using lab = await Laboratory.open(asService(service), 3, [], { imageStore });
+    await using lab = await Laboratory.open(service, 3, [], { imageStore });
     const place = { service, lab, team };
     await defineSmallCluster(team, lab, {
       name: service.name,

@@ -1,6 +1,7 @@
 import { DeleteVolumeCommand, TerminateInstancesCommand } from '@aws-sdk/client-ec2';
-import { asService, builtInServices } from '@moult/cli';
+import { builtInServices } from '@moult/cli';
 import { expectReason, imageStore, Laboratory } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import type { ServiceDefinition } from '@moult/service';
 import { expect, test } from 'vitest';
 import { commandsOf, createSmallCluster } from './small-cluster.js';
@@ -34,14 +35,14 @@ class Cluster {
   async write(name: string): Promise<void> {
     await using opened = await this.lab.openForObservation();
     const values = new Map(Array.from({ length: 10 }, (_, at) => [`moult/${name}/${String(at)}`, name]));
-    await asService(this.service).members(opened.reach).write(values);
+    await clusterValues(this.service, opened.reach).write(values);
     for (const [key, value] of values) this.#values.set(key, value);
   }
 
   /** Expects that every member has every written value in its local data, and that `status` suggests no further step. */
   async expectWhole(): Promise<void> {
     await using opened = await this.lab.openForObservation();
-    expect(await asService(this.service).members(opened.reach).missing(this.#values)).toEqual([]);
+    expect(await clusterValues(this.service, opened.reach).missing(this.#values)).toEqual([]);
     expect(await this.team.moult(fromGuide('status prod'))).not.toContain('next:');
   }
 
@@ -99,7 +100,7 @@ test.each(rebuilding.map((one) => [one.name, one] as const))(
   async (_, builtIn) => {
     const service = await builtIn.load();
     await using team = await TeamFolder.withCheckout();
-    await using lab = await Laboratory.open(asService(service), 3, [], { imageStore });
+    await using lab = await Laboratory.open(service, 3, [], { imageStore });
     await createSmallCluster(team, lab, service.name);
     const cluster = new Cluster(service, lab, team);
     for (const fault of [twoMachines, deletedVolume, emptiedDirectory]) {

@@ -1,7 +1,8 @@
 import { dirname } from 'node:path';
 import { removeResource } from '@moult/aws';
-import { etcdService } from '@moult/cli';
+import { etcd } from '@moult/etcd-probe/service';
 import { imageStore, Laboratory, takeBlock } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import { expect, test } from 'vitest';
 import { defineSmallCluster, packagedVersions, terraformVariables } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
@@ -66,7 +67,7 @@ test(
   'in an existing VPC, a resize survives kills and a terminated member, and DNS follows',
   async () => {
     await using team = await TeamFolder.withCheckout();
-    await using lab = await Laboratory.open(etcdService, 3, [], { imageStore });
+    await using lab = await Laboratory.open(etcd, 3, [], { imageStore });
     await defineSmallCluster(team, lab, 'etcd');
     const expectPublished = await useExistingNetwork(team, lab);
     const moult = async (line: string, code = 0) => {
@@ -77,7 +78,7 @@ test(
     await moult('apply dev --yes');
     const values = new Map([['moult/before', 'kept']]);
     await using before = await lab.openForObservation();
-    await etcdService.members(before.reach).write(values);
+    await clusterValues(etcd, before.reach).write(values);
 
     await team.edit('"nodes":3', '"nodes":5');
     expect(await moult('plan dev --out plan.json', 2)).toContain('clients can also use');
@@ -99,7 +100,7 @@ test(
     expect(await moult('rollback dev --yes', 4)).toContain('reason: resize-refused');
     await moult('plan dev');
     await using after = await lab.openForObservation();
-    expect(await etcdService.members(after.reach).missing(values)).toEqual([]);
+    expect(await clusterValues(etcd, after.reach).missing(values)).toEqual([]);
   },
   stepMs,
 );

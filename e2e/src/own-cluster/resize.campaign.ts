@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DescribeVolumesCommand } from '@aws-sdk/client-ec2';
-import { asService, builtInServices } from '@moult/cli';
+import { builtInServices } from '@moult/cli';
 import { expectReason, imageStore, Laboratory } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import type { ServiceDefinition } from '@moult/service';
 import { expect, test } from 'vitest';
 import { defineSmallCluster } from './small-cluster.js';
@@ -76,7 +77,7 @@ class Cluster {
     await expect
       .poll(() => opened.eyes.driver.look(nodes), { timeout: 60_000, interval: 1_000 })
       .toMatchObject({ members, unsafe: [] });
-    expect(await asService(this.service).members(opened.reach).missing(this.#values)).toEqual([]);
+    expect(await clusterValues(this.service, opened.reach).missing(this.#values)).toEqual([]);
   }
 
   /** Takes a backup, and returns a function that restores it. */
@@ -103,7 +104,7 @@ class Cluster {
 
   async #writeDuring(work: () => Promise<unknown>): Promise<void> {
     await using opened = await this.lab.openForObservation();
-    const members = asService(this.service).members(opened.reach);
+    const members = clusterValues(this.service, opened.reach);
     const [stopping, times] = [new AbortController(), [Date.now()]];
     const running = (async () => {
       while (!stopping.signal.aborted) {
@@ -132,7 +133,7 @@ test.each(rows.filter((row) => !isRing(row)))(
   '%s goes from 3 to 5 to 3 to 5 nodes, and restores backups of the other size',
   async (name, service) => {
     await using team = await TeamFolder.withCheckout();
-    await using lab = await Laboratory.open(asService(service), 3, [], { imageStore });
+    await using lab = await Laboratory.open(service, 3, [], { imageStore });
     const cluster = new Cluster(service, lab, team);
     await cluster.create();
     await cluster.resize(3, 5);
@@ -160,7 +161,7 @@ test.each(rows.filter(isRing))(
   '%s grows from 3 to 6 nodes, does not shrink, and restores the grown ring into a new cluster',
   async (name, service) => {
     await using team = await TeamFolder.withCheckout();
-    await using lab = await Laboratory.open(asService(service), 3, [], { imageStore });
+    await using lab = await Laboratory.open(service, 3, [], { imageStore });
     const cluster = new Cluster(service, lab, team);
     await cluster.create();
     await cluster.backUp();

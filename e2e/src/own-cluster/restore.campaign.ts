@@ -1,7 +1,8 @@
 import { DescribeSnapshotsCommand, DescribeVolumesCommand } from '@aws-sdk/client-ec2';
 import { ClusterSecrets, removeResource } from '@moult/aws';
-import { asService, builtInServices } from '@moult/cli';
+import { builtInServices } from '@moult/cli';
 import { expectReason, imageStore, Laboratory, phrases } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import type { ServiceDefinition } from '@moult/service';
 import { expect, test } from 'vitest';
 import { commandsOf, createSmallCluster } from './small-cluster.js';
@@ -22,13 +23,13 @@ interface Place {
 
 async function write({ service, lab }: Place, name: string, environment = 'dev'): Promise<void> {
   await using opened = await lab.openForObservation(environment);
-  await asService(service).members(opened.reach).write(valuesOf(name));
+  await clusterValues(service, opened.reach).write(valuesOf(name));
 }
 
 /** Expects that every member has the values named `kept` and lacks those named `lost`, and that the cluster accepts writes. */
 async function expectData(place: Place, [kept, lost]: [string, string], environment = 'dev'): Promise<void> {
   await using opened = await place.lab.openForObservation(environment);
-  const members = asService(place.service).members(opened.reach);
+  const members = clusterValues(place.service, opened.reach);
   expect(await members.missing(valuesOf(kept))).toEqual([]);
   for (const key of valuesOf(lost)) expect(await members.missing(new Map([key]))).toHaveLength(3);
   await write(place, 'probe', environment);
@@ -120,7 +121,7 @@ test.each(restorable.map((one) => [one.name, one] as const))(
   async (_, builtIn) => {
     const service = await builtIn.load();
     await using team = await TeamFolder.withCheckout();
-    await using lab = await Laboratory.open(asService(service), 3, [], { imageStore });
+    await using lab = await Laboratory.open(service, 3, [], { imageStore });
     const place = { service, lab, team };
     await createSmallCluster(team, lab, service.name, ['staging']);
     if (service.access !== undefined) await team.moult('access dev issue shop');

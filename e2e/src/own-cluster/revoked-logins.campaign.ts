@@ -1,6 +1,5 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { asService } from '@moult/cli';
 import { imageStore, Laboratory } from '@moult/laboratory';
 import { execa } from 'execa';
 import { MongoClient } from 'mongodb';
@@ -47,7 +46,7 @@ test.each([
   'after a restore of %s, a client is refused with a revoked login, and accepted with a kept one',
   async (service, use, refusal, kept) => {
     await using team = await TeamFolder.withCheckout();
-    await using lab = await Laboratory.open(asService(await loadService(service)), 3, [], { imageStore });
+    await using lab = await Laboratory.open(await loadService(service), 3, [], { imageStore });
     await defineSmallCluster(team, lab, service);
     await team.edit('"volume":', '"clients":["10.0.0.0/8"],"volume":');
     await team.moult('apply dev --yes');

@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { asService } from '@moult/cli';
 import { expectReason, imageStore, Laboratory } from '@moult/laboratory';
 import { checkOut, root } from '@moult/tools';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -34,7 +33,7 @@ async function create({ name, commit, archives }: RotationCase): Promise<void> {
     commit === undefined
       ? { imageStore }
       : { imageStore: join(root, '.moult', `images-of-${commit}`), strict: false };
-  const lab = await Laboratory.open(asService(service), 3, [], options);
+  const lab = await Laboratory.open(service, 3, [], options);
   cleanUp.push(lab, team);
   const main =
     commit === undefined
@@ -139,7 +138,7 @@ export function testRotation(row: RotationCase): void {
     expect(await cluster.lab.instances()).toEqual(instances);
   });
 
-  // PostgreSQL's certificates have their own campaign, in infra/postgres-v2.
+  // PostgreSQL's certificates have their own campaign, in infra/examples/releases/postgres-v2.
   if (isPostgres)
     test('a replaced node has the new passwords', { timeout }, () =>
       cluster.runUnderTraffic(() => cluster.moult('replace dev postgres-1 --yes')),

@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { asService } from '@moult/cli';
 import { imageStore, Laboratory } from '@moult/laboratory';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -66,7 +65,7 @@ async function showsMarker(path: string): Promise<boolean> {
 
 describe("Consul, in a fresh clone of a team's repository", () => {
   beforeAll(async () => {
-    consulLab = await Laboratory.open(asService(await loadService('consul')), 3, [], { imageStore });
+    consulLab = await Laboratory.open(await loadService('consul'), 3, [], { imageStore });
     [origin, clone] = [await TeamFolder.withCheckout(), await TeamFolder.withCheckout()];
     await defineSmallCluster(origin, consulLab, 'consul');
     await origin.moult('apply dev --yes');

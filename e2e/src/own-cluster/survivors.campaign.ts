@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { removeResource } from '@moult/aws';
-import { asService, builtInServices } from '@moult/cli';
+import { builtInServices } from '@moult/cli';
 import { expectReason, imageStore, Laboratory, phrases } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import { requireCapability, type ServiceDefinition } from '@moult/service';
 import { expect, test } from 'vitest';
 import { commandsOf, createSmallCluster, defineSmallCluster } from './small-cluster.js';
@@ -23,20 +24,20 @@ const log = (text: string) => process.stdout.write(`${new Date().toISOString()} 
 async function write({ service, lab }: Place, name: string) {
   await using opened = await lab.openForObservation();
   const values = new Map(Array.from({ length: 10 }, (_, at) => [`moult/${name}/${String(at)}`, name]));
-  await asService(service).members(opened.reach).write(values);
+  await clusterValues(service, opened.reach).write(values);
   return values;
 }
 
 async function findMissing({ service, lab }: Place, values: ReadonlyMap<string, string>, node?: string) {
   await using opened = await lab.openForObservation();
-  if (node === undefined) return await asService(service).members(opened.reach).missing(values);
+  if (node === undefined) return await clusterValues(service, opened.reach).missing(values);
   return await (await requireCapability(service, 'keyValue')(opened.reach, node)).missing(values);
 }
 
 /** Keeps writing, and collects the acknowledged values. */
 async function startTraffic({ service, lab }: Place) {
   const opened = await lab.openForObservation();
-  const members = asService(service).members(opened.reach);
+  const members = clusterValues(service, opened.reach);
   const acknowledged: [string, string][] = [];
   const stopping = new AbortController();
   const running = (async () => {
@@ -114,7 +115,7 @@ test.each(recoverable.map((one) => [one.name, one] as const))(
   '%s is recovered from a follower, and then restored while a machine is terminated',
   async (name, service) => {
     await using team = await TeamFolder.withCheckout();
-    await using lab = await Laboratory.open(asService(service), 3, [], { imageStore });
+    await using lab = await Laboratory.open(service, 3, [], { imageStore });
     const place = { service, lab, team };
     await createSmallCluster(team, lab, name);
     const backedUp = await write(place, 'backup');
@@ -139,7 +140,7 @@ test.each(recoverable.filter(({ name }) => name === 'etcd'))(
   'the more advanced of two survivors of five wins despite a kill at each stage, and a former member cannot serve',
   async (service) => {
     await using team = await TeamFolder.withCheckout();
-    await using lab = await Laboratory.open(asService(service), 3, [], { imageStore });
+    await using lab = await Laboratory.open(service, 3, [], { imageStore });
     const place = { service, lab, team };
     await defineSmallCluster(team, lab, 'etcd');
     await team.edit('"volume":', '"nodes":5,"volume":');

@@ -2,8 +2,9 @@ import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { DescribeSecurityGroupRulesCommand, ModifySecurityGroupRulesCommand } from '@aws-sdk/client-ec2';
 import { clusterInstances, type PolicyDocument } from '@moult/aws';
-import { etcdService } from '@moult/cli';
+import { etcd } from '@moult/etcd-probe/service';
 import { bakerySubnet, Laboratory, takeBlock } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import { expect, test } from 'vitest';
 import { GitHubRunner, type JobResult } from './github-runner.js';
 import { terraformVariables } from './small-cluster.js';
@@ -87,7 +88,7 @@ function expectPassed(jobs: readonly JobResult[], names: readonly string[]): voi
 
 test('the generated workflow plans, rehearses, backs up and upgrades, each job from another address', async () => {
   await using team = await TeamFolder.installPacked();
-  await using lab = await Laboratory.open(etcdService, 3, [], {
+  await using lab = await Laboratory.open(etcd, 3, [], {
     imageStore,
     strict: true,
     sessionSeconds: 900,
@@ -105,7 +106,7 @@ test('the generated workflow plans, rehearses, backs up and upgrades, each job f
   await team.moult('apply live --yes --backup');
   {
     await using opened = await lab.openForObservation('live', 'orders');
-    await etcdService.members(opened.reach).write(values);
+    await clusterValues(etcd, opened.reach).write(values);
   }
   await closeSsh(lab);
   const before = await instances();
@@ -135,7 +136,7 @@ test('the generated workflow plans, rehearses, backs up and upgrades, each job f
     imageId: before[0]?.image,
   });
   await using opened = await lab.openForObservation('live', 'orders');
-  expect(await etcdService.members(opened.reach).missing(values)).toEqual([]);
+  expect(await clusterValues(etcd, opened.reach).missing(values)).toEqual([]);
   const applied = await github.artifacts(2);
   expect(applied.filter((path) => !/\.(html|json|log)$/.test(path))).toEqual([]);
   expect(applied.join('\n')).toMatch(/reports\/.*\.html[^]*terraform\.log/);

@@ -10,7 +10,7 @@ const listAccepted = (names: readonly string[]) =>
 
 test('clusterSettings refuses every parameter that the image generates, and would override', () => {
   const [, object = ''] =
-    /\$volume as .*\| \{([^]*?)\}'/.exec(readImageFile('shared-1/files/lib/postgres-data.sh')) ?? [];
+    /\$volume as .*\| \{([^]*?)\}'/.exec(readImageFile('recipe/files/lib/postgres-data.sh')) ?? [];
   const names = [...object.replaceAll(/#.*/g, '').matchAll(/(\w+):/g)].map(([, name = '']) => name);
   expect(names).toContain('shared_buffers');
   expect(listAccepted(names)).toEqual([]);

@@ -3,7 +3,6 @@ import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
-import { postgresService } from '@moult/cli';
 import {
   askPostgres,
   bakerySubnet,
@@ -12,6 +11,7 @@ import {
   leaderOfPostgres,
   takeBlock,
 } from '@moult/laboratory';
+import { postgres } from '@moult/postgres-probe/service';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { terraformVariables } from '../own-cluster/small-cluster.js';
 import { TeamFolder } from '../own-cluster/team-folder.js';
@@ -80,7 +80,7 @@ test.each([
 
 test("Debian's pgvector runs on 17.12, and a major upgrade that cannot succeed is refused before any change", async () => {
   await using team = await TeamFolder.withCheckout();
-  await using lab = await Laboratory.open(postgresService, 3, [], { imageStore });
+  await using lab = await Laboratory.open(postgres, 3, [], { imageStore });
   team.variables = { ...lab.env('dev'), ...buildVariables(), MOULT_HOME: '' };
   const dev = { network: { cidr: `10.${String(await takeBlock(64, 26))}.0.0/16` } };
   const build = `build --subnet ${await bakerySubnet(lab.clients.ec2)}`;
@@ -106,7 +106,7 @@ test("Debian's pgvector runs on 17.12, and a major upgrade that cannot succeed i
 
 test('a cluster has two major upgrades, which need service.upgradeFrom', async () => {
   await using team = await TeamFolder.withCheckout();
-  await using lab = await Laboratory.open(postgresService, 3, [], { imageStore });
+  await using lab = await Laboratory.open(postgres, 3, [], { imageStore });
   team.variables = { ...lab.env('dev'), ...buildVariables(), MOULT_HOME: '' };
   const dev = { network: { cidr: `10.${String(await takeBlock(64, 26))}.0.0/16` } };
   const subnet = await bakerySubnet(lab.clients.ec2);

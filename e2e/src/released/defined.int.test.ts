@@ -1,8 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { removeResource } from '@moult/aws';
-import { etcdService } from '@moult/cli';
+import { etcd } from '@moult/etcd-probe/service';
 import { bakerySubnet, expectHalt, Laboratory, takeBlock } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import { checkOut, definingCommits, recordCloud, recordFixture, root, scrub } from '@moult/tools';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { terraformVariables } from '../own-cluster/small-cluster.js';
@@ -26,12 +27,12 @@ describe.each(definingCommits)('a cluster that was defined with %s', (commit) =>
 
   async function write(values: ReadonlyMap<string, string>): Promise<void> {
     await using opened = await lab.openForObservation();
-    await etcdService.members(opened.reach).write(values);
+    await clusterValues(etcd, opened.reach).write(values);
   }
 
   async function missing(values: ReadonlyMap<string, string>): Promise<readonly string[]> {
     await using opened = await lab.openForObservation();
-    return await etcdService.members(opened.reach).missing(values);
+    return await clusterValues(etcd, opened.reach).missing(values);
   }
 
   /** Runs the commands that the released commit lacks, and that change nothing. */
@@ -50,7 +51,7 @@ describe.each(definingCommits)('a cluster that was defined with %s', (commit) =>
   beforeAll(async () => {
     const { folder } = await checkOut(root, commit);
     team = await TeamFolder.withCheckout();
-    lab = await Laboratory.open(etcdService, 0, [], {
+    lab = await Laboratory.open(etcd, 0, [], {
       imageStore: join(root, '.moult', `images-of-${commit}`),
       strict: false,
     });

@@ -1,6 +1,5 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { asService } from '@moult/cli';
 import {
   Application,
   askPostgres,
@@ -37,7 +36,7 @@ beforeAll(async () => {
   team = await TeamFolder.withCheckout();
   cleanUp.push(() => team[Symbol.asyncDispose]());
   const imageStore = join(root, '.moult', `images-of-${commit}`);
-  lab = await Laboratory.open(asService(service), 3, [], { imageStore, strict: false });
+  lab = await Laboratory.open(service, 3, [], { imageStore, strict: false });
   cleanUp.push(() => lab[Symbol.asyncDispose]());
   team.variables = { ...lab.env('dev'), ...terraformVariables(), MOULT_HOME: '' };
   const main = join(folder, 'packages/cli/src/embedded-main.ts');

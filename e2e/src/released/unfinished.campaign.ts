@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import { etcdService } from '@moult/cli';
+import { etcd } from '@moult/etcd-probe/service';
 import { bakerySubnet, expectHalt, expectReason, Laboratory, phrases } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import { checkOut, root } from '@moult/tools';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
@@ -42,12 +43,12 @@ const moult = async (line: string, code = 0) => log(line, await team.moult(line,
 
 async function write(values: ReadonlyMap<string, string>): Promise<void> {
   await using opened = await lab.openForObservation();
-  await etcdService.members(opened.reach).write(values);
+  await clusterValues(etcd, opened.reach).write(values);
 }
 
 async function findMissing(values: ReadonlyMap<string, string>): Promise<readonly string[]> {
   await using opened = await lab.openForObservation();
-  return await etcdService.members(opened.reach).missing(values);
+  return await clusterValues(etcd, opened.reach).missing(values);
 }
 
 /** Returns the kinds of the unfinished operations, and the output of `status` with the advised command's arguments. */
@@ -72,7 +73,7 @@ async function finishAsAdvised(kind: string, size = 3): Promise<void> {
   expect([nodes.length, (await lab.instances()).length]).toEqual([size, size]);
   const members = nodes.map(() => ({ answer: { healthy: true, voters: nodes, version: newVersion } }));
   expect(await opened.eyes.driver.look(nodes)).toMatchObject({ members, unsafe: [] });
-  expect(await etcdService.members(opened.reach).missing(kept)).toEqual([]);
+  expect(await clusterValues(etcd, opened.reach).missing(kept)).toEqual([]);
   await applyRoleDenial(team, lab);
 }
 
@@ -106,7 +107,7 @@ beforeAll(async () => {
   const main = join((await checkOut(root, commit)).folder, 'packages/cli/src/embedded-main.ts');
   team = await TeamFolder.withCheckout();
   const imageStore = join(root, '.moult', `images-of-${commit}`);
-  lab = await Laboratory.open(etcdService, 0, [], { imageStore, strict: false });
+  lab = await Laboratory.open(etcd, 0, [], { imageStore, strict: false });
   released = team.withProgram(['--conditions=@moult/source', '--import', import.meta.resolve('tsx'), main]);
   await defineSmallCluster(released, lab, { name: 'etcd', version: oldVersion });
   team.variables = released.variables;

@@ -3,6 +3,7 @@ import { DescribeInstancesCommand } from '@aws-sdk/client-ec2';
 import { S3CurrentRun, S3Journal } from '@moult/aws';
 import { consulService } from '@moult/cli';
 import { bakerySubnet, Laboratory, scripts, takeBlock } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import { nothingYet, type Progress, replay } from '@moult/rolling-upgrade';
 import { checkOut, type Checkout, recordCloud, recordFixture, releasedCommits, root } from '@moult/tools';
 import { execa } from 'execa';
@@ -80,7 +81,7 @@ describe.each(releasedCommits)('%s', (commit) => {
     const values = new Map([['kept/released', commit]]);
     {
       await using before = await lab.openForObservation();
-      await consulService.members(before.reach).write(values);
+      await clusterValues(consulService, before.reach).write(values);
     }
     const isRecording = process.env['MOULT_RECORD'] === commit;
     if (isRecording)
@@ -113,6 +114,6 @@ describe.each(releasedCommits)('%s', (commit) => {
     expect(after.filter((id) => instances.includes(id))).toEqual([]);
     expect(await lab.volumes()).toEqual(volumes);
     await using now = await lab.openForObservation();
-    expect(await consulService.members(now.reach).missing(values)).toEqual([]);
+    expect(await clusterValues(consulService, now.reach).missing(values)).toEqual([]);
   }, 900_000);
 });

@@ -1,4 +1,4 @@
-import { findTerraform } from '@moult/cli';
+import { findTerraform } from '@moult/operator';
 import { execa } from 'execa';
 
 /** A Terraform configuration that Moult did not generate. */

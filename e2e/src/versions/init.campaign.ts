@@ -1,8 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { clusterInstances } from '@moult/aws';
-import { etcdService } from '@moult/cli';
+import { etcd } from '@moult/etcd-probe/service';
 import { bakerySubnet, Laboratory } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import { expect, test } from 'vitest';
 import { terraformVariables } from '../own-cluster/small-cluster.js';
 import { TeamFolder } from '../own-cluster/team-folder.js';
@@ -27,7 +28,7 @@ test('the file of init etcd, with only service.source added, is built, applied, 
     /version: '(.+?)'/.exec(await readFile(join(team.path, 'moult.config.ts'), 'utf8')) ?? [];
   const [first, second] = [await withSource(version), await withSource('3.7.4')];
   await team.edit(`version: '${version}'`, first);
-  await using lab = await Laboratory.open(etcdService, 3, [], {
+  await using lab = await Laboratory.open(etcd, 3, [], {
     imageStore: join(team.path, '.moult/images'),
   });
   team.variables = { ...lab.env('prod'), ...terraformVariables(), MOULT_HOME: '' };
@@ -39,7 +40,7 @@ test('the file of init etcd, with only service.source added, is built, applied, 
   expect(await readVersions(lab)).toEqual([version, version, version]);
   {
     await using opened = await lab.openForObservation('prod', 'etcd');
-    await etcdService.members(opened.reach).write(values);
+    await clusterValues(etcd, opened.reach).write(values);
   }
 
   await team.edit(first, second);
@@ -49,5 +50,5 @@ test('the file of init etcd, with only service.source added, is built, applied, 
   await team.moult('apply prod --yes');
   expect(await readVersions(lab)).toEqual(['3.7.4', '3.7.4', '3.7.4']);
   await using opened = await lab.openForObservation('prod', 'etcd');
-  expect(await etcdService.members(opened.reach).missing(values)).toEqual([]);
+  expect(await clusterValues(etcd, opened.reach).missing(values)).toEqual([]);
 }, 3_600_000);

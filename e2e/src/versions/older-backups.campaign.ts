@@ -1,5 +1,5 @@
-import { asService } from '@moult/cli';
 import { bakerySubnet, imageStore, Laboratory } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import { expect, test } from 'vitest';
 import { loadService } from '../own-cluster/load-service.js';
 import { defineSmallCluster } from '../own-cluster/small-cluster.js';
@@ -17,16 +17,16 @@ test.each([
   'a backup of %s %s is restored to %s',
   async (name, before, after) => {
     const definition = await loadService(name);
-    const service = asService(definition);
+    const service = definition;
     await using team = await TeamFolder.withCheckout();
     await using lab = await Laboratory.open(service, 3, [], { imageStore });
     await defineSmallCluster(team, lab, { name, version: before });
     await team.moult('apply dev --yes');
     {
       await using opened = await lab.openForObservation('dev');
-      await service.members(opened.reach).write(kept);
+      await clusterValues(service, opened.reach).write(kept);
       await team.moult('backup dev');
-      await service.members(opened.reach).write(lost);
+      await clusterValues(service, opened.reach).write(lost);
     }
     await team.moult('destroy dev --delete-data --yes');
 
@@ -39,7 +39,7 @@ test.each([
     process.stdout.write(await team.moult('restore dev --yes'));
 
     await using opened = await lab.openForObservation('dev');
-    const members = service.members(opened.reach);
+    const members = clusterValues(service, opened.reach);
     expect(await members.missing(kept)).toEqual([]);
     expect(await members.missing(lost)).toHaveLength(3);
     await members.write(lost);

@@ -9,7 +9,7 @@ import {
 } from '@moult/guest-files/cluster';
 import { recipeFolder, type ServiceImages } from '@moult/image-builder';
 import { flattenBlocks, nestBlocks } from './blocks.js';
-import { consulImage } from '../shared-2/index.js';
+import { consulImage } from '../recipe/index.js';
 
 const defaultVersion = '2.1.0';
 

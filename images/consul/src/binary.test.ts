@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 
-const script = join(import.meta.dirname, '../shared-1/tests/binary.sh');
+const script = join(import.meta.dirname, '../recipe/tests/binary.sh');
 
 /** Runs the image's binary test against a fake `consul` that reports the given version, and returns the output. */
 function tested(says: string, expected: string): string {

@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { RootFolder, runAsText } from '@moult/guest-files/root-folder';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 
-const script = join(import.meta.dirname, '../shared-1/files/lib/consul-configure');
+const script = join(import.meta.dirname, '../recipe/files/lib/consul-configure');
 let folder: string;
 let root: RootFolder;
 

@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 
-const script = join(import.meta.dirname, '../../guest/edition-1/files/lib/data-volume');
+const script = join(import.meta.dirname, '../../guest/node/files/lib/data-volume');
 const volume = 'vol-0123456789abcdef0';
 const mine = { environment: 'test', cluster: 'demo', node: 'demo-1' };
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 
-const script = join(import.meta.dirname, '../shared-2/files/lib/consul-doors');
+const script = join(import.meta.dirname, '../recipe/files/lib/consul-doors');
 let folder: string;
 
 const told = `await_imds() { :; }

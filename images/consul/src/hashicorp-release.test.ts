@@ -3,7 +3,8 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { loadDefinition } from '@moult/image-builder';
 import { expect, test } from 'vitest';
-import { consulImage, hashicorpRelease } from '../shared-2/index.js';
+import { consulImage } from '../recipe/consul-image.js';
+import { hashicorpRelease } from '../recipe/hashicorp-release.js';
 
 /** https://www.hashicorp.com/security */
 const fingerprint = 'c874011f0ab405110d02105534365d9472d7468f';

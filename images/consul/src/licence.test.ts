@@ -11,11 +11,11 @@ const root = join(import.meta.dirname, '..');
 function fetched(version: string, named: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'licence-'));
   try {
-    cpSync(join(root, 'shared-1/files/lib/service.sh'), join(folder, 'service-1.sh'));
+    cpSync(join(root, 'recipe/files/lib/service.sh'), join(folder, 'service-1.sh'));
     writeFileSync(join(folder, 'consul-version'), `${version}\n`);
     writeFileSync(join(folder, 'secrets'), '#!/bin/sh\nshift 2; echo "$*"\n', { mode: 0o755 });
     const told = `setting() { echo '${named}'; }; imds_absent=3; imds_known() { echo server; }\n`;
-    const text = readFileSync(join(root, 'shared-2/files/lib/service.sh'), 'utf8');
+    const text = readFileSync(join(root, 'recipe/files/lib/service.sh'), 'utf8');
     const script = `set -eu\n${told}${text}\nservice_secrets /run/x`.replaceAll('/usr/lib/moult', folder);
     const { stdout, stderr } = spawnSync('sh', ['-c', script], { encoding: 'utf8' });
     return `${stdout}${stderr}`.trim();

@@ -17,7 +17,7 @@ test.each(targets)(
   (target) => {
     const older = olderImage(v1, target);
     expect(older?.definition.definition.sources).toEqual([{ name: 'consul', variants: [older?.source] }]);
-    const script = older?.definition.contents.get('../shared-1/provision/20-consul.sh');
+    const script = older?.definition.contents.get('../recipe/provision/20-consul.sh');
     expect(script?.toString()).toContain(`\n${older?.source.kind ?? 'none'}) `);
   },
 );

@@ -22,7 +22,7 @@ const predecessors: Readonly<Record<string, SourceVariant>> = {
 };
 
 /** The install script. It is frozen, so the conda source is supported by adding a `case` branch to a copy of it. */
-const installScript = '../shared-1/provision/20-consul.sh';
+const installScript = '../recipe/provision/20-consul.sh';
 const condaBranch =
   'conda) tar -I lbzip2 -xf "$MOULT_SOURCE_CONSUL_FILE" -C "$work" bin/consul && binary=$work/bin/consul ;;';
 

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 
-const script = readFileSync(join(import.meta.dirname, '../shared-1/files/lib/peers'), 'utf8');
+const script = readFileSync(join(import.meta.dirname, '../recipe/files/lib/peers'), 'utf8');
 
 /** Stand-ins for the guest's libraries. EC2 answers with an empty page, and then with one address on each page. */
 const libraries = `await_imds() { :; }

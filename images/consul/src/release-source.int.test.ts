@@ -11,7 +11,7 @@ import {
   withServiceVersion,
 } from '@moult/image-builder';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { debianConsul } from '../shared-1/index.js';
+import { debianConsul } from '../recipe/index.js';
 import { inventory } from './testing/nothing-left.js';
 import { zippedConsul } from './testing/zipped-consul.js';
 

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 
-const folderOfGuest = join(import.meta.dirname, '../../guest/edition-1/files/lib');
+const folderOfGuest = join(import.meta.dirname, '../../guest/node/files/lib');
 
 const shell = (script: string, ...args: string[]): string =>
   execFileSync(

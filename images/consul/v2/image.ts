@@ -1,5 +1,5 @@
 import type { ImageDefinitionInput } from '@moult/image-builder';
-import { consulImage, debianConsul, hashicorpConsul } from '@moult/consul-images/shared-1';
+import { consulImage, debianConsul, hashicorpConsul } from '@moult/consul-images/shared-2';
 
 /** Consul on Debian 12. */
 export const image: ImageDefinitionInput = consulImage({

@@ -10,8 +10,8 @@ import {
   versionProblems,
 } from '@moult/guest-files/cluster';
 import { recipeFolder, type ServiceImageRequest, type ServiceImages } from '@moult/image-builder';
-import type { debianEtcd } from '../shared-1/index.js';
-import { etcdImage } from '../shared-2/index.js';
+import { etcdImage } from '../recipe/etcd-image.js';
+import type { debianEtcd } from '../recipe/etcd-sources.js';
 
 const defaultVersion = '3.6.18';
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 
-const script = join(import.meta.dirname, '../shared-1/files/lib/etcd-configure');
+const script = join(import.meta.dirname, '../recipe/files/lib/etcd-configure');
 
 /** Stubs for the shell functions that give etcd-configure the settings of a member of a new cluster. */
 const told = `die() { echo "$*" >&2; exit 1; }

@@ -5,7 +5,7 @@ import { bake, startTestbed, type Testbed } from '@moult/guest-files/testbed';
 import { serveRelease } from '@moult/guest-files/release-folder';
 import { loadDefinition, type BuildResult, type LoadedDefinition } from '@moult/image-builder';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { debianEtcd } from '../shared-1/index.js';
+import { debianEtcd } from '../recipe/index.js';
 import { EtcdCluster } from './testing/cluster.js';
 import { packedEtcd } from './testing/packed-etcd.js';
 

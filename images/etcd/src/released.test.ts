@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 
 /**
  * The digests of the frozen image versions. A failure means that a file of such an image was edited, here or in images/guest, so nodes of
- * the same version would differ. Revert the edit and make it in a new image version, with a new edition of the shared files.
+ * the same version would differ. Until that version is published, update its digest here.
  */
 const released: Readonly<Record<string, string>> = {
   v1: 'b68d45c29360baef2df4a472ed2df5e4c00a48e129774a8f33b7e1b8571de41a',

@@ -5,8 +5,8 @@ import { shellViolations } from '@moult/guest-files/shell-rules';
 import { expect, test } from 'vitest';
 
 const root = join(import.meta.dirname, '..');
-const folders = ['files/lib', 'provision', 'tests'].map((folder) => join('shared-1', folder));
-const scripts = [...folders, 'shared-2/provision'].flatMap((folder) =>
+const folders = ['files/lib', 'provision', 'tests'].map((folder) => join('recipe', folder));
+const scripts = [...folders, 'recipe/provision'].flatMap((folder) =>
   readdirSync(join(root, folder)).map((name) => join(folder, name)),
 );
 

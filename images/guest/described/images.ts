@@ -14,7 +14,7 @@ import {
   guestPackages,
   guestUnits,
   runAsProgram,
-} from '../edition-1/index.js';
+} from '../node/index.js';
 import { buildRecipe, type DescribedService, type Recipe } from './recipe.js';
 
 const folder = recipeFolder(import.meta.dirname);

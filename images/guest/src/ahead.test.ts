@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 
-const library = join(import.meta.dirname, '../edition-1/files/lib/ahead.sh');
+const library = join(import.meta.dirname, '../node/files/lib/ahead.sh');
 
 let folder: string;
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 
-const library = join(import.meta.dirname, '../edition-1/files/lib/sigv4.sh');
+const library = join(import.meta.dirname, '../node/files/lib/sigv4.sh');
 let folder: string;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'aws-call-'));

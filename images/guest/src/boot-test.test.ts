@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 
-const script = join(import.meta.dirname, '../edition-1/files/lib/boot-test');
+const script = join(import.meta.dirname, '../node/files/lib/boot-test');
 let folder: string;
 
 beforeEach(() => {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 
-const script = join(import.meta.dirname, '../edition-1/files/lib/keep-addresses');
+const script = join(import.meta.dirname, '../node/files/lib/keep-addresses');
 
 test('every systemd-networkd network keeps addresses that were added externally', () => {
   const root = mkdtempSync(join(tmpdir(), 'networkd-'));

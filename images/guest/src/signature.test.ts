@@ -10,7 +10,7 @@ import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 
-const library = join(import.meta.dirname, '../edition-1/files/lib');
+const library = join(import.meta.dirname, '../node/files/lib');
 const secret = 'wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY';
 /** The length of a real IAM role's session token. */
 const token = randomBytes(900).toString('base64');

@@ -1,5 +1,5 @@
 import type { CondaBuild, SourceVariant } from '@moult/image-builder';
-import { debian, debianPostgres } from '../shared-1/postgres-sources.js';
+import { debian, debianPostgres } from '../recipe/postgres-sources.js';
 
 /** A server with its client package, built by Debian or conda-forge. */
 export interface ServerBuild {

@@ -14,7 +14,7 @@ import {
   type ServiceImageRequest,
   type ServiceImages,
 } from '@moult/image-builder';
-import { postgresImage } from '../shared-1/index.js';
+import { postgresImage } from '../recipe/index.js';
 import { addArchive } from './archive.js';
 import { addSlotFetcher } from './slots.js';
 import { chooseDebian, chooseSources, extensionPackages, majorOf, publishedPackage } from './sources.js';

@@ -1,5 +1,5 @@
 import type { ArchivePackage, ServiceImageRequest, Source, SourceVariant } from '@moult/image-builder';
-import { debianPostgres, type PostgresSources } from '../shared-1/index.js';
+import { debianPostgres, type PostgresSources } from '../recipe/index.js';
 import {
   condaExtensions,
   debianExtensions,

@@ -1,7 +1,7 @@
 import { checkDefinition, type ServiceImageRequest } from '@moult/image-builder';
 import { expect, test } from 'vitest';
 import { images } from '../cluster/index.js';
-import { debianPostgres } from '../shared-1/index.js';
+import { debianPostgres } from '../recipe/index.js';
 
 const request = (keys: Partial<ServiceImageRequest>): ServiceImageRequest => ({
   version: images.defaultVersion,

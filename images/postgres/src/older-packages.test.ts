@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 
-const script = readFileSync(join(import.meta.dirname, '../shared-1/provision/15-older-packages.sh'), 'utf8');
+const script = readFileSync(join(import.meta.dirname, '../recipe/provision/15-older-packages.sh'), 'utf8');
 
 /** Stand-ins for apt, whose `update` prints the sources that it would fetch. */
 const programs = {

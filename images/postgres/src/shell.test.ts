@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 
 const root = join(import.meta.dirname, '..');
 const scripts = ['files/lib', 'provision', 'tests'].flatMap((folder) =>
-  readdirSync(join(root, 'shared-1', folder)).map((name) => join('shared-1', folder, name)),
+  readdirSync(join(root, 'recipe', folder)).map((name) => join('recipe', folder, name)),
 );
 
 test.each([

@@ -14,8 +14,8 @@ import {
 } from '@aws-sdk/client-s3';
 import { GetInstanceProfileCommand } from '@aws-sdk/client-iam';
 import { type Clients, closeClients, newClients } from '@moult/aws';
-import { parseReasons, type Reason } from '@moult/cli';
 import { LocalCloud } from '@moult/local-cloud';
+import { parseReasons, type Reason } from '@moult/service';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 

@@ -1,9 +1,10 @@
-import { consulAgentPorts, consulService, type InfraRelease } from '@moult/cli';
+import { type ClusterRelease, consulService } from '@moult/cli';
 import { synthesiseCluster } from '@moult/cluster-stack';
+import { consulAgentPorts } from '@moult/consul-probe/service';
 import { identity } from './identity.js';
 
 /** Consul on Debian 11, from image v1. The release is frozen: a test compares its Terraform with a golden file. */
-export const infraV1: InfraRelease = {
+export const infraV1: ClusterRelease = {
   ...identity,
   service: consulService,
   baseImage: 'debian-11-amd64-*',

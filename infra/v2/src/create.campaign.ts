@@ -10,6 +10,7 @@ import {
   scripts,
   type TypedEnd,
 } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { isLockNoted, lockSeen } from './testing/lock-seen.js';
 import { launchOutsider } from './testing/outsider.js';
@@ -160,7 +161,7 @@ test('an instance accepts connections only from members and the operator, and it
 test('a cluster destroyed without its data returns with the same addresses, volumes and data', async () => {
   {
     await using cluster = await lab.openForObservation();
-    await consulService.members(cluster.reach).write(values);
+    await clusterValues(consulService, cluster.reach).write(values);
   }
   const volumes = await lab.volumes();
   const { cidr } = await lab.describe();
@@ -177,7 +178,7 @@ test('a cluster destroyed without its data returns with the same addresses, volu
   expect(await lab.volumes()).toEqual(volumes);
   expect((await lab.describe()).cidr).toBe(cidr);
   await using cluster = await lab.openForObservation();
-  const members = consulService.members(cluster.reach);
+  const members = clusterValues(consulService, cluster.reach);
   expect(await members.missing(values)).toEqual([]);
   // Negative control: a key that was never written is missing on every member.
   expect(await members.missing(new Map([['kept/no', 'x']]))).toHaveLength(3);

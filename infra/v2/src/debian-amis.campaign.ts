@@ -1,6 +1,7 @@
 import { DescribeImagesCommand } from '@aws-sdk/client-ec2';
 import { consulService } from '@moult/cli';
 import { Laboratory, scripts, takeBlock } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 const { v1, v2 } = scripts.consul;
@@ -40,7 +41,7 @@ const values = new Map([['kept/across', 'releases and regions']]);
 
 async function missing(lab: Laboratory): Promise<readonly string[]> {
   await using cluster = await lab.openForObservation();
-  return await consulService.members(cluster.reach).missing(values);
+  return await clusterValues(consulService, cluster.reach).missing(values);
 }
 
 /** The names of the images' base images. */
@@ -58,7 +59,7 @@ test('images from Debian’s AMIs carry a cluster with its data to the next rele
   await succeeds(home, [v1, 'create']);
   {
     await using cluster = await home.openForObservation();
-    await consulService.members(cluster.reach).write(values);
+    await clusterValues(consulService, cluster.reach).write(values);
   }
   for (const command of ['upgrade', 'rollback']) {
     const volumes = await home.volumes();

@@ -10,6 +10,7 @@ import {
   settingsWith,
   type TypedEnd,
 } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runOn } from './testing/shells.js';
 
@@ -38,7 +39,7 @@ beforeAll(async () => {
   const created = await lab.type([v1, 'create']);
   if (created.code !== 0) throw new Error(created.said);
   await using cluster = await lab.openForObservation();
-  await consulService.members(cluster.reach).write(values);
+  await clusterValues(consulService, cluster.reach).write(values);
 }, 600_000);
 
 afterAll(() => lab[Symbol.asyncDispose]());
@@ -146,7 +147,7 @@ test('a new instance whose service never responds halts the run, and the printed
   expect(changed).toHaveLength(1);
   expect(await lab.volumes()).toEqual(volumes);
   await using cluster = await lab.openForObservation();
-  expect(await consulService.members(cluster.reach).missing(values)).toEqual([]);
+  expect(await clusterValues(consulService, cluster.reach).missing(values)).toEqual([]);
 }, 600_000);
 
 test('an old instance that freezes before its take-down is stopped, and the run waits for that', async () => {
@@ -163,7 +164,7 @@ test('an old instance that freezes before its take-down is stopped, and the run 
   await lab.expectConverged();
   expect(lab.changes().slice(before)).toContain('StopInstances');
   await using cluster = await lab.openForObservation();
-  expect(await consulService.members(cluster.reach).missing(values)).toEqual([]);
+  expect(await clusterValues(consulService, cluster.reach).missing(values)).toEqual([]);
 }, 600_000);
 
 test('no member starts on a volume that is marked as another node’s, and the others keep serving', async () => {

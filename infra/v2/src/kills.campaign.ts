@@ -1,6 +1,7 @@
 import type { S3Journal } from '@moult/aws';
 import { consulService } from '@moult/cli';
 import { expectReasons, killsAround, Laboratory, type Moment, scripts } from '@moult/laboratory';
+import { clusterValues } from '@moult/operator';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runOn } from './testing/shells.js';
 
@@ -84,7 +85,7 @@ beforeAll(async () => {
   const created = await lab.type([v1, 'create']);
   if (created.code !== 0) throw new Error(created.said);
   await using cluster = await lab.openForObservation();
-  await consulService.members(cluster.reach).write(values);
+  await clusterValues(consulService, cluster.reach).write(values);
 }, 600_000);
 
 afterAll(() => lab[Symbol.asyncDispose]());
@@ -119,9 +120,11 @@ test.each([['swap'], ['replace']] as const)(
     const snapshot = (before['snapshot'] ?? 0) + 3;
     expect(await lab.census()).toMatchObject({ instance: 3, volume: 3, 'root volume': 3, snapshot });
     await using cluster = await lab.openForObservation();
-    expect(await consulService.members(cluster.reach).missing(values)).toEqual([]);
+    expect(await clusterValues(consulService, cluster.reach).missing(values)).toEqual([]);
     // Negative control: a key that was never written is missing on every member.
-    expect(await consulService.members(cluster.reach).missing(new Map([['kept/no', 'x']]))).toHaveLength(3);
+    expect(
+      await clusterValues(consulService, cluster.reach).missing(new Map([['kept/no', 'x']])),
+    ).toHaveLength(3);
   },
   2_400_000,
 );
@@ -155,7 +158,7 @@ test('an instance that does not mount and start by itself is told to, even if th
   expect((await lab.instances()).filter((id) => instances.includes(id))).toEqual([]);
   expect(await lab.volumes()).toEqual(volumes);
   await using cluster = await lab.openForObservation();
-  expect(await consulService.members(cluster.reach).missing(values)).toEqual([]);
+  expect(await clusterValues(consulService, cluster.reach).missing(values)).toEqual([]);
 }, 600_000);
 
 test('an abort that is killed around each of its actions ends like an uninterrupted one', async () => {
@@ -181,5 +184,5 @@ test('an abort that is killed around each of its actions ends like an uninterrup
   expect(await lab.instances()).toEqual(instances);
   expect(await lab.volumes()).toEqual(volumes);
   await using cluster = await lab.openForObservation();
-  expect(await consulService.members(cluster.reach).missing(values)).toEqual([]);
+  expect(await clusterValues(consulService, cluster.reach).missing(values)).toEqual([]);
 }, 600_000);

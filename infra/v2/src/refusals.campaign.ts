@@ -1,7 +1,8 @@
 import { CreateTagsCommand, DescribeImagesCommand } from '@aws-sdk/client-ec2';
 import { DeleteObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
-import { consulService, type Reason } from '@moult/cli';
+import { consulService } from '@moult/cli';
 import { expectReasons, Laboratory, scripts } from '@moult/laboratory';
+import type { Reason } from '@moult/service';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { emptyAgent } from './testing/empty-agent.js';
 

@@ -1,6 +1,7 @@
 import { ClusterSecrets, findKeyPair, listInstanceRoles } from '@moult/aws';
-import { consulService, type Reason } from '@moult/cli';
+import { consulService } from '@moult/cli';
 import { expectReasons, Laboratory, phrases, scripts } from '@moult/laboratory';
+import type { Reason } from '@moult/service';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { takeOwnBlock } from './testing/own-block.js';
 

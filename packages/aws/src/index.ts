@@ -58,7 +58,7 @@ export { fetchOutside } from './network/fetch-outside.js';
 export { certificateAdvice } from './network/certificate-advice.js';
 export { commandEnvironment } from './network/command-environment.js';
 export { packageCommand } from './network/package-command.js';
-export { pathVariable, variable } from './network/variables.js';
+export { variable } from './network/variables.js';
 export { withAllPages } from './calls/all-pages.js';
 export { gated } from './calls/gated.js';
 export {
@@ -207,7 +207,6 @@ export { bootModeProblems } from './adopted/image-features.js';
 export { type ImageFit, imageNamed, type InstanceFit, instancesFit, unfitFor } from './adopted/image-fit.js';
 export { readParameter } from './adopted/secret-parameter.js';
 export { adoptedPolicy, type AdoptedScope } from './adopted/adopted-policy.js';
-export { type MachineSurvey, type ServerSurvey, surveyMachine } from './adopted/compat.js';
 export {
   type CompanionFacts,
   inspectMachine,
@@ -240,54 +239,8 @@ export {
   processesToSuspend,
   type ScalingGroupState,
   type SuspendedGroup,
-  type GroupsToSuspend,
 } from './adopted/suspended-groups.js';
 export { giveOwnVolume, moveData } from './adopted/own-volume.js';
-export {
-  addressSeen,
-  userWay,
-  type ViaAsked,
-  type Ended,
-  type Outcome,
-  type Look,
-  type Patience,
-  surroundings,
-  type Surroundings,
-  credentialsMeant,
-  type CredentialsMeant,
-  outlastingRefusals,
-  Ec2Belongings,
-  cutOff,
-  cutOffBecause,
-  readWays,
-  type VpcWays,
-  wayFrom,
-  type WayOut,
-  type Place,
-  Doors,
-  type DoorParts,
-  type Login,
-  type OpensDoors,
-  lastingEnd,
-  AwsEyes,
-  type EyesParts,
-  listThings,
-  type Thing,
-  type ThingKind,
-  thingKinds,
-  removeThing,
-  type Denied,
-  type ToBeMade,
-  AdoptedEyes,
-  type AdoptedParts,
-  type OpensRootDoors,
-  RootDoors,
-  type InstancesMeant,
-  Groups,
-  type HeldGroup,
-  type ToHold,
-} from './deprecated.js';
-export { othersInVpc, othersUsing } from './deprecated.js';
 export { retagCluster } from './environment/retag.js';
 export { type UnfinishedModification, volumesBeingModified } from './ec2/volume-modifications.js';
 export type { VolumeUse } from './ec2/volume-tags.js';

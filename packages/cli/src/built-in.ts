@@ -37,9 +37,7 @@ export const builtInServices: readonly {
 
 /** The recipes that an image.ts may import without installing their packages. */
 export const builtInRecipes: Readonly<Record<string, () => Promise<object>>> = {
-  '@moult/consul-images/shared-1': () => import('@moult/consul-images/shared-1'),
   '@moult/consul-images/shared-2': () => import('@moult/consul-images/shared-2'),
-  '@moult/etcd-images/shared-1': () => import('@moult/etcd-images/shared-1'),
   '@moult/etcd-images/shared-2': () => import('@moult/etcd-images/shared-2'),
   '@moult/guest-files/edition-1': () => import('@moult/guest-files/edition-1'),
   '@moult/postgres-images/shared-1': () => import('@moult/postgres-images/shared-1'),

@@ -8,7 +8,7 @@ export {
   type Write,
 } from './history/operation.js';
 export { formatVersion, headerSchema, operationSchema, type Header } from './history/schema.js';
-export type { Saved } from './history/saved-text.js';
+export type { FileContent } from './history/file-content.js';
 export { parseHistory, type Parsed } from './history/parse.js';
 export { describeProblem, type Problem } from './history/problem.js';
 export { headerLine, operationLine, printHistory } from './history/write.js';

@@ -2,24 +2,6 @@ export { BuildRefused, type RefusalKind } from './build-refused.js';
 export { build } from './build.js';
 export { buildDockerImage, type DockerImage } from './docker/build-docker-image.js';
 export type { BuildEvent, Watch } from './build/events.js';
-export {
-  /** @deprecated Import it from `@moult/aws`. */
-  type Owner,
-  /** @deprecated Import it from `@moult/aws`. */
-  ownerOf,
-  /** @deprecated Import it from `@moult/aws`. */
-  type OwnerState,
-  /** @deprecated Import it from `@moult/aws`. */
-  ownerText,
-  /** @deprecated Import it from `@moult/aws`. */
-  parseOwner,
-  /** @deprecated Import it from `@moult/aws`. */
-  processHost,
-  /** @deprecated Import `ownerState` from `@moult/aws`. */
-  ownerState as stateOf,
-  /** @deprecated Import it from `@moult/aws`. */
-  thisProcess,
-} from '@moult/aws';
 export type { BuildResult } from './build/result.js';
 export type { BuildMode, BuildSettings } from './build/settings.js';
 export { buildFeatureTags, tagKeys, tagRecord, tags as tagList } from './build/tags.js';
@@ -58,4 +40,4 @@ export { updatesRecord } from './steps/install-updates.js';
 export { loginKey } from './steps/login-key.js';
 export { judge, sweep } from './steps/sweep.js';
 export type { ServiceImageRequest, ServiceImages } from './definition/service-images.js';
-export { readableBy, readerAt } from './definition/saved-text.js';
+export { readableBy, readerAt } from './definition/line-endings.js';

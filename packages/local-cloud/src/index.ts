@@ -45,5 +45,4 @@ export type { TrafficMatch, TrafficPolicy, TrafficRule } from './machines/traffi
 export type { FaultEvent } from './faults/fault-log.js';
 export type { FaultStatus } from './faults/faults.js';
 export { NoControlPlane } from './moto/find.js';
-export { type Cut } from './deprecated.js';
 export { createMemoryHost, type MemoryHost, type HeldOperation } from './machines/memory-host.js';

@@ -109,4 +109,3 @@ export { bad, readOptionFile } from './cli/settings.js';
 export { runProgram } from './cli/program.js';
 export { asProcess } from './cli/as-process.js';
 export type { ProgramContext, TextOut } from './cli/program-context.js';
-export { type Surroundings, type Typed, type Way, wayTo } from './deprecated.js';

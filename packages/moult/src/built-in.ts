@@ -6,28 +6,32 @@ export const releasePrograms: readonly Program[] = [
   { name: 'infra-setup', says: 'prepare an AWS account, once per region', main: 'infra/setup/src/main' },
   { name: 'infra-v1', says: 'a Consul cluster on Debian 11', main: 'infra/v1/src/main' },
   { name: 'infra-v2', says: 'a Consul cluster on Debian 12', main: 'infra/v2/src/main' },
-  { name: 'infra-v3', says: 'a Consul cluster that requires ACL tokens', main: 'infra/v3/src/main' },
-  { name: 'infra-etcd-v1', says: 'an etcd 3.4 cluster', main: 'infra/etcd-v1/src/main' },
-  { name: 'infra-etcd-v2', says: 'an etcd 3.5 cluster', main: 'infra/etcd-v2/src/main' },
+  {
+    name: 'infra-v3',
+    says: 'a Consul cluster that requires ACL tokens',
+    main: 'infra/examples/releases/v3/src/main',
+  },
+  { name: 'infra-etcd-v1', says: 'an etcd 3.4 cluster', main: 'infra/examples/releases/etcd-v1/src/main' },
+  { name: 'infra-etcd-v2', says: 'an etcd 3.5 cluster', main: 'infra/examples/releases/etcd-v2/src/main' },
   {
     name: 'infra-etcd-v3',
     says: 'an etcd 3.5 cluster that requires authentication',
-    main: 'infra/etcd-v3/src/main',
+    main: 'infra/examples/releases/etcd-v3/src/main',
   },
   {
     name: 'infra-postgres-v1',
     says: 'a PostgreSQL 15 cluster on Debian 12',
-    main: 'infra/postgres-v1/src/main',
+    main: 'infra/examples/releases/postgres-v1/src/main',
   },
   {
     name: 'infra-postgres-v2',
     says: 'a PostgreSQL 15 cluster on Debian 13',
-    main: 'infra/postgres-v2/src/main',
+    main: 'infra/examples/releases/postgres-v2/src/main',
   },
   {
     name: 'infra-postgres-v3',
     says: 'a PostgreSQL 17 cluster on Debian 13',
-    main: 'infra/postgres-v3/src/main',
+    main: 'infra/examples/releases/postgres-v3/src/main',
   },
 ];
 

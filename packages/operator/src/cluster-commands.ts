@@ -5,7 +5,7 @@ export { manageBackups } from './backup/backup.js';
 export { parseBackupCommand } from './backup/backup-request.js';
 export { control } from './provisioned/commands/control.js';
 export { chooseScope, findStartTraits } from './cluster/command-traits.js';
-export { type ClusterCommands, createClusterCommands } from './compat/cluster-commands.js';
+export { type ClusterCommands, createClusterCommands } from './cluster/defined-cluster.js';
 export { withAdopted, withManagedAdopted, withProvisioned } from './cluster/open-command.js';
 export { createAdoptedAccess } from './cluster/node-access.js';
 export { readLogs, runOnNode } from './cluster/node-commands.js';

@@ -2,8 +2,6 @@
 // one.
 export { ConfigUnreadable } from './config/load.js';
 export { toFailure } from './cluster/to-failure.js';
-// oxlint-disable-next-line typescript/no-deprecated -- Released programs import it.
-export { summarizeOutput } from './compat/summarize-output.js';
 export { findLastMessage, mergeOutcome, mergeResult, noOutcome } from './program/command-output.js';
 export {
   outcomeFileVariable,

@@ -27,7 +27,7 @@ export { sources } from './config/sources.js';
 export { childEnvironment, type ChildProgram } from './program/child-environment.js';
 export { confirmer, type Terminal, terminalOf } from './program/confirm.js';
 export { type Interrupts, neverInterrupted, onSignals } from './program/interrupts.js';
-export { readSaved } from './program/read-saved.js';
+export { readTextFile } from './program/read-text-file.js';
 export { findingLines } from './adopted/survey/finding.js';
 export { printJson, say } from './program/say.js';
 export {
@@ -47,19 +47,14 @@ export type { Created } from './provisioned/commands/create.js';
 export { destroy, type DestroyRequest } from './provisioned/commands/destroy.js';
 export { readReleaseStatus as status, type ReleaseStatus as Status } from './cluster/release-status.js';
 export { outputs } from './provisioned/commands/outputs.js';
-export { policy, type PolicyRequest, policyToPrint } from './compat/policy.js';
+export { policy } from './provisioned/commands/policy.js';
+export { policyToPrint } from './program/policy-parts.js';
 export { preflight } from './provisioned/commands/preflight.js';
 export { type RemovalTarget, removeEnvironment } from './provisioned/commands/remove-environment.js';
-export {
-  backup,
-  type ClusterSession,
-  create,
-  openSession,
-  plan,
-  readProvisioned,
-  rollback,
-  upgrade,
-} from './compat/session.js';
+export { upgradeWithBackup } from './backup/release-backup.js';
+export { create } from './provisioned/commands/create.js';
+export { plan, rollback } from './provisioned/commands/operate.js';
+export type { ClusterSession } from './provisioned/session/cluster-session.js';
 export { abandonRestore } from './backup/abandon-restore.js';
 export { restore } from './backup/restore.js';
 export { restoreDefined } from './defined/restore.js';
@@ -73,6 +68,7 @@ export {
   type KeptEnvironment,
   openThrowaway,
   type OpenThrowaway,
+  type Throwaway,
   throwawayName,
 } from './provisioned/commands/throwaway.js';
 export {
@@ -90,7 +86,7 @@ export { operatorSecrets, recordsOf } from './provisioned/session/cluster-sessio
 export type { SessionOptions } from './provisioned/session/open-session.js';
 export { defaults } from './provisioned/session/resolve-settings.js';
 export { type Invocation, withSession, withSessionOptions } from './provisioned/session/with-session.js';
-export { readStack, stackChanges, type StackSeen } from './provisioned/stack/stack-changes.js';
+export { readStackDescription } from './provisioned/stack/read-stack-description.js';
 export { findTerraform } from './provisioned/terraform/find-terraform.js';
 export { type Forbidden, forbiddenChanges } from './provisioned/terraform/guard.js';
 export type { TerraformSettings } from './provisioned/terraform/settings.js';
@@ -147,10 +143,8 @@ export { provisionedChange } from './defined/provisioned-change.js';
 export { type CopySource, readCopySource } from './defined/copy-source.js';
 export { runningSource } from './defined/running.js';
 export { finalizeDefined, repairDefined, replaceDefined, rollBackDefined } from './defined/recover.js';
-export { releaseInvocation } from './compat/release-invocation.js';
 export { parseChecks } from './checks/runner-checks.js';
 export { moultBuild } from './program/moult-build.js';
-export { withDefinitionKeys } from './definition/problems.js';
 export { columnLines } from './render/column-lines.js';
 export { openBuildContext } from './build/build-context.js';
 export { buildFromScript } from './build/build-from-script.js';

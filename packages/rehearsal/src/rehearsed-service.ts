@@ -1,6 +1,6 @@
-import type { ClusterSession, InfraRelease } from '@moult/cli';
+import type { ClusterRelease } from '@moult/cli';
 import type { LoadedDefinition, SourceVariant } from '@moult/image-builder';
-import type { ClusterSource, CopySource, ResolvedCluster } from '@moult/operator';
+import type { ClusterSession, ClusterSource, CopySource, ResolvedCluster } from '@moult/operator';
 import type { ClientCredentials, ClusterConnection, ScriptedWorkload, Workload } from '@moult/service';
 import type { DescriptionSource } from './service/load-service.js';
 
@@ -24,10 +24,10 @@ export interface RehearsedService
   readonly name: string;
   /** The name of this rehearsal in `--service`, which the clients' process uses to load it. Null for a cluster from `moult.config.ts`. */
   readonly listedAs: string | null;
-  readonly from: InfraRelease;
-  readonly to: InfraRelease;
+  readonly from: ClusterRelease;
+  readonly to: ClusterRelease;
   /** The target release with an image that passes its tests but never becomes healthy in a cluster. */
-  readonly neverHealthy: InfraRelease;
+  readonly neverHealthy: ClusterRelease;
   /** The definition of the image with this version. */
   definition(version: string): Promise<LoadedDefinition>;
   /**
@@ -65,7 +65,9 @@ export interface Rehearsal {
   readonly name: string;
   /** The name of the release that the rehearsal upgrades to. */
   readonly release: string;
-  readonly load: () => Promise<InfraRelease>;
+  /** The release's program, relative to the repository root and without an extension. */
+  readonly main: string;
+  readonly load: () => Promise<ClusterRelease>;
   readonly default?: true;
   readonly rebuild?: true;
   readonly issueAccess?: true;

@@ -37,7 +37,6 @@ export { renderHtml } from './page/render-html.js';
 export { diffReports, differences, type DiffRow, type DiffSection, type ReportDiff } from './diff/diff.js';
 export { diffSentence, diffText } from './diff/diff-text.js';
 export { diffHtml } from './diff/diff-html.js';
-export { type Reign } from './deprecated.js';
 export { copyDurations, type Durations } from './copy-durations.js';
 export { type NodeImages, type Observed, observedSchema, type TestWrites } from './model/observed.js';
 export { type Absences, splitAbsences } from './absences.js';

@@ -54,7 +54,6 @@ export {
 export { errorMessage } from './model/error-message.js';
 export { quorumOf, toleranceOf } from './model/quorum.js';
 export { formatNames } from './model/format-names.js';
-export { savedText, savedValue } from './model/saved-text.js';
 export { clockText, dateText, dateTimeText, secondsText, spanText } from './model/time-text.js';
 
 export { planUpgrade, type Planned, type PlanRequest } from './plan/plan-upgrade.js';
@@ -131,7 +130,6 @@ export type {
   Roots,
 } from './perform/ports.js';
 export type { ServiceDriver } from './perform/service-driver.js';
-export { type Belongings, type Eyes } from './deprecated.js';
 export { type DataLoss, dataLossOf } from './plan/data-loss.js';
 export { type NodeTarget, nodeTargetSchema } from './model/node-targets.js';
 export { diagnose, type Diagnosis, type NextRepair } from './plan/diagnosis.js';

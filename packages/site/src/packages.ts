@@ -25,7 +25,9 @@ export interface PublicPackage {
 
 /** Reads the manifests of all public packages (Nx tag `public`) among the repository's files. */
 export async function publicPackages(root: string, files: readonly string[]): Promise<PublicPackage[]> {
-  const manifests = files.filter((path) => /^(images|infra|packages)\/[^/]+\/package\.json$/.test(path));
+  const manifests = files.filter((path) =>
+    /^(images|infra(\/examples\/releases)?|packages)\/[^/]+\/package\.json$/.test(path),
+  );
   const read = manifests.map(async (path): Promise<PublicPackage[]> => {
     const manifest = manifestSchema.safeParse(JSON.parse(await readFile(join(root, path), 'utf8')));
     if (!manifest.success) return [];

@@ -48,7 +48,7 @@ export async function bundleMoult(folder: string): Promise<void> {
       ...started,
     },
     files: [
-      'images/*/{shared-*,edition-*,cluster,described}/**/*',
+      'images/*/{node,recipe,cluster,described}/**/*',
       'images/*/v*/sources.lock.json',
       'packages/rehearsal/src/bootstrap/moto-requirements.txt',
       shippedDescriptions,

@@ -24,7 +24,9 @@ for (const name of await readdir(bundles)) {
 
 const folder = await mkdtemp(join(bundles, 'bundle-'));
 const main = `${project}/src/main`;
-const manifests = await glob('infra/*/package.json', { cwd: root });
+const manifests = await glob(['infra/*/package.json', 'infra/examples/releases/*/package.json'], {
+  cwd: root,
+});
 const sources = await writeBundle(folder, {
   programs: {
     [main]: `${main}.ts`,

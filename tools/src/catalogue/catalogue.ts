@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import { dirname } from 'node:path/posix';
 import { globSync } from 'tinyglobby';
 import { z } from 'zod';
+import { matchInProjects } from '../workspace/match-in-projects.js';
 
 const name = z.string().regex(/^[a-z][a-z0-9-]*$/, 'must consist of lower-case letters, digits and dashes');
 
@@ -66,8 +67,8 @@ export interface Project extends z.infer<typeof declarationSchema> {
   readonly command: string | undefined;
   readonly summary: string;
   readonly dependencies: readonly string[];
-  /** The import paths of the package's numbered image recipes, such as `@moult/kv-images/shared-1`. */
-  readonly editions: readonly string[];
+  /** The import paths of an image package that an `image.ts` may use without installing it. */
+  readonly recipeImports: readonly string[];
 }
 
 /** The services and releases of a workspace. */
@@ -87,7 +88,9 @@ interface TextFile {
 /** Collects the services and releases that the package.json files among `files` declare. Throws an Error that names an invalid one. */
 export function catalogueOf(files: readonly TextFile[]): Catalogue {
   const projects = files
-    .filter(({ path }) => /^(e2e|(images|infra|packages)\/[^/]+)\/package\.json$/.test(path))
+    .filter(({ path }) =>
+      /^(e2e|(images|infra(\/examples\/releases)?|packages)\/[^/]+)\/package\.json$/.test(path),
+    )
     .flatMap(parseProject)
     .toSorted((a, b) => a.folder.localeCompare(b.folder, 'en'));
   const services = projects.flatMap(({ service, ...rest }) =>
@@ -106,7 +109,7 @@ export function catalogueOf(files: readonly TextFile[]): Catalogue {
 
 /** Reads the catalogue of a workspace, by default this one. */
 export function readCatalogue(root: string = resolve(import.meta.dirname, '../../..')): Catalogue {
-  const paths = globSync(['e2e/package.json', '{images,infra,packages}/*/package.json'], { cwd: root });
+  const paths = globSync(matchInProjects('package.json'), { cwd: root });
   return catalogueOf(paths.map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') })));
 }
 
@@ -121,6 +124,7 @@ export function previousRelease(
 function parseProject({ path, text }: TextFile): readonly Project[] {
   const json = JSON.parse(text) as object;
   if (!('moult' in json)) return [];
+  const isImagePackage = path.startsWith('images/');
   const parsed = manifestSchema.safeParse(json);
   if (!parsed.success) throw new Error(`${path}: ${z.prettifyError(parsed.error)}`);
   const { name: packageName, version, description, bin, dependencies, exports, moult } = parsed.data;
@@ -135,8 +139,8 @@ function parseProject({ path, text }: TextFile): readonly Project[] {
       command,
       summary,
       dependencies: Object.keys(dependencies),
-      editions: Object.keys(exports)
-        .filter((path) => /^\.\/(shared|edition)-\d+$/.test(path))
+      recipeImports: Object.keys(exports)
+        .filter((path) => isImagePackage && /^\.\/((shared|edition)-\d+|internal)$/.test(path))
         .map((path) => packageName + path.slice(1)),
     },
   ];

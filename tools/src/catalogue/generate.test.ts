@@ -6,6 +6,7 @@ import { glob } from 'tinyglobby';
 import { expect, onTestFinished, test } from 'vitest';
 import { catalogueOf } from './catalogue.js';
 import { generatedModules, staleFiles } from './generate.js';
+import { matchInProjects } from '../workspace/match-in-projects.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 
@@ -16,7 +17,7 @@ test('the generated lists match the manifests (otherwise: npm run catalogue)', a
 test('a new service package is added to the command line, with its dependency', async () => {
   const copy = await mkdtemp(join(tmpdir(), 'catalogue-'));
   onTestFinished(() => rm(copy, { recursive: true }));
-  const configuration = await glob('{e2e,images/*,infra/*,packages/*}/{package,tsconfig*}.json', {
+  const configuration = await glob(matchInProjects('{package,tsconfig*}.json'), {
     cwd: root,
   });
   for (const path of [...configuration, ...Object.keys(generatedModules), '.oxfmtrc.json'])

@@ -15,7 +15,7 @@ export const generatedModules: Readonly<Record<string, (catalogue: Catalogue) =>
   'packages/cli/src/built-in.ts': builtInServices,
   'packages/moult/src/built-in.ts': builtInPrograms,
   'packages/report/src/built-in.ts': serviceTitles,
-  'infra/laboratory/src/built-in.ts': releaseScripts,
+  'e2e/laboratory/src/built-in.ts': releaseScripts,
   'packages/rehearsal/src/service/built-in.ts': builtInRehearsals,
 };
 
@@ -34,7 +34,9 @@ export async function staleFiles(root: string): Promise<ReadonlyMap<string, stri
       tsconfig: 'tsconfig.lib.json',
       of: [
         ...catalogue.services,
-        ...catalogue.projects.filter(({ recipe, editions }) => recipe !== undefined || editions.length > 0),
+        ...catalogue.projects.filter(
+          ({ recipe, recipeImports }) => recipe !== undefined || recipeImports.length > 0,
+        ),
       ],
     },
     {
@@ -98,8 +100,8 @@ function builtInServices({ services, projects }: Catalogue): string {
     ];
     return `{${members.join()}}`;
   });
-  const recipes = projects.flatMap(({ editions }) =>
-    editions.map((one) => `'${one}': () => import('${one}')`),
+  const recipes = projects.flatMap(({ recipeImports }) =>
+    recipeImports.map((one) => `'${one}': () => import('${one}')`),
   );
   return `import type { ServiceImages } from '@moult/image-builder';
 import type { ServiceDefinition } from '@moult/service';
@@ -154,7 +156,10 @@ function builtInRehearsals({ releases, services }: Catalogue): string {
       // Derive the name of the release's export from its command: `infra-kv-v2` becomes `infraKvV2`.
       const exported = release.command.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
       const members = [
-        literal({ name, release: release.command, ...options }).slice(1, -1),
+        literal({ name, release: release.command, main: `${release.folder}/src/main`, ...options }).slice(
+          1,
+          -1,
+        ),
         `load: async () => (await import('${release.package}')).${exported}`,
         olderImage === undefined ? '' : `olderImage: async () => (await import('${olderImage}')).olderImage`,
       ];

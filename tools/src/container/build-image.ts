@@ -69,11 +69,7 @@ export function releaseFiles(images: readonly string[]): readonly string[] {
 /** The patterns of the files that a machine image's definition uses: its checksums, its service's files, and those shared by all nodes. Pure. */
 function filesOf(image: string): readonly string[] {
   const [service = ''] = image.split('/');
-  return [
-    `images/{guest,${service}}/{shared,edition}-*/**/*`,
-    `images/${image}/sources.lock.json`,
-    '!**/*.ts',
-  ];
+  return [`images/{guest,${service}}/{node,recipe}/**/*`, `images/${image}/sources.lock.json`, '!**/*.ts'];
 }
 
 /** The bundle's entry points by path: the release, and the builder and definitions of its machine images. Pure. */

@@ -1,7 +1,7 @@
 import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findTerraform } from '@moult/cli';
+import { findTerraform } from '@moult/operator';
 import { findOnPath } from '@moult/rehearsal/bootstrap';
 import { execa } from 'execa';
 import { CannotBuild } from './cannot-build.js';

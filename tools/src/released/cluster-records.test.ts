@@ -12,7 +12,7 @@ import {
   S3Lease,
   S3Pins,
 } from '@moult/aws';
-import { readStack } from '@moult/cli';
+import { readStackDescription } from '@moult/operator';
 import { nothingYet, type Progress, replay } from '@moult/rolling-upgrade';
 import { afterAll, describe, expect, test } from 'vitest';
 import { definingCommits, releasedCommits } from './baseline.js';
@@ -104,7 +104,7 @@ describe.each(releasedCommits)('the cluster of a release that %s created', (comm
   });
 
   test('Terraform’s state describes the cluster', async () => {
-    const { description, resources } = await readStack(clients.s3, { bucket, ...whose });
+    const description = await readStackDescription(clients.s3, { bucket, ...whose });
     const { outputs } = JSON.parse(storedObjects(commit)['terraform/dev/consul'] ?? '') as {
       outputs: { cluster: { value: object } };
     };
@@ -112,7 +112,6 @@ describe.each(releasedCommits)('the cluster of a release that %s created', (comm
     expect(description).toMatchObject({ ...whose, release: 'infra-v2', region: 'us-east-1' });
     expect(description.nodes.map(({ name }) => name)).toEqual(nodes);
     expect(description.choices).toMatchObject({ strategy: 'swap', imageFrom: 'name' });
-    expect([...resources.keys()].filter((name) => name.startsWith('aws_ebs_volume.'))).toHaveLength(3);
   });
 
   test('tags identify the instances, volumes, snapshots and images', async () => {

@@ -7,7 +7,6 @@ const published = z.object({
   description: z.string().min(1),
   license: z.literal('Apache-2.0'),
   type: z.literal('module'),
-  types: z.string(),
   exports: z.record(z.string(), z.unknown()),
   files: z
     .array(z.string())

@@ -27,22 +27,11 @@ const confined: readonly Confined[] = [
     instead: 'list the record in operations/records.ts',
   },
   {
-    pattern: /\b(summarizeOutput|parseReasons|sayReasons)\(|`next: \$/g,
-    except: /\/compat\/|\/program\/outcome\.ts$/,
+    pattern: /\b(parseReasons|sayReasons)\(|`next: \$/g,
+    except: /\/program\/outcome\.ts$/,
     instead: 'pass reasons and next steps as values, with reportOutcome',
   },
-  {
-    pattern:
-      /\bsession\.(beforeApply|afterApply|beforeRollout|resize|onResized|keepsVolumes|hasShownPlan|renewal)\b/g,
-    except: /\/compat\//,
-    instead: 'pass a StackRequest',
-  },
   { pattern: /\bconst lasting\b/g, instead: 'add the command to cluster/command-traits.ts' },
-  {
-    pattern: /'[./]+\/compat\/[^']*'/g,
-    except: /\/src\/(index|errors|deprecated|cluster-commands|command-line\/release-program)\.ts$/,
-    instead: 'only entry files import superseded code',
-  },
 ];
 
 /** Finds a second mechanism for something that has one place: admission, the lease, records, outcomes and the traits of commands. */

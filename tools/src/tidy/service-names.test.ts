@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { compatibilityFiles, serviceNames } from './service-names.js';
+import { exemptFiles, serviceNames } from './service-names.js';
 
 const manifests = Object.entries({
   'packages/ledger-probe': { service: 'ledger' },
@@ -49,7 +49,7 @@ test.each([
   'packages/operator/src/a.test.ts',
   'packages/operator/src/testing/a.ts',
   'packages/cli/src/built-in.ts',
-  'packages/cli/src/compat/a.ts',
+  'packages/cli/src/index.ts',
 ])('%s may name the service', (path) => {
   expect(flaggedLines(path, "const a = 'ledger';")).toEqual([]);
 });
@@ -63,7 +63,7 @@ test.each([
   expect(flaggedLines(path, "const a = 'shop';")).toEqual([1]);
 });
 
-test('every compatibility file exists', () => {
+test('every exempt file exists', () => {
   const root = join(import.meta.dirname, '../../..');
-  expect(Object.keys(compatibilityFiles).filter((path) => !existsSync(join(root, path)))).toEqual([]);
+  expect(Object.keys(exemptFiles).filter((path) => !existsSync(join(root, path)))).toEqual([]);
 });

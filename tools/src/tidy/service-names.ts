@@ -9,20 +9,16 @@ const tests: readonly RegExp[] = [
   /\/(test-support|testing)\//,
   /^e2e\/src\/(adopted|clients-network|described|own-cluster)\//,
   /^e2e\/src\/benchmark\/(replace-root-volumes|time-commands)\.ts$/,
-  /^infra\/(examples|laboratory)\//,
-  /^tools\/src\/(released|saved|mutations)\//,
+  /^e2e\/laboratory\/|^infra\/examples\/(?!releases\/)/,
+  /^tools\/src\/(released|mutations)\//,
 ];
 
-/** Path prefixes of generic code that may still name a specific service, mostly for compatibility with earlier Moult versions. Each has its reason. */
-export const compatibilityFiles: Readonly<Record<string, string>> = {
-  'packages/cli/src/index.ts': 'exports the services under their released names',
-  'packages/cli/src/deprecated.ts': 'keeps released names',
-  'packages/cli/src/compat/': 'gives the services their released shape',
-  'infra/consul-stack/': 'the released name of cluster-stack',
-  'infra/cluster-stack/src/peer-ports.ts': 'the released default of peerPorts',
+/** The files of generic code that may name a specific service, each with its reason. */
+export const exemptFiles: Readonly<Record<string, string>> = {
+  'packages/cli/src/index.ts': 'exports the documented consulService',
+  'infra/cluster-stack/src/peer-ports.ts': 'the documented default of peerPorts',
   'infra/cluster-stack/src/cluster-stack.ts': 'applies that default',
   'infra/cluster-stack/src/index.ts': 'exports that default',
-  'packages/aws/src/adopted/compat.ts': 'the released form of the machine survey',
   'packages/aws/src/ec2/tags.ts': 'released client images read a tag that is named after their service',
   'packages/rehearsal/src/bootstrap/system-packages.ts': "installs the tutorial's client for its test",
   'tools/src/tidy/service-names.ts': 'contains this list',
@@ -41,11 +37,7 @@ export const serviceNames: Rule = (files) => {
 };
 
 function isExempt(path: string): boolean {
-  return (
-    path in generatedModules ||
-    tests.some((pattern) => pattern.test(path)) ||
-    Object.keys(compatibilityFiles).some((prefix) => path.startsWith(prefix))
-  );
+  return path in generatedModules || tests.some((pattern) => pattern.test(path)) || path in exemptFiles;
 }
 
 /** The folders that may name a service: its own, and those of services that run it. */

@@ -172,7 +172,7 @@ describe('manifests', () => {
     expect(manifests(repository({ private: true }))).toEqual([]);
   });
 
-  test.each(['description', 'license', 'types', 'exports', 'files', 'engines', 'publishConfig'])(
+  test.each(['description', 'license', 'exports', 'files', 'engines', 'publishConfig'])(
     'a public package without "%s" is named',
     (field) => {
       const found = manifests(repository({ ...sound, [field]: undefined }));
@@ -200,11 +200,9 @@ test.each([
   ['return withLease(lease, who, work);', 'backup/backup.ts', 'operations/with-operation.ts'],
   ['new S3Lease(s3, place, now)', 'backup/backup.ts', 'operations/lease.ts'],
   ["const names = ['secrets.json'];", 'provisioned/commands/remove-environment.ts', 'operations/records.ts'],
-  ['summarizeOutput(lines)', 'cluster/command.ts', 'compat/summarize-output.ts'],
+  ['parseReasons(text)', 'cluster/command.ts', 'program/outcome.ts'],
   ['say(`next: ${again}`);', 'cluster/command.ts', 'program/outcome.ts'],
-  ['await session.beforeApply?.();', 'backup/backup.ts', 'compat/session.ts'],
   ['const lasting = new Set();', 'cluster/command.ts', 'testing/commands.ts'],
-  ["import { create } from '../compat/session.js';", 'cluster/command.ts', 'index.ts'],
 ])('a second mechanism is reported: %s', (text, refused, allowed) => {
   const files = [refused, allowed].map((name) => ({ path: `packages/operator/src/${name}`, text }));
   expect(oneMechanism(files).map(({ path }) => path)).toEqual([files[0]?.path]);

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { glob } from 'tinyglobby';
 import { expect, test } from 'vitest';
-import { matchInProjects } from './workspace.js';
+import { matchInProjects } from '../workspace/match-in-projects.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 
@@ -10,7 +10,7 @@ const root = resolve(import.meta.dirname, '../../..');
 const mayDraw = [
   '**/*.campaign.ts',
   '**/bench/**',
-  'infra/etcd-v3/src/testing/open-laboratory.ts',
+  'infra/examples/releases/etcd-v3/src/testing/open-laboratory.ts',
   'packages/local-cloud/src/cli/up.ts',
   'tools/src/released/b7c8857/**',
 ];

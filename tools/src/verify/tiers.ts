@@ -115,7 +115,7 @@ export const soakParts: Parts = {
 export const releaseParts: Parts = {
   rehearsals: [rehearsal, 'e2e/src/campaign/defaults.', 'e2e/src/described/defaults.'],
   'released-upgrades': [
-    'tools/src/released/signatures.',
+    'tools/src/released/documented-names.',
     'e2e/src/released/defined.',
     'e2e/src/released/upgrade.',
     'e2e/src/adopted/released-upgrade.',
@@ -130,7 +130,8 @@ export function isUnder(file: string, prefixes: readonly string[]): boolean {
 
 /** The tier of a file, by its path from the repository root. Undefined if no tier runs it. */
 export function tierOf(file: string): Tier | undefined {
-  if (!/^(e2e|tools|(images|infra|packages)\/[^/]+)\/src\//.test(file)) return undefined;
+  if (!/^(e2e|tools|(images|infra(\/examples\/releases)?|packages)\/[^/]+)\/src\//.test(file))
+    return undefined;
   if (file.endsWith('.campaign.ts')) return 'soak';
   if (file === rehearsal) return 'rehearsal';
   if (file.endsWith('.int.test.ts')) return isUnder(file, withoutMachines) ? 'integration' : 'machines';

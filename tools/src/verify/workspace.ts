@@ -4,13 +4,9 @@ import { parseEnv } from 'node:util';
 import { execa } from 'execa';
 import { glob } from 'tinyglobby';
 import { z } from 'zod';
+import { matchInProjects } from '../workspace/match-in-projects.js';
 
 const manifestSchema = z.object({ nx: z.object({ name: z.string() }) });
-
-/** The globs that match a pattern in every project. With a slash inside braces, tinyglobby would crawl `node_modules` too. */
-export function matchInProjects(pattern: string): string[] {
-  return [`{e2e,tools}/${pattern}`, `{images,infra,packages}/*/${pattern}`];
-}
 
 /** All test files of the repository, as sorted paths from its root. */
 export async function listTestFiles(root: string): Promise<readonly string[]> {

@@ -3,6 +3,7 @@ import { dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { glob } from 'tinyglobby';
 import { listFiles } from './list-files.js';
+import { matchInProjects } from './match-in-projects.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 
@@ -46,10 +47,10 @@ export async function scratchWorkspace({ built = false } = {}): Promise<ScratchW
 }
 
 async function fill(folder: string, built: boolean): Promise<ScratchWorkspace> {
-  if (built) await copyFolders('{packages,infra,images}/*/dist/', ['-a'], folder);
+  if (built) await copyFolders(matchInProjects('dist/'), ['-a'], folder);
   await copyRepository(folder);
   // Link the projects' own node_modules too, because npm installs a package there if the root has another version of it.
-  await copyFolders('{,e2e/,tools/,{packages,infra,images}/*/}node_modules/', ['-al'], folder);
+  await copyFolders(['node_modules/', ...matchInProjects('node_modules/')], ['-al'], folder);
   // Replace the hard link to `.package-lock.json` with a copy. npm rewrites this file in place, which would also change the original
   // checkout's.
   const installed = 'node_modules/.package-lock.json';
@@ -71,8 +72,8 @@ async function copyRepository(folder: string): Promise<void> {
 const caches = /^\.(cache|vite|experimental-vitest-cache)/;
 
 /** Copies the folders that match, with these options of `cp`. */
-async function copyFolders(pattern: string, options: readonly string[], folder: string): Promise<void> {
-  const found = await glob(pattern, { cwd: root, onlyDirectories: true, expandDirectories: false });
+async function copyFolders(patterns: string[], options: readonly string[], folder: string): Promise<void> {
+  const found = await glob(patterns, { cwd: root, onlyDirectories: true, expandDirectories: false });
   for (const path of found) {
     await mkdir(join(folder, path), { recursive: true });
     const names = (await readdir(join(root, path))).filter((name) => !caches.test(name));

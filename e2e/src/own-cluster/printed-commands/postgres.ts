@@ -99,6 +99,8 @@ const clearDamagedPages: Scenario = async (cluster) => {
 const rebuildIndexes: Scenario = async (cluster) => {
   const { lab } = cluster;
   const primary = await leaderOfPostgres(lab);
+  // Without this unit, the cluster is like an adopted one, whose leader rebuilds nothing by itself.
+  await lab.root(primary, 'systemctl stop postgres-indexes');
   await askPostgres(
     lab,
     primary,

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 /** The folders with the image's scripts: those shared by all services, and Consul's own. */
-const libraries = ['../../../guest/edition-1', '../../shared-1'].map((edition) =>
+const libraries = ['../../../guest/node', '../../recipe'].map((edition) =>
   join(import.meta.dirname, edition, 'files/lib'),
 );
 

@@ -13,7 +13,7 @@ import { dirname, join } from 'node:path';
 
 /** The text of the image's program `run-as`. */
 export const runAsText: string = readFileSync(
-  join(import.meta.dirname, '../../edition-1/files/lib/run-as'),
+  join(import.meta.dirname, '../../node/files/lib/run-as'),
   'utf8',
 );
 

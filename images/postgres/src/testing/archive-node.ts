@@ -29,7 +29,7 @@ export class ArchiveNode implements Disposable {
   constructor() {
     const here = this.#folder;
     const sources = readdirSync(join(images, 'cluster/archive')).map((name) => `cluster/archive/${name}`);
-    for (const source of [...sources, 'shared-1/files/lib/postgres-data.sh']) {
+    for (const source of [...sources, 'recipe/files/lib/postgres-data.sh']) {
       const text = readFileSync(join(images, source), 'utf8')
         .replaceAll(/\/(?=run\/|var\/lib\/moult\/|etc\/ssl\/)/g, `${here}/`)
         .replaceAll('/usr/lib/moult', `${here}/lib`)

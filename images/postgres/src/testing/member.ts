@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { RootFolder, runAsText } from '@moult/guest-files/root-folder';
 
-const scripts = join(import.meta.dirname, '../../shared-1/files/lib');
+const scripts = join(import.meta.dirname, '../../recipe/files/lib');
 
 const metadata = `say() { echo "$*" >&2; }
 die() { say "$*"; exit 1; }

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 
 test('no two test suites get the same block, even in different processes, and an exit releases it', async () => {
   expect([await takeBlock(900, 4), await takeBlock(900, 4)]).toEqual([900, 901]);
-  const program = `import(${JSON.stringify(new URL('../../../laboratory/src/own-block.ts', import.meta.url).href)})
+  const program = `import(${JSON.stringify(new URL('../../../../e2e/laboratory/src/own-block.ts', import.meta.url).href)})
     .then(({ takeBlock }) => takeBlock(900, 4)).then((block) => process.stdout.write(String(block)))`;
   const other = (): string =>
     execFileSync(

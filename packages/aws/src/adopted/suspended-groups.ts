@@ -29,11 +29,6 @@ export interface SuspendedGroup {
   readonly processes: readonly string[];
 }
 
-/** The result of the deprecated `toHold`. */
-export type GroupsToSuspend =
-  | { readonly kind: 'groups'; readonly groups: readonly SuspendedGroup[] }
-  | { readonly kind: 'refused'; readonly because: readonly string[] };
-
 /** The current state of an Auto Scaling group. */
 export interface ScalingGroupState {
   readonly name: string;
@@ -83,11 +78,6 @@ export class GroupSuspension implements Disposable {
       if (error instanceof Error && error.name.startsWith('AccessDenied')) return 'unknown';
       throw error;
     }
-  }
-
-  /** @deprecated Use `describe` and `processesToSuspend`. */
-  async toHold(names: readonly string[]): Promise<GroupsToSuspend> {
-    return { kind: 'groups', groups: processesToSuspend(await this.describe(names)) };
   }
 
   async hold(groups: readonly SuspendedGroup[]): Promise<void> {

@@ -5,7 +5,7 @@ import { SSMClient } from '@aws-sdk/client-ssm';
 import { STSClient } from '@aws-sdk/client-sts';
 import { defaultProvider } from '@aws-sdk/credential-provider-node';
 import { OutsideHandler } from '../network/outside-handler.js';
-import { type Environment, pathVariable } from '../network/variables.js';
+import { type Environment, variable } from '../network/variables.js';
 import { hasProxySettings } from '../network/proxy-agent.js';
 import { selectedCredentials } from './selected-credentials.js';
 import { withBucketAccess } from './bucket-access.js';
@@ -71,7 +71,7 @@ export function environmentSettings(
   // The SDK reads only AWS_PROFILE; Terraform and the AWS CLI also read AWS_DEFAULT_PROFILE.
   const profile = meant.kind === 'profile' ? { profile: meant.name } : {};
   const [configFilepath, filepath] = ['AWS_CONFIG_FILE', 'AWS_SHARED_CREDENTIALS_FILE'].map((name) =>
-    pathVariable(environment, name),
+    variable(environment, name),
   );
   const files = { ...(configFilepath && { configFilepath }), ...(filepath && { filepath }) };
   // The proxy settings are passed to the credential provider too, because SSO uses a client of its own that does not inherit them.

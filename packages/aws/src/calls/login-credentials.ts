@@ -1,6 +1,6 @@
 import { fromLoginCredentials } from '@aws-sdk/credential-provider-login';
 import { OutsideHandler } from '../network/outside-handler.js';
-import { type Environment, pathVariable, variable } from '../network/variables.js';
+import { type Environment, variable } from '../network/variables.js';
 import { hasProxySettings } from '../network/proxy-agent.js';
 import { loginVariables } from './login-for-terraform.js';
 
@@ -16,7 +16,7 @@ const earlierMs = 60_000;
  * https://docs.aws.amazon.com/sdkref/latest/guide/feature-process-credentials.html
  */
 export async function loginCredentials(environment: Environment, now: number): Promise<string> {
-  const filepath = pathVariable(environment, loginVariables.credentialsFile);
+  const filepath = variable(environment, loginVariables.credentialsFile);
   const profile = variable(environment, loginVariables.profile);
   const way = hasProxySettings(environment)
     ? { requestHandler: new OutsideHandler(environment, requestMs) }

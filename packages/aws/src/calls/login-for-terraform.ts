@@ -2,7 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseKnownFiles } from '@smithy/core/config';
-import { pathVariable, variable } from '../network/variables.js';
+import { variable } from '../network/variables.js';
 
 /** The environment variables that configure the `credential_process` that Terraform starts. */
 export const loginVariables = {
@@ -29,8 +29,8 @@ export async function withLoginProcess(
     (name) => variable(environment, name) !== undefined,
   );
   if (hasKeys) return environment;
-  const filepath = pathVariable(environment, 'AWS_SHARED_CREDENTIALS_FILE');
-  const configFilepath = pathVariable(environment, 'AWS_CONFIG_FILE');
+  const filepath = variable(environment, 'AWS_SHARED_CREDENTIALS_FILE');
+  const configFilepath = variable(environment, 'AWS_CONFIG_FILE');
   const profiles = await parseKnownFiles({
     ...(filepath === undefined ? {} : { filepath }),
     ...(configFilepath === undefined ? {} : { configFilepath }),

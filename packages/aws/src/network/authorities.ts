@@ -1,7 +1,8 @@
 import { readFileSync, statSync } from 'node:fs';
 import { rootCertificates } from 'node:tls';
-import { errorMessage, savedText } from '@moult/rolling-upgrade';
-import { type Environment, pathVariable } from './variables.js';
+import { errorMessage } from '@moult/rolling-upgrade';
+import { decodeText } from '@moult/service';
+import { type Environment, variable } from './variables.js';
 
 /** The size limit of a CA bundle (bytes). The browsers' whole bundle has a quarter of a megabyte. */
 const longestBundle = 16 * 1024 * 1024;
@@ -19,12 +20,12 @@ export function authoritiesOf(environment: Environment): readonly string[] | und
 
 /** The PEM certificates in the file that a variable names; undefined if it is unset. Throws an Error that names the variable. */
 export function certificatesIn(environment: Environment, name: string): string | undefined {
-  const path = pathVariable(environment, name);
+  const path = variable(environment, name);
   if (path === undefined) return undefined;
   let text: string;
   try {
     if (statSync(path).size > longestBundle) throw new RangeError('it is longer than 16 MiB');
-    text = savedText(readFileSync(path));
+    text = decodeText(readFileSync(path));
   } catch (cause) {
     const because = errorMessage(cause);
     throw new Error(`${name} names ${path}, which cannot be read: ${because}`, { cause });

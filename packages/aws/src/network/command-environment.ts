@@ -1,7 +1,7 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { savedText, savedValue } from '@moult/rolling-upgrade';
-import { type Environment, pathVariable, variable } from './variables.js';
+import { cleanValue, decodeText } from '@moult/service';
+import { type Environment, variable } from './variables.js';
 
 /** The variables that Moult, the AWS SDK and their child processes read. Others, such as an image's secrets, are never altered. */
 const read =
@@ -23,15 +23,15 @@ export function commandEnvironment(given: NodeJS.ProcessEnv): NodeJS.ProcessEnv 
 /** Removes stray quotes, spaces and carriage returns from the variables that commands read. */
 function cleanEnvironment(environment: Environment): Record<string, string | undefined> {
   const meant = (name: string, value: string | undefined): string | undefined =>
-    value === undefined || !read.test(name) ? value : savedValue(value, existsSync);
+    value === undefined || !read.test(name) ? value : cleanValue(value);
   return Object.fromEntries(Object.entries(environment).map(([name, value]) => [name, meant(name, value)]));
 }
 
 function withCaBundle(environment: Record<string, string | undefined>): Record<string, string | undefined> {
-  if (pathVariable(environment, 'AWS_CA_BUNDLE') !== undefined) return environment;
-  const home = pathVariable(environment, 'HOME') ?? pathVariable(environment, 'USERPROFILE');
+  if (variable(environment, 'AWS_CA_BUNDLE') !== undefined) return environment;
+  const home = variable(environment, 'HOME') ?? variable(environment, 'USERPROFILE');
   const file =
-    pathVariable(environment, 'AWS_CONFIG_FILE') ??
+    variable(environment, 'AWS_CONFIG_FILE') ??
     (home === undefined ? undefined : join(home, '.aws', 'config'));
   const profile =
     variable(environment, 'AWS_PROFILE') ?? variable(environment, 'AWS_DEFAULT_PROFILE') ?? 'default';
@@ -44,7 +44,7 @@ function withCaBundle(environment: Record<string, string | undefined>): Record<s
 /** A file's text, or empty if it is missing or unreadable. The AWS SDK reports an unreadable one if it needs it. */
 function textOf(file: string): string {
   try {
-    return savedText(readFileSync(file));
+    return decodeText(readFileSync(file));
   } catch {
     return '';
   }

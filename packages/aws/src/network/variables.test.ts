@@ -1,8 +1,5 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
-import { pathVariable, variable } from './variables.js';
+import { expect, test } from 'vitest';
+import { variable } from './variables.js';
 
 test.each([
   ['a carriage return of Windows', (value: string) => `${value}\r`],
@@ -12,13 +9,6 @@ test.each([
   ['single quotes, and a line break', (value: string) => `'${value}'\r\n`],
 ])('a variable’s value is read without %s around it', (_, as) => {
   expect(variable({ A: as('http://proxy.example:3128') }, 'A')).toBe('http://proxy.example:3128');
-  expect(pathVariable({ A: as('/etc/ssl/company ca.pem') }, 'A')).toBe('/etc/ssl/company ca.pem');
+  expect(variable({ A: as('/etc/ssl/company ca.pem') }, 'A')).toBe('/etc/ssl/company ca.pem');
   expect(variable({ A: as('') }, 'A')).toBeUndefined();
-});
-
-test('a file whose name ends in a space is found', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'variables-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, 'ca '), '');
-  expect(pathVariable({ A: `${join(folder, 'ca ')}\r` }, 'A')).toBe(join(folder, 'ca '));
 });

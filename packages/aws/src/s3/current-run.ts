@@ -26,17 +26,12 @@ const purposes = ['creation', 'repair', 'resize', 'rollback', 'rotation', 'upgra
 /** The operation that a run belongs to. */
 export type RunPurpose = (typeof purposes)[number];
 
-/**
- * The stored intent of a rotation's run until it has ended with every node in service. Earlier versions refuse it. They would take the
- * run for an upgrade, and advise a rollback that undoes the previous upgrade.
- */
-const guardedIntent = 'rotation';
-
 const recordSchema: z.ZodType<RunRecord> = z.object({
   run: z.string().regex(/^[a-z0-9-]+$/),
+  // Earlier versions stored the intent `rotation`, together with that purpose.
   intent: z
-    .enum(['create', 'upgrade', 'heal', 'scale', 'rollback', guardedIntent])
-    .transform((intent) => (intent === guardedIntent ? 'upgrade' : intent)),
+    .enum(['create', 'upgrade', 'heal', 'scale', 'rollback', 'rotation'])
+    .transform((intent) => (intent === 'rotation' ? 'upgrade' : intent)),
   release: z.string().min(1),
   by: z.string(),
   since: z.string(),
@@ -50,8 +45,6 @@ const recordSchema: z.ZodType<RunRecord> = z.object({
  * from every earlier one.
  */
 const noneSchema = z.object({ none: z.string() });
-
-const guardedSchema = z.looseObject({ run: z.string(), intent: z.literal(guardedIntent) });
 
 /** The pointer to the current run as it was read from S3. The next write is conditional on its ETag. */
 export interface CurrentRun {
@@ -89,21 +82,8 @@ export class S3CurrentRun {
 
   /** Points to a new run, which inherits no unknown key of the last one. Returns `taken` if another run has begun since `after` was read. */
   async begin(next: RunRecord, after: CurrentRun): Promise<'begun' | 'taken'> {
-    const stored = next.purpose === 'rotation' ? { ...next, intent: guardedIntent } : next;
-    const written = await this.#objects.write(name, JSON.stringify(stored), unchangedSince(after));
+    const written = await this.#objects.write(name, JSON.stringify(next), unchangedSince(after));
     return written === 'written' ? 'begun' : 'taken';
-  }
-
-  /** Makes the pointer readable to earlier versions again, once `run` has ended with every node in service. */
-  async unguard(run: string): Promise<void> {
-    const stored = await this.#objects.read(name);
-    const guarded = guardedSchema.safeParse(tryParseJson(stored?.body ?? '')).data;
-    if (stored === null || guarded?.run !== run) return;
-    await this.#objects.write(
-      name,
-      JSON.stringify({ ...guarded, intent: 'upgrade' }),
-      unchangedSince(stored),
-    );
   }
 
   /**
@@ -113,7 +93,7 @@ export class S3CurrentRun {
   async fence(after: CurrentRun, mark: string): Promise<'fenced' | 'taken'> {
     const stored = await this.#objects.read(name);
     if ((stored?.etag ?? null) !== after.etag) return 'taken';
-    // Safety rule: the stored text is extended, because `after.record` has neither the guarded intent nor unknown keys.
+    // Safety rule: the stored text is extended, because `after.record` lacks its unknown keys.
     const pointer = stored === null ? { none: mark } : z.looseObject({}).parse(tryParseJson(stored.body));
     const body = JSON.stringify({ ...pointer, fence: mark });
     return (await this.#objects.write(name, body, unchangedSince(after))) === 'written' ? 'fenced' : 'taken';

@@ -136,27 +136,20 @@ test('a lease keeps its unknown keys until it has another holder', async () => {
 describe('the pointer to the current run', () => {
   const run: RunRecord = { run: 'a', intent: 'upgrade', release: 'v1', by: 'ada', since: '' };
 
-  test('has the guarded intent for a rotation, also after a fence, until that run is unguarded', async () => {
-    const { s3, get } = createBucket();
-    const pointer = new S3CurrentRun(s3, place);
-    await pointer.begin({ ...run, purpose: 'rotation' }, await pointer.read());
-    expect(await pointer.fence(await pointer.read(), 'mark')).toBe('fenced');
-    await pointer.unguard('b');
-    expect(get('current.json')).toMatchObject({ intent: 'rotation', fence: 'mark' });
-    expect((await pointer.read()).record).toEqual({ ...run, purpose: 'rotation' });
-    await pointer.unguard('a');
-    expect(get('current.json')).toMatchObject({ intent: 'upgrade', purpose: 'rotation' });
+  test('reads the intent "rotation" of earlier versions as an upgrade', async () => {
+    const { s3, put } = createBucket();
+    put('current.json', { ...run, intent: 'rotation', purpose: 'rotation' });
+    expect((await new S3CurrentRun(s3, place).read()).record).toEqual({ ...run, purpose: 'rotation' });
   });
 
   test('keeps unknown keys within a run, and never passes them to the next', async () => {
     const { s3, put, get } = createBucket();
     const from = { release: 'v0', imageId: 'ami-0' };
     const stored = { ...run, later: 1, from: { ...from, later: 2 } };
-    put('current.json', { ...stored, intent: 'rotation' });
+    put('current.json', stored);
     const pointer = new S3CurrentRun(s3, place);
     const stale = await pointer.read();
     await pointer.fence(stale, 'mark');
-    await pointer.unguard('a');
     expect(await pointer.fence(stale, 'other')).toBe('taken');
     expect(get('current.json')).toEqual({ ...stored, fence: 'mark' });
     const last = await pointer.read();

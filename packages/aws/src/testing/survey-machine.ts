@@ -2,7 +2,6 @@ import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { releasedPatterns } from '../adopted/compat.js';
 import { withNodeVariables } from '../adopted/node-variables.js';
 import { moveDataScript } from '../adopted/scripts/move-data.js';
 import { surveyScript } from '../adopted/scripts/survey.js';
@@ -89,7 +88,13 @@ export function run(
 }
 
 /** The search for etcd and Consul. */
-export const builtIn: ServerSearch = { patterns: releasedPatterns, wanted: null };
+export const builtIn: ServerSearch = {
+  patterns: {
+    consul: { process: 'consul', openFile: 'raft/*', environmentPrefix: 'CONSUL_' },
+    etcd: { process: 'etcd', openFile: 'member/snap/db', environmentPrefix: 'ETCD_' },
+  },
+  wanted: null,
+};
 /** Surveys the machine. */
 export const survey = (search: ServerSearch = builtIn): MachineFacts =>
   surveySchema.parse(

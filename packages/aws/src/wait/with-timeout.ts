@@ -1,3 +1,5 @@
+import pTimeout from 'p-timeout';
+
 /** The options of {@link withTimeout}. */
 export interface Timeout<Value> {
   /** The timeout in milliseconds. */
@@ -13,16 +15,9 @@ export async function withTimeout<Value>(
   work: Promise<Value>,
   { limitMs, because, late }: Timeout<Value>,
 ): Promise<Value> {
-  let timer: NodeJS.Timeout | undefined;
-  const over = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => {
-      if (late !== undefined) work.then(late, () => undefined);
-      reject(new Error(because()));
-    }, limitMs);
-  });
-  try {
-    return await Promise.race([work, over]);
-  } finally {
-    clearTimeout(timer);
-  }
+  const fallback = (): never => {
+    if (late !== undefined) work.then(late, () => undefined);
+    throw new Error(because());
+  };
+  return pTimeout(work, { milliseconds: Math.max(limitMs, 1), fallback });
 }

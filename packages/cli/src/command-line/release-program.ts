@@ -1,6 +1,5 @@
 import { Command } from 'commander';
 import { builtInServices } from '../built-in.js';
-import type { InfraRelease } from '../compat/release.js';
 import type { ClusterRelease } from '@moult/operator';
 import { withConfigFlags } from '@moult/operator/flags';
 import { exampleText } from './examples.js';
@@ -9,12 +8,12 @@ import { runProgram } from './run-program.js';
 
 /** A release that is loaded on demand, to keep `--help` fast. */
 export interface ReleaseToLoad extends Pick<ClusterRelease, 'image' | 'name' | 'package'> {
-  readonly load: () => Promise<ClusterRelease | InfraRelease>;
+  readonly load: () => Promise<ClusterRelease>;
 }
 
 /** Runs the command line of one release: `infra-v1 create`, `infra-v2 upgrade`. Returns the exit code. */
 export async function releaseProgram(
-  release: ClusterRelease | InfraRelease | ReleaseToLoad,
+  release: ClusterRelease | ReleaseToLoad,
   args: readonly string[],
   environment: NodeJS.ProcessEnv = process.env,
 ): Promise<number> {
@@ -35,14 +34,13 @@ export async function releaseProgram(
       command.action(async () => {
         const { args: operands } = command;
         const options: Readonly<Record<string, unknown>> = command.opts();
-        const [loaded, { runReleaseCommand: work }, { clusterRelease }] = await Promise.all([
+        const [loaded, { runReleaseCommand: work }] = await Promise.all([
           'load' in release ? release.load() : release,
           import('./run-release-command.js'),
-          import('../compat/release.js'),
         ]);
         ended(
           await work(one.name, {
-            release: clusterRelease(loaded),
+            release: loaded,
             args: args.slice(1),
             environment,
             options,

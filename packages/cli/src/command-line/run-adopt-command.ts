@@ -8,7 +8,7 @@ import {
   confirmer,
   type Terminal,
   terminalOf,
-  readSaved,
+  readTextFile,
   printJson,
   type Account,
   withAccount,
@@ -156,7 +156,7 @@ export function fileOptions({
 async function stateIn(path: string | undefined): Promise<TerraformSeen | null> {
   if (path === undefined) return null;
   try {
-    return readTerraformState(await readSaved(path, longestState));
+    return readTerraformState(await readTextFile(path, longestState));
   } catch (error) {
     const because = errorMessage(error);
     throw CommandFailed.of('invalid-input', 1, `--terraform-state: ${because}.`);

@@ -1,8 +1,7 @@
-import { commandEnvironment, pathVariable } from '@moult/aws';
+import { commandEnvironment, variable } from '@moult/aws';
 import { boundarySchema } from '@moult/cluster-stack';
-import { savedValue } from '@moult/rolling-upgrade';
 import { setup, accessFrom, onSignals, say } from '@moult/operator';
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { cleanValue, CommandFailed, type ExitCode } from '@moult/service';
 
 /** The options of `infra-setup create`, as Commander parses them. */
 export interface SetupOptions {
@@ -15,7 +14,7 @@ export interface SetupOptions {
 export async function runSetupCommand(typed: SetupOptions, given: NodeJS.ProcessEnv): Promise<ExitCode> {
   const environment = commandEnvironment(given);
   const [region, stateBucket, boundary] = [typed.region, typed.stateBucket, typed.permissionsBoundary].map(
-    (value) => savedValue(value ?? '') || undefined,
+    (value) => cleanValue(value ?? '') || undefined,
   );
   if (region === undefined)
     throw CommandFailed.of('invalid-input', 1, 'region is not set: give --region or AWS_REGION.');
@@ -25,7 +24,7 @@ export async function runSetupCommand(typed: SetupOptions, given: NodeJS.Process
     region,
     ...(stateBucket === undefined ? {} : { stateBucket }),
     ...(boundary === undefined ? {} : { permissionsBoundary: boundaryOf(boundary) }),
-    home: pathVariable(environment, 'MOULT_HOME') ?? '.moult',
+    home: variable(environment, 'MOULT_HOME') ?? '.moult',
     say,
     interrupts,
   });

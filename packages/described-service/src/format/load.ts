@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { createReadStream, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { errorMessage, savedText } from '@moult/rolling-upgrade';
-import { CommandFailed } from '@moult/service';
+import { errorMessage } from '@moult/rolling-upgrade';
+import { CommandFailed, decodeText } from '@moult/service';
 import {
   type Document,
   isMap,
@@ -88,7 +88,7 @@ function parseYaml(file: DescriptionFile, bytes: Uint8Array, readFile: FileReade
   if (bytes.length > maxBytes) throw invalid([`${name} is larger than ${String(maxBytes / 1024)} KiB.`]);
   const lineCounter = new LineCounter();
   const where = (offset = 0): string => `${name}:${String(Math.max(1, lineCounter.linePos(offset).line))}`;
-  const text = savedText(bytes).replaceAll(/\r\n?/g, '\n');
+  const text = decodeText(bytes).replaceAll(/\r\n?/g, '\n');
   const document = parseDocument(text, { lineCounter, prettyErrors: false });
   const [error] = [...document.errors, ...document.warnings];
   const syntax =

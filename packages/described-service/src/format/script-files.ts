@@ -1,4 +1,5 @@
-import { errorMessage, savedText } from '@moult/rolling-upgrade';
+import { errorMessage } from '@moult/rolling-upgrade';
+import { decodeText } from '@moult/service';
 import { type Document, isMap, isPair, isScalar, Scalar, visit } from 'yaml';
 import type { Problem } from './references.js';
 
@@ -55,7 +56,7 @@ function readScript(written: string, read: FileReader): string {
   const path = written.replaceAll('\\', '/');
   if (/^(\/|[A-Za-z]:)/.test(path) || path.split('/').includes('..'))
     throw new Error("it must be in the description's folder or below it");
-  const text = savedText(read(path)).replaceAll('\r', '\n');
+  const text = decodeText(read(path)).replaceAll('\r', '\n');
   if (/[\0\uFFFD]/.test(text)) throw new Error('it is not text in UTF-8');
   return text;
 }

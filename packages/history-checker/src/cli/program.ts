@@ -1,11 +1,11 @@
 import { Command, InvalidArgumentError } from 'commander';
-import type { Saved } from '../history/saved-text.js';
+import type { FileContent } from '../history/file-content.js';
 import { check, type CheckOptions } from './check.js';
 
 /** The file system, output and clock functions that the command depends on. */
 export interface Outside {
   /** Reads a file. Rejects with an error that names the file. */
-  readFile(path: string): Promise<Saved>;
+  readFile(path: string): Promise<FileContent>;
   stdout(text: string): void;
   stderr(text: string): void;
   /** Monotonic time in milliseconds. */

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Value } from '../history/operation.js';
 import { type Problem, problemsOf } from '../history/problem.js';
-import { type Saved, savedText } from '../history/saved-text.js';
+import { type FileContent, decodeText } from '../history/file-content.js';
 
 /** The value of one key on one member at the end of the test. */
 export interface Held {
@@ -25,10 +25,10 @@ export type ParsedFinalReads =
   | { readonly kind: 'invalid'; readonly problems: readonly Problem[] };
 
 /** Reads `{"member": {"key": {"value": "…", "index": 7}}}`. A file without members is refused: it would prove nothing. */
-export function parseFinalReads(saved: Saved): ParsedFinalReads {
+export function parseFinalReads(saved: FileContent): ParsedFinalReads {
   let json: unknown;
   try {
-    json = JSON.parse(savedText(saved));
+    json = JSON.parse(decodeText(saved));
   } catch {
     return { kind: 'invalid', problems: [{ line: 1, message: 'the file is not JSON' }] };
   }

@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import { headerSchema, operationSchema } from './schema.js';
 import type { History, Operation } from './operation.js';
 import { type Problem, problemsOf } from './problem.js';
-import { type Saved, savedText } from './saved-text.js';
+import { type FileContent, decodeText } from './file-content.js';
 
 /** A parsed history, or the first twenty problems in its text. */
 export type Parsed =
@@ -13,11 +13,11 @@ export type Parsed =
 const maxProblems = 20;
 
 /** Reads JSON lines: a header, then one operation per line. Empty lines are skipped. Never throws. */
-export function parseHistory(saved: Saved): Parsed {
+export function parseHistory(saved: FileContent): Parsed {
   const problems: Problem[] = [];
   const operations: Operation[] = [];
   let initial: History['initial'] | undefined;
-  for (const [index, line] of savedText(saved).split('\n').entries()) {
+  for (const [index, line] of decodeText(saved).split('\n').entries()) {
     if (line.trim() === '') continue;
     if (problems.length >= maxProblems) break;
     if (initial === undefined) {

@@ -1,6 +1,6 @@
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { ignoreFolder, pathVariable } from '@moult/aws';
+import { ignoreFolder, variable } from '@moult/aws';
 import { BuildRefused } from '../build-refused.js';
 
 /** The parsed flags of the `build` command. */
@@ -33,7 +33,7 @@ export function directories(environment: Readonly<Record<string, string | undefi
   readonly cacheDir: string;
   readonly logDir: string;
 } {
-  const cache = pathVariable(environment, 'XDG_CACHE_HOME') ?? join(homedir(), '.cache');
+  const cache = variable(environment, 'XDG_CACHE_HOME') ?? join(homedir(), '.cache');
   return { cacheDir: join(cache, 'moult', 'sources'), logDir: join(process.cwd(), '.moult', 'logs') };
 }
 

@@ -5,7 +5,7 @@ import { BuildRefused } from '../build-refused.js';
 import type { ImageDefinition } from './definition.js';
 import { locate } from './folders.js';
 import { lengthWithin, readLimited } from './read-limited.js';
-import { readableBy, readerAt, type Reader } from './saved-text.js';
+import { readableBy, readerAt, type Reader } from './line-endings.js';
 
 /** The bytes of every file and script a definition names, by its relative path. */
 export type Contents = ReadonlyMap<string, Buffer>;

@@ -2,13 +2,13 @@ import { access } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { pathVariable } from '@moult/aws';
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
+import { variable } from '@moult/aws';
 import { z } from 'zod';
 import { BuildRefused } from '../build-refused.js';
 import { readContents, type Contents } from './contents.js';
 import { definitionSchema, type ImageDefinition } from './definition.js';
 import { readLimited } from './read-limited.js';
-import { utf16Of } from './saved-text.js';
 import { readLock, type SourceLock } from './source-lock.js';
 
 /** The size limit of `image.ts`, which is generous for a hand-written file. */
@@ -100,15 +100,13 @@ async function importFile(file: string, modules: ProvidedModules): Promise<objec
   const bytes = await readLimited(file, maxDefinitionBytes).catch((error: unknown) => {
     throw unreadable(file, error);
   });
-  if (utf16Of(bytes) !== undefined)
-    throw new BuildRefused('definition', `${file}: it is saved in UTF-16; save it in UTF-8.`);
   const url = pathToFileURL(file).href;
   try {
     return (await import(url)) as object;
   } catch (error) {
     if (!needsCompilation(error)) throw unreadable(file, error);
   }
-  return importCompiled(file, modules).catch((error: unknown) => {
+  return importCompiled(file, legacyHookDecode(bytes), modules).catch((error: unknown) => {
     throw unreadable(file, error);
   });
 }
@@ -117,9 +115,9 @@ async function importFile(file: string, modules: ProvidedModules): Promise<objec
  * Compiles the definition, because Node 20 cannot load TypeScript. The definition imports this running image builder: loading a second copy
  * would take longer than the rest of an unchanged build, and the bundled `moult` package has no separate copy.
  */
-async function importCompiled(file: string, modules: ProvidedModules): Promise<object> {
+async function importCompiled(file: string, source: string, modules: ProvidedModules): Promise<object> {
   const [{ createJiti }, imageBuilder] = await Promise.all([import('jiti'), import('../index.js')]);
-  const cache = pathVariable(process.env, 'XDG_CACHE_HOME') ?? join(homedir(), '.cache');
+  const cache = variable(process.env, 'XDG_CACHE_HOME') ?? join(homedir(), '.cache');
   // Moult supplies a module to the definition only if it is not installed: an installed package wins, as when Node.js loads the file
   // itself.
   const resolver = createJiti(file, { fsCache: false });
@@ -132,7 +130,7 @@ async function importCompiled(file: string, modules: ProvidedModules): Promise<o
     // Cache compiled files in the user's own directory, because other users could replace them in the shared temporary directory.
     fsCache: join(cache, 'moult', 'compiled'),
   });
-  return compiler.import<object>(file);
+  return (await compiler.evalModule(source, { filename: file, async: true })) as object;
 }
 
 function isMissing(error: unknown): boolean {
@@ -140,7 +138,8 @@ function isMissing(error: unknown): boolean {
 }
 
 function needsCompilation(error: unknown): boolean {
-  const codes = ['ERR_UNKNOWN_FILE_EXTENSION', 'ERR_MODULE_NOT_FOUND'];
+  // A Node.js that loads TypeScript reports a file in UTF-16 as invalid syntax.
+  const codes = ['ERR_UNKNOWN_FILE_EXTENSION', 'ERR_MODULE_NOT_FOUND', 'ERR_INVALID_TYPESCRIPT_SYNTAX'];
   return error instanceof Error && 'code' in error && codes.includes(String(error.code));
 }
 

@@ -67,7 +67,7 @@ export async function runTests(
   return tests.map(testName);
 }
 
-/** Derives a test's name from its path: `binary` for `../shared-1/tests/binary.sh`. */
+/** Derives a test's name from its path: `binary` for `../recipe/tests/binary.sh`. */
 function testName({ script }: ImageTest): string {
   return (script.split('/').at(-1) ?? script).replace(/\.sh$/, '');
 }

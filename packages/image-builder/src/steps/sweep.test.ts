@@ -76,11 +76,10 @@ test('an owner is read back from its tag as it was written', () => {
   expect(parseOwner('somebody')).toBeUndefined();
 });
 
-test('the released option overlookLiving still ignores a running build', async () => {
+test('a running build stops the sweep, unless it is to be ignored', async () => {
   const Tags = Object.entries(marked(here).tags).map(([Key, Value]) => ({ Key, Value }));
   const { ec2 } = fakeEc2(() => ({ KeyPairs: [{ KeyName: 'key', Tags }] }));
   const watch = (): void => undefined;
   await expect(sweep(ec2, world, { watch })).rejects.toThrow('consul-v1');
-  // oxlint-disable-next-line typescript/no-deprecated -- Released programs pass it.
-  await expect(sweep(ec2, world, { watch, overlookLiving: true })).resolves.toBeUndefined();
+  await expect(sweep(ec2, world, { watch, ignoreRunningBuilds: true })).resolves.toBeUndefined();
 });

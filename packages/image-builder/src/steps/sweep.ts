@@ -56,12 +56,9 @@ export async function sweep(
     readonly watch: Watch;
     readonly signal?: AbortSignal | undefined;
     readonly ignoreRunningBuilds?: true;
-    /** @deprecated Use `ignoreRunningBuilds`. */
-    readonly overlookLiving?: true;
   },
 ): Promise<void> {
-  // oxlint-disable-next-line typescript/no-deprecated -- Released programs pass it.
-  const ignoresRunningBuilds = options.ignoreRunningBuilds ?? options.overlookLiving ?? false;
+  const ignoresRunningBuilds = options.ignoreRunningBuilds ?? false;
   const told = new Set<string>();
   const settled = new Settled();
   const round = async (): Promise<PollResult<void>> => {

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
-import { savedText } from '@moult/rolling-upgrade';
+import { decodeText } from '@moult/service';
 import { goDurationMs } from '../ask/duration.js';
 import { printAddress, readAddress } from '../transport/address.js';
 import type { Bad, ProbeArguments } from './probe.js';
@@ -44,7 +44,7 @@ export async function readOptionFile(option: string, path: string): Promise<{ re
       // A pipe has no size, so read one byte beyond the limit to detect that it is too long.
       const piped = (): Promise<Buffer> => buffer(createReadStream(path, { end: longestOptionFile }));
       const bytes = found.isFile() ? await readFile(path) : await piped();
-      if (bytes.length <= longestOptionFile) return { text: savedText(bytes) };
+      if (bytes.length <= longestOptionFile) return { text: decodeText(bytes) };
     }
     return bad(`${option} ${path}: is longer than 16 MiB, so it is probably the wrong file`);
   } catch (error) {

@@ -1,5 +1,5 @@
 import { parseHostKey, publicKeysOf, SshFailed } from '@moult/aws';
-import { readSaved } from '../program/read-saved.js';
+import { readTextFile } from '../program/read-text-file.js';
 
 /** Size limit of a key file (MiB). A key has a few kilobytes. */
 const longestKey = 1;
@@ -17,7 +17,7 @@ export type KeyFile =
 
 /** Reads an operator's key file. Rejects if the file does not exist. */
 export async function readKeyFile(path: string): Promise<KeyFile> {
-  const text = await readSaved(path, longestKey);
+  const text = await readTextFile(path, longestKey);
   try {
     const [publicHalf = ''] = await publicKeysOf({ kind: 'key', privateKey: text });
     return { kind: 'private', privateKey: text, publicHalf };
@@ -26,7 +26,7 @@ export async function readKeyFile(path: string): Promise<KeyFile> {
     const because = error.message;
     const own = lineOf(text);
     if (own !== null) return { kind: 'public', because, publicHalf: own };
-    const beside = await readSaved(`${path}.pub`, longestKey).catch(() => '');
+    const beside = await readTextFile(`${path}.pub`, longestKey).catch(() => '');
     const kind = /^-----BEGIN .*PRIVATE KEY-----/m.test(text) ? 'locked' : 'no-key';
     return { kind, because, publicHalf: lineOf(beside) };
   }

@@ -1,5 +1,5 @@
 import { homedir } from 'node:os';
-import { type Clients, findKeyPair, pathVariable, publicKeysOf, type SshAuth, SshFailed } from '@moult/aws';
+import { type Clients, findKeyPair, publicKeysOf, type SshAuth, SshFailed, variable } from '@moult/aws';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { shellWord } from '../render/shell-word.js';
 import { CommandFailed } from '@moult/service';
@@ -58,7 +58,7 @@ async function identityOf(
 }
 
 function homeOf(environment: Environment): string {
-  return pathVariable(environment, 'HOME') ?? homedir();
+  return variable(environment, 'HOME') ?? homedir();
 }
 
 function loginWith(
@@ -179,5 +179,5 @@ function wayIn(path: string, { kind }: KeyFile): string | undefined {
 }
 
 function socketOf(environment: Environment): string | undefined {
-  return pathVariable(environment, 'SSH_AUTH_SOCK');
+  return variable(environment, 'SSH_AUTH_SOCK');
 }

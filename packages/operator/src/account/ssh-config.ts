@@ -1,7 +1,7 @@
-import { readdir } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { basename, dirname, isAbsolute, join } from 'node:path';
-import { readSaved } from '../program/read-saved.js';
+import { glob } from 'tinyglobby';
+import { readTextFile } from '../program/read-text-file.js';
 
 /** The user's SSH key locations: `IdentityFile` and `IdentityAgent` of all hosts. */
 export interface SshKeyPaths {
@@ -51,7 +51,7 @@ async function settingsIn(
   file: string,
   at: { readonly home: string; readonly folder: string; readonly depth: number },
 ): Promise<readonly Setting[]> {
-  const text = await readSaved(file, longestConfig).catch(() => '');
+  const text = await readTextFile(file, longestConfig).catch(() => '');
   const found = text.split(/\r?\n/).flatMap((line) => settingOf(line));
   const all = found.map(async ([keyword, value]): Promise<readonly Setting[]> => {
     if (keyword !== 'include') return [[keyword, value]];
@@ -77,18 +77,13 @@ function words(value: string): readonly string[] {
   return [...value.matchAll(/"([^"]*)"|(\S+)/g)].map(([, quoted, plain]) => quoted ?? plain ?? '');
 }
 
-/** Expands an `Include` pattern. Relative paths start at `~/.ssh`; the last segment may contain `*` and `?`. */
+/** Expands an `Include` pattern. Relative paths start at `~/.ssh`; the last segment may contain wildcards. */
 async function includedBy(
   pattern: string,
   { home, folder }: { readonly home: string; readonly folder: string },
 ): Promise<readonly string[]> {
   const [path = join(folder, pattern)] = pathOf(pattern, home);
-  const name = basename(path);
-  if (!/[*?]/.test(name)) return [path];
-  const source = name
-    .replaceAll(/[.+^${}()|[\]\\]/g, String.raw`\$&`)
-    .replaceAll('*', '.*')
-    .replaceAll('?', '.');
-  const names = await readdir(dirname(path)).catch(() => []);
-  return names.filter((one) => new RegExp(`^${source}$`).test(one)).map((one) => join(dirname(path), one));
+  return (
+    await glob(basename(path), { cwd: dirname(path), absolute: true, dot: true, expandDirectories: false })
+  ).toSorted();
 }

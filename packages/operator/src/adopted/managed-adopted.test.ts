@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { renderHtml, type RunReport } from '@moult/report';
 import type { ServiceDefinition } from '@moult/service';
 import { expect, test } from 'vitest';
-import { loadReport } from '../report/report-files.js';
+import { loadReport } from '../report/load-report.js';
 import { controlRun } from '../rollout/control-run.js';
 import { journalOf } from '../operations/current-run.js';
 import { assignCluster } from '../rollout/admit-action.js';

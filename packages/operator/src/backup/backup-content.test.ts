@@ -4,7 +4,8 @@ import { etcd } from '@moult/etcd-probe/service';
 import { done, guardFound, type ServiceRules } from '@moult/rolling-upgrade';
 import { Scenario, simRules } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
-import { backup } from '../compat/session.js';
+import { manageBackups } from './backup.js';
+import { parseBackupCommand } from './backup-request.js';
 import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
 import { currentRun } from '../operations/current-run.js';
 import { BackupAccount } from '../testing/backup-account.js';
@@ -18,7 +19,7 @@ const confirm = () => Promise.resolve(true);
 const newest = { id: undefined, from: undefined, confirm };
 
 async function backUp(session: ClusterSession): Promise<BackupManifest> {
-  await backup(session, { operands: [], keepDays: undefined, confirm, answer: () => undefined });
+  await manageBackups(session, parseBackupCommand([], undefined), { confirm, answer: () => undefined });
   return findBackup(session, { environment: 'prod', id: undefined });
 }
 

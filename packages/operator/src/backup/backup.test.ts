@@ -2,7 +2,8 @@ import { type BackupManifest, S3RestoreJournal } from '@moult/aws';
 import { breakNode, Scenario } from '@moult/rolling-upgrade/simulator';
 import type { RestoreContext } from '@moult/service';
 import { expect, test } from 'vitest';
-import { backup } from '../compat/session.js';
+import { manageBackups } from './backup.js';
+import { parseBackupCommand } from './backup-request.js';
 import { listClusterResources } from '../provisioned/commands/cluster-resources.js';
 import { recordsLocation, recordsOf } from '../provisioned/session/cluster-session.js';
 import { withClusterLease } from '../provisioned/stack/with-cluster-lease.js';
@@ -25,7 +26,10 @@ const each = (step: string) => ['i-1', 'i-2', 'i-3'].map((instance) => `${step} 
 
 async function run({ session }: Pick<BackupAccount, 'session'>, operands: string[] = [], confirm = yes) {
   let result: unknown;
-  await backup(session, { operands, keepDays: undefined, confirm, answer: (data) => (result = data) });
+  await manageBackups(session, parseBackupCommand(operands, undefined), {
+    confirm,
+    answer: (data) => (result = data),
+  });
   return result;
 }
 

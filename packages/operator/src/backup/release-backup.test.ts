@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { upgrade } from '../compat/session.js';
+import { upgradeWithBackup } from './release-backup.js';
 import * as operate from '../provisioned/commands/operate.js';
 import * as images from '../provisioned/session/choose-image.js';
 import type { ClusterSession } from '../provisioned/session/cluster-session.js';
@@ -20,7 +20,7 @@ async function countBackups(serviceVersion: string, changes: Partial<ClusterSess
     return 0;
   });
   const backUp = vi.spyOn(backups, 'backUpBeforeChange').mockClear().mockResolvedValue();
-  await upgrade({ ...account.session, release, ...changes });
+  await upgradeWithBackup({ ...account.session, release, ...changes });
   return backUp.mock.calls.length;
 }
 

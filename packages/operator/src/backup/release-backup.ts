@@ -6,10 +6,9 @@ import { keepsData } from '../rollout/backup-choice.js';
 import { backUpIfIrreversible } from './version-step-backup.js';
 
 /** Upgrades a cluster to a ready-made release, or resumes an upgrade. It takes a backup before a step that `rollback` cannot undo. */
-export function upgradeWithBackup(session: ClusterSession, request: StackRequest): Promise<ExitCode> {
+export function upgradeWithBackup(session: ClusterSession): Promise<ExitCode> {
   const beforeRollout: StackRequest['beforeRollout'] = async (applied, stack) => {
-    await request.beforeRollout?.(applied, stack);
     if (keepsData(applied)) await backUpIfIrreversible(applied, stack, applied.backup);
   };
-  return upgrade(session, { ...request, beforeRollout });
+  return upgrade(session, { beforeRollout });
 }

@@ -1,7 +1,8 @@
 import { CreateVolumeCommand, DescribeVolumeStatusCommand, EC2ServiceException } from '@aws-sdk/client-ec2';
 import type { OfflineLoader } from '@moult/service';
 import { expect, test, vi } from 'vitest';
-import { backup } from '../compat/session.js';
+import { manageBackups } from './backup.js';
+import { parseBackupCommand } from './backup-request.js';
 import { SshPools } from '../provisioned/engine/open-cluster.js';
 import { named } from '../testing/aws-clients.js';
 import { createOnlineLoader } from '../testing/online-loader.js';
@@ -23,7 +24,7 @@ async function createAccount(
   const { progress = [], copied = 'staged', refusesRate = false } = options;
   const account = new BackupAccount({ loader });
   const { session, steps } = account;
-  await backup(session, { operands: [], keepDays: undefined, confirm, answer: () => undefined });
+  await manageBackups(session, parseBackupCommand([], undefined), { confirm, answer: () => undefined });
   steps.length = 0;
   const send = session.clients.ec2.send.bind(session.clients.ec2);
   session.clients.ec2.send = async (command: object): Promise<unknown> => {
@@ -155,7 +156,7 @@ test.each<[string, Partial<Parameters<typeof describeDowntime>[0]>, string[]]>([
 test('the loader learns whether the backup is from another environment', async () => {
   const script = vi.fn<OfflineLoader['script']>(() => '#load');
   const { session } = new BackupAccount({ loader: { kind: 'offline', directory: 'kv', script } });
-  await backup(session, { operands: [], keepDays: undefined, confirm, answer: () => undefined });
+  await manageBackups(session, parseBackupCommand([], undefined), { confirm, answer: () => undefined });
   const manifest = await findBackup(session, { environment: 'prod', id: undefined });
   const content = await backupsOf(session).read(manifest);
   await backupsOf(session, 'live').write({ ...manifest, environment: 'live' }, content);
@@ -173,7 +174,10 @@ test("the members of the backup's source are removed before any member starts", 
   Object.assign(account.session.release.service.backup ?? {}, {
     memberStore: { startScript: '#verify', removeForeignMembers },
   });
-  await backup(account.session, { operands: [], keepDays: undefined, confirm, answer: () => undefined });
+  await manageBackups(account.session, parseBackupCommand([], undefined), {
+    confirm,
+    answer: () => undefined,
+  });
   await restore(account.session, newest);
   expect(account.steps.slice(-8, -3)).toEqual([
     'verify i-1',

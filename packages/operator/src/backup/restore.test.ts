@@ -1,7 +1,8 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { type BackupManifest, type RestoreStage, S3RestoreJournal } from '@moult/aws';
 import { expect, test } from 'vitest';
-import { backup } from '../compat/session.js';
+import { manageBackups } from './backup.js';
+import { parseBackupCommand } from './backup-request.js';
 import { neverInterrupted } from '../program/interrupts.js';
 import { admitSession } from '../provisioned/session/admit-session.js';
 import { type ClusterSession, recordsLocation } from '../provisioned/session/cluster-session.js';
@@ -26,7 +27,7 @@ const manifest: BackupManifest = {
 
 const confirm = (): Promise<boolean> => Promise.reject(new Error('no prompt is expected'));
 const newest = { id: undefined, from: undefined, confirm };
-const taking = { operands: [], keepDays: undefined, confirm, answer: () => undefined };
+const taking = { confirm, answer: () => undefined };
 
 async function sessionAt(stage?: RestoreStage): Promise<ClusterSession> {
   const session = { ...recordedSession().session, interrupts: neverInterrupted() };
@@ -80,7 +81,9 @@ test('an unfinished restore blocks changes, backups and other restores until it 
   const session = await sessionAt('load');
   const refusal = { reasons: ['restore-unfinished'], next: 'npx infra-v1 restore' };
   await expect(admitSession(session, 'upgrade')).rejects.toMatchObject(refusal);
-  await expect(backup(session, taking)).rejects.toMatchObject(refusal);
+  await expect(manageBackups(session, parseBackupCommand([], undefined), taking)).rejects.toMatchObject(
+    refusal,
+  );
   await expect(restore(session, { ...newest, id: '20270101-000000' })).rejects.toMatchObject(refusal);
   await admitSession(session, 'read');
   expect(await abandonRestore(session)).toBe(0);
@@ -91,6 +94,6 @@ test('backup and restore name the capability that a service lacks', async () => 
   const session = await sessionAt();
   const { backup: _backup, ...service } = session.release.service;
   const lacking = { ...session, release: { ...session.release, service } };
-  await expect(backup(lacking, taking)).rejects.toThrow('"backup"');
+  await expect(manageBackups(lacking, parseBackupCommand([], undefined), taking)).rejects.toThrow('"backup"');
   await expect(restore(lacking, newest)).rejects.toThrow('"backup"');
 });

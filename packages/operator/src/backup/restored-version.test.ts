@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { backup } from '../compat/session.js';
+import { manageBackups } from './backup.js';
+import { parseBackupCommand } from './backup-request.js';
 import * as images from '../provisioned/session/choose-image.js';
 import { BackupAccount } from '../testing/backup-account.js';
 import { clusterTags, recordedSession } from '../testing/recorded-session.js';
@@ -13,7 +14,10 @@ const refusal = { reasons: ['unsafe-version'] };
 test('a restore refuses a damaging version that its backup lacks, before its confirmation', async () => {
   const account = new BackupAccount();
   const confirm = vi.fn(() => Promise.resolve(false));
-  await backup(account.session, { operands: [], keepDays: undefined, confirm, answer: () => undefined });
+  await manageBackups(account.session, parseBackupCommand([], undefined), {
+    confirm,
+    answer: () => undefined,
+  });
   account.running = 0;
   account.volumes.clear();
   const { release } = account.session;

@@ -1,5 +1,5 @@
 import { join, resolve } from 'node:path';
-import { ignoreFolder, closeClients, imageNamed, newClients, pathVariable, thisProcess } from '@moult/aws';
+import { closeClients, ignoreFolder, imageNamed, newClients, thisProcess, variable } from '@moult/aws';
 import { build, buildDirectories, describeImage, scriptDefinition, watchFor } from '@moult/image-builder';
 import { CommandFailed } from '@moult/service';
 import { z } from 'zod';
@@ -52,7 +52,7 @@ export async function buildFromScript(
     const base = (await describeImage(clients.ec2Reads, found.image.id)) ?? {};
     const loaded = await scriptDefinition({ base, script, name, user, rootGiB });
     say(`base image: ${found.image.name}; login user: ${loaded.definition.user} (--user changes it)`);
-    const home = resolve(pathVariable(environment, 'MOULT_HOME') ?? '.moult');
+    const home = resolve(variable(environment, 'MOULT_HOME') ?? '.moult');
     const logDir = join(home, 'logs');
     ignoreFolder(home, logDir);
     const { imageId, outcome } = await build(loaded, {

@@ -130,8 +130,8 @@ test('the run of a rotation is recognized without its purpose, as earlier versio
   await interruptions.rotation(operator);
   const { objects } = operator.account.store;
   const pointer = JSON.parse(String(objects.get(`${prefix}current.json`))) as object;
-  expect(pointer).toMatchObject({ intent: 'rotation', purpose: 'rotation' });
-  objects.set(`${prefix}current.json`, JSON.stringify({ ...pointer, intent: 'upgrade', purpose: undefined }));
+  expect(pointer).toMatchObject({ intent: 'upgrade', purpose: 'rotation' });
+  objects.set(`${prefix}current.json`, JSON.stringify({ ...pointer, purpose: undefined }));
   expect(await operator.run('status')).toMatchObject({
     next: 'resume',
     status: { unfinished: [{ kind: 'rotation' }] },

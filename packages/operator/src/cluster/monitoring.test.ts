@@ -1,6 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { describeExpiry } from '../adopted/certificate-ends.js';
-import { backup } from '../compat/session.js';
+import { manageBackups } from '../backup/backup.js';
+import { parseBackupCommand } from '../backup/backup-request.js';
 import { status, type Status } from '../index.js';
 import { BackupAccount } from '../testing/backup-account.js';
 import { definedConsul } from '../testing/defined-consul.js';
@@ -21,12 +22,10 @@ test('a backup is overdue if maxAge is set, and the newest is older or missing',
   expect(await read(0)).toEqual({ id: null, at: null, ageSeconds: null, isOverdue: false });
   expect(await read(0, '2h')).toMatchObject({ isOverdue: true });
   const request = {
-    operands: [],
-    keepDays: undefined,
     confirm: () => Promise.resolve(true),
     answer: () => undefined,
   };
-  for (const hours of [0, 5]) await backup(after(hours), request);
+  for (const hours of [0, 5]) await manageBackups(after(hours), parseBackupCommand([], undefined), request);
   expect(await read(7, '2h')).toMatchObject({ ageSeconds: 7_200, isOverdue: false });
   expect(await read(8, '2h')).toMatchObject({ ageSeconds: 10_800, isOverdue: true });
   expect(said.filter((line) => /^warning: .*maxAge/.test(line))).toHaveLength(2);
@@ -60,7 +59,7 @@ test("a ready-made release's status reports production as overdue until its firs
   };
   expect(await read()).toMatchObject({ id: null, isOverdue: true });
   const dialog = { confirm: () => Promise.resolve(true), answer: () => undefined };
-  await backup({ ...account.session, release }, { operands: [], keepDays: undefined, ...dialog });
+  await manageBackups({ ...account.session, release }, parseBackupCommand([], undefined), dialog);
   expect(await read()).toMatchObject({ isOverdue: false });
 });
 

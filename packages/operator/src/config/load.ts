@@ -1,7 +1,7 @@
-import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { z } from 'zod';
+import { readTextFile } from '../program/read-text-file.js';
 import { type ClusterDefinition, defineCluster, isClusterDefinition } from './define-cluster.js';
 import type { Layers } from './merge.js';
 
@@ -40,16 +40,11 @@ export async function loadConfigFile(folder: string): Promise<Layers['file']> {
  */
 export async function importConfigFile(folder: string): Promise<ConfigModule> {
   const path = join(folder, configFileName);
-  const start = await startOf(path).catch((cause: unknown) => {
+  const source = await readTextFile(path, longestMiB).catch((cause: unknown) => {
     if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT') return null;
     throw unreadable(cause);
   });
-  if (start === null) return { settings: {}, clusters: [] };
-  const [first = 0, second = 0] = start;
-  // Refuses a UTF-16 file by its byte order mark, because the TypeScript loader reads only UTF-8 and would report a confusing invalid
-  // character.
-  if (first + second === 0xff + 0xfe)
-    throw new ConfigUnreadable(`${configFileName} is saved in UTF-16; save it in UTF-8.`);
+  if (source === null) return { settings: {}, clusters: [] };
   try {
     // The TypeScript loader is imported lazily, because most folders have no configuration file.
     const { createJiti } = await import('jiti');
@@ -57,7 +52,7 @@ export async function importConfigFile(folder: string): Promise<ConfigModule> {
     // revision.
     const virtualModules = Object.fromEntries(ownPackages.map((name) => [name, { defineCluster }]));
     const loader = createJiti(import.meta.url, { virtualModules, moduleCache: false });
-    return splitExports(await loader.import(path));
+    return splitExports(await loader.evalModule(source, { filename: path, async: true }));
   } catch (cause) {
     throw unreadable(cause);
   }
@@ -77,12 +72,6 @@ function splitExports(module: unknown): ConfigModule {
 
 /** Size limit of the configuration file (MiB), far more than a hand-written file needs. */
 const longestMiB = 16;
-
-async function startOf(path: string): Promise<Buffer> {
-  if ((await stat(path)).size > longestMiB * 1024 * 1024)
-    throw new Error(`it is longer than ${longestMiB} MiB`);
-  return readFile(path);
-}
 
 function unreadable(cause: unknown): ConfigUnreadable {
   return new ConfigUnreadable(`${configFileName} cannot be read: ${errorMessage(cause)}`, { cause });

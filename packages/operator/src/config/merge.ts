@@ -1,4 +1,4 @@
-import { savedValue } from '@moult/rolling-upgrade';
+import { cleanValue } from '@moult/service';
 import { type Config, configSchema, quorumSizeProblem } from './config.js';
 import { sources } from './sources.js';
 
@@ -46,10 +46,10 @@ function chooseValues(layers: Layers): ReadonlyMap<string, { value: unknown; fro
   }
   for (const key of keys) {
     const { flag, variable } = sources[key];
-    const fromEnvironment = meant(key, layers.environment[variable]);
+    const fromEnvironment = cleanSetting(layers.environment[variable]);
     if (fromEnvironment !== undefined && fromEnvironment !== '')
       chosen.set(key, { value: fromEnvironment, from: variable });
-    const fromFlag = meant(key, layers.flags[key]);
+    const fromFlag = cleanSetting(layers.flags[key]);
     if (fromFlag !== undefined) chosen.set(key, { value: fromFlag, from: flag });
   }
   return chosen;
@@ -64,10 +64,8 @@ function sizeProblems(
   return problem === null ? [] : [`${nodes.from}: ${problem}.`];
 }
 
-/** Removes stray whitespace and line ends from a string setting. The identity file's path keeps its trailing spaces. */
-function meant<T>(key: keyof Config, value: T): T | string {
-  if (typeof value !== 'string') return value;
-  return savedValue(value, () => key === 'identityFile');
+function cleanSetting<Value>(value: Value): Value | string {
+  return typeof value === 'string' ? cleanValue(value) : value;
 }
 
 function missing(key: keyof Config): string {

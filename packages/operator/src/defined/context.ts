@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { pathVariable } from '@moult/aws';
+import { variable } from '@moult/aws';
 import type { StackExtras } from '@moult/cluster-stack';
 import type { ServiceImages } from '@moult/image-builder';
 import { hasLeader } from '@moult/rolling-upgrade';
@@ -98,7 +98,7 @@ async function withContext(
       { cluster: definition.name, environment: environment ?? 'ENVIRONMENT' },
       adopted === null ? undefined : hintsFor(adopted, { ...invocation, options }),
     ),
-    home: resolve(invocation.folder, pathVariable(invocation.environment, 'MOULT_HOME') ?? '.moult'),
+    home: resolve(invocation.folder, variable(invocation.environment, 'MOULT_HOME') ?? '.moult'),
   };
 }
 

@@ -10,7 +10,6 @@ import {
 } from '../definition/resolved.js';
 import { readObject } from '../account/read-object.js';
 import type { RunRecords } from '../operations/current-run.js';
-import { readSettingsChange } from '../operations/settings-record.js';
 
 /** A definition with the image that runs it in one environment. */
 export interface Deployed {
@@ -39,11 +38,8 @@ export interface DeploymentRecord {
   readonly approved?: string;
 }
 
-/**
- * The stored version while a change of cluster settings is unfinished, or the definition has logical slots. Earlier versions refuse it. They
- * would restart the members at once, whatever the change is waiting for, and switch over to a standby whose slots are not usable.
- */
-const guardedVersion = 2;
+/** Earlier versions of Moult stored some records as version 2, which has the same keys as version 1. */
+const highestVersion = 2;
 
 const deployed = z.object({
   definition: resolvedSchema,
@@ -51,7 +47,7 @@ const deployed = z.object({
   variant: z.string().exactOptional(),
 });
 const schema: z.ZodType<DeploymentRecord> = z.object({
-  version: z.literal([1, guardedVersion]).transform(() => 1 as const),
+  version: z.literal([1, highestVersion]).transform(() => 1 as const),
   current: deployed,
   previous: deployed.nullable(),
   direction: z.enum(['forward', 'back']),
@@ -107,7 +103,7 @@ async function readStored({ s3, place }: RunRecords): Promise<ParsedRecord<Deplo
   const text = await readObject(s3, place.bucket, key);
   if (text === null) return null;
   const where = `s3://${place.bucket}/${key}`;
-  const parsed = tryParseRecord(where, text, schema, guardedVersion);
+  const parsed = tryParseRecord(where, text, schema, highestVersion);
   if (parsed.kind === 'parsed') return parsed;
   const because = `${where} is damaged: ${parsed.because}. Restore an earlier version of the object.`;
   throw CommandFailed.of('invalid-input', 1, because);
@@ -143,10 +139,8 @@ export async function writeDeployment(
       () => new PutObjectCommand({ Bucket, Key: `${prefix}files/${sha256}`, Body }),
       (command, options) => s3.send(command, options),
     );
-  const [stored, change] = await Promise.all([readStored(records), readSettingsChange(records)]);
-  const hasSlots = Object.values(record.current.definition.logicalSlots ?? {}).some(Boolean);
-  const next = { ...record, version: change.length > 0 || hasSlots ? guardedVersion : 1 };
-  const Body = `${JSON.stringify(stored === null ? next : addUnknownKeys(next, stored))}\n`;
+  const stored = await readStored(records);
+  const Body = `${JSON.stringify(stored === null ? record : addUnknownKeys(record, stored))}\n`;
   await s3.send(
     new PutObjectCommand({ Bucket, Key: `${prefix}definition.json`, Body, ContentType: 'application/json' }),
   );

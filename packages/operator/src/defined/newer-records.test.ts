@@ -1,6 +1,5 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { S3SettingsJournal } from '@moult/aws';
 import { etcd } from '@moult/etcd-probe/service';
 import { describe, expect, test } from 'vitest';
 import { type AdoptedCluster, readAdopted } from '../adopted/cluster/record.js';
@@ -198,16 +197,9 @@ describe('definition.json', () => {
     expect(toImageRequest(extended as never, '/').base).toEqual({ name: 'debian' });
   });
 
-  test('has version 2 only while a change of cluster settings is unfinished', async () => {
-    const bucket = createBucket('definition.json', record);
-    const journal = new S3SettingsJournal(bucket.s3, bucket.place);
-    for (const [kind, version] of [
-      ['begun', 2],
-      ['finished', 1],
-    ] as const) {
-      await journal.append({ kind, says: '', run: null, by: 'ada', at: '' }, await journal.read());
-      await writeDeployment(bucket, await readRecord(bucket));
-      expect([bucket.readJson(), await readRecord(bucket)]).toEqual([{ ...record, version }, record]);
-    }
+  test('of version 2 is read, and written as version 1', async () => {
+    const bucket = createBucket('definition.json', { ...record, version: 2 });
+    await writeDeployment(bucket, await readRecord(bucket));
+    expect(bucket.readJson()).toEqual(record);
   });
 });

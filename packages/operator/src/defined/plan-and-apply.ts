@@ -17,8 +17,7 @@ import { ignoreMovedSsh, type PlanBasis, readSavedPlan, refuseStalePlan, savePla
 
 /** The change from the definition that an environment runs to that of the working tree. Provisioned and adopted clusters implement it. */
 export interface Change {
-  readonly cluster: Pick<DefinedCluster, 'environment' | 'hints' | 'home' | 'requireRehearsal'> &
-    Partial<Pick<DefinedCluster, 'service'>>;
+  readonly cluster: Pick<DefinedCluster, 'environment' | 'hints' | 'home' | 'requireRehearsal' | 'service'>;
   readonly say: (line: string) => void;
   /** The caller of the command. Default: this process. */
   readonly frontend?: Frontend | undefined;

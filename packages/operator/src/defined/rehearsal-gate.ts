@@ -23,8 +23,7 @@ export function findDescriptionDigest(service: Pick<ServiceDefinition, 'rules'>)
 
 /** The service of a change, and the place of its rehearsal record. */
 interface RecordSearch {
-  /** Absent in a change that a program of a released version has built, which is never of a described service. */
-  readonly service: ServiceDefinition | undefined;
+  readonly service: ServiceDefinition;
   readonly home: string;
   readonly file?: string | undefined;
 }
@@ -41,7 +40,7 @@ export async function rehearsalStatus(
     const because = ['This cluster was not created from a definition, so a rehearsal cannot start from it.'];
     return { kind: 'not-rehearsed', because };
   }
-  if (service !== undefined && change.from !== null && lacksWorkload(service)) {
+  if (change.from !== null && lacksWorkload(service)) {
     const because = [
       `The description of ${service.name} has no workload, so a rehearsal cannot check for lost writes.`,
     ];
@@ -55,7 +54,7 @@ export async function rehearsalStatus(
   }
   const because = [
     ...recordObjections(record, change, moultBuild()),
-    ...(service === undefined || record.descriptionDigest === findDescriptionDigest(service)
+    ...(record.descriptionDigest === findDescriptionDigest(service)
       ? []
       : [`The rehearsal ran with another description of ${service.name}.`]),
   ];

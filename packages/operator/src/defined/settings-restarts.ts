@@ -17,7 +17,7 @@ import {
 } from '../provisioned/session/cluster-session.js';
 import { cautionLine } from '../render/plan-lines.js';
 import type { ObservedCluster } from '../provisioned/engine/open-cluster.js';
-import { appliedDeployment, readDeployment, writeDeployment } from './deployment-record.js';
+import { appliedDeployment, readDeployment } from './deployment-record.js';
 import {
   listGatesAfter,
   listGatesBefore,
@@ -101,7 +101,6 @@ async function runChange(restarting: Restarting, gates: readonly Gate[]): Promis
       kind: 'begun',
       says: JSON.stringify(leased.session.release.clusterSettings),
     });
-    await rewriteDeployment(leased);
     await notifyHooks(restarting, gates, { at: 'run-start' });
   }
   const isDone = await performSteps(restarting, gates, { first, findStep }).catch(async (error: unknown) => {
@@ -253,13 +252,6 @@ async function endChange(
 
 async function finishChange(leased: LeasedSession, says: string): Promise<void> {
   await recordEvent(leased, { kind: 'finished', says });
-  await rewriteDeployment(leased);
-}
-
-/** Stores the recorded definition again, because its version depends on whether a change is unfinished. */
-async function rewriteDeployment({ session }: LeasedSession): Promise<void> {
-  const record = await readDeployment(recordsOf(session));
-  if (record !== null) await writeDeployment(recordsOf(session), record);
 }
 
 async function findRecordedVersion({ session }: LeasedSession): Promise<string | undefined> {

@@ -1,8 +1,6 @@
 import { CommandFailed } from '@moult/service';
 import type { z } from 'zod';
 import { type Config, configSchema } from '../config/config.js';
-import { accessKeys } from '../config/flags.js';
-import { sources } from '../config/sources.js';
 import { configFileName } from '../config/load.js';
 import type { ResolvedCluster } from './resolved.js';
 import { type AccessOptions, accessSettings, definitionKeys, settingsOf } from './settings.js';
@@ -103,23 +101,3 @@ const rules: readonly Rule[] = [
     ({ network }) => network.domain !== undefined && network.hostedZone === undefined,
   ],
 ];
-
-/**
- * Rewrites an error message to name keys of `moult.config.ts` instead of command-line flags. Pure.
- * @deprecated The errors of `Cluster` already name those keys.
- */
-export function withDefinitionKeys(error: unknown): unknown {
-  if (!(error instanceof CommandFailed)) return error;
-  const keys = (Object.keys(sources) as (keyof Config)[]).filter(
-    (key) => key !== 'cluster' && !accessKeys.includes(key),
-  );
-  const rewrite = (sentence: string): string =>
-    keys.reduce((text, key) => {
-      const { flag, variable } = sources[key];
-      return text.replaceAll(
-        new RegExp(`${flag}(?![\\w-])( or ${variable})?`, 'g'),
-        `"${definitionKeys[key] ?? key}"`,
-      );
-    }, sentence);
-  return CommandFailed.of(error.reasons, error.exitCode, error.sentences.map(rewrite), error.next);
-}

@@ -4,7 +4,7 @@ import { type ParsedRecord, tryParseRecord } from '@moult/aws';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import type { z } from 'zod';
-import { readSaved } from '../program/read-saved.js';
+import { readTextFile } from '../program/read-text-file.js';
 
 /**
  * Reads a JSON file that Moult wrote. Null if it does not exist. `kind` names it in messages: `a saved plan`.
@@ -26,7 +26,7 @@ export async function parseJsonFile<Value>(
 ): Promise<ParsedRecord<Value> | null> {
   const createError = (because: string): CommandFailed =>
     CommandFailed.of('invalid-input', 1, `${path} is not ${kind}: ${because}.`);
-  const text = await readSaved(path, 16).catch((error: unknown) => {
+  const text = await readTextFile(path, 16).catch((error: unknown) => {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return null;
     throw createError(errorMessage(error));
   });

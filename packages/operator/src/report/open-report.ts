@@ -6,7 +6,7 @@ import { errorMessage } from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { openInBrowser } from '../program/open-in-browser.js';
 import { printText, recordResult } from '../program/say.js';
-import { loadReport } from './report-files.js';
+import { loadReport } from './load-report.js';
 
 /** Writes a report as an HTML page next to it, and opens the page if `browser` is set. */
 export async function openReport(

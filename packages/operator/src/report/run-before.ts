@@ -1,6 +1,6 @@
 import type { ImageFacts, RunReport, TerraformChange, TestWrites } from '@moult/report';
 import type { NodesSeen } from './nodes-seen.js';
-import { loadReport } from './report-files.js';
+import { loadReport } from './load-report.js';
 
 /** The state before a run, for its report. */
 export interface RunBefore {

@@ -5,6 +5,7 @@ import type { RunRecord } from '@moult/aws';
 import {
   type Environment,
   type ImageFacts,
+  printReport,
   renderHtml,
   type RunReport,
   type TerraformChange,
@@ -22,7 +23,6 @@ import {
 import { withAppliedChanges } from './applied-changes.js';
 import { imageFacts } from './image-facts.js';
 import { imagesSeen, nodesSeen } from './nodes-seen.js';
-import { saveReport } from './report-files.js';
 import { type RunBefore, writtenBefore } from './run-before.js';
 import { type CommandEnd, runReport } from './run-report.js';
 
@@ -69,7 +69,7 @@ export async function writeReport(
     const earlier = run.before === null ? await writtenBefore(file) : null;
     const report = await buildReport(source, run, earlier ?? (await readRunBefore(source, run)));
     await mkdir(folder, { recursive: true });
-    await saveReport(file, report);
+    await writeFile(file, printReport(report));
     await writeFile(page, renderHtml(report));
     onResult({ reports: [{ run: run.run, json: file, html: page }] });
     return `report: ${page}   and ${file}`;

@@ -137,6 +137,8 @@ export function describeDeadlines(deadlinesMs: Deadlines): string {
 function detailOf(fact: Entry['fact']): string {
   if (fact.kind === 'plan-accepted') return fact.plan.cautions.join(' ');
   if (fact.kind === 'checked') return `${fact.check.name}: ${fact.result}: ${fact.says}`;
+  if (fact.kind === 'deadlines-raised' && fact.memberMs !== undefined)
+    return `memberMs ${spanText(fact.memberMs)}: ${fact.because}`;
   if (fact.kind === 'deadlines-raised' && Object.keys(fact.deadlinesMs).length > 0)
     return `${describeDeadlines(fact.deadlinesMs)}: ${fact.because}`;
   if ('effect' in fact) return fact.effect.kind;

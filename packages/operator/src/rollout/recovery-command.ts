@@ -7,7 +7,7 @@ export interface RecoveryContext {
   readonly release: string;
   readonly typed: CommandHints;
   /** The command that completes an aborted rollback. Omit to suggest the release's `rollback` or `upgrade` command. */
-  readonly finishRollback?: string | ((release: string) => string);
+  readonly finishRollback?: string;
 }
 
 /**
@@ -46,8 +46,6 @@ export function recoveryCommand(
     return typed.by(release, 'create');
   // A rollback to an earlier image of the same release records that image, so running `rollback` again continues it.
   if (intent !== 'rollback' || from !== undefined) return typed.by(release, 'rollback');
-  // Released programs may pass a function of the run's release.
-  if (typeof finishRollback === 'function') return finishRollback(release);
   if (finishRollback !== undefined) return finishRollback;
   // A rollback to the previous release is run as a command of the newer release that it rolls back from.
   return context.release === release ? typed.by(release, 'upgrade') : typed.other('rollback');

@@ -1,4 +1,4 @@
-import { type RunRecord, S3CurrentRun } from '@moult/aws';
+import type { RunRecord } from '@moult/aws';
 import { describeIntent, type TestWrites } from '@moult/report';
 import {
   countNodesAfter,
@@ -151,8 +151,6 @@ async function runToEnd(
       (writes) => void testWrites.push(writes),
     );
     onResult({ runs: [{ id: run, intent: plan.intent, release: plan.release, end }] });
-    if (rollout.record.purpose === 'rotation' && end.kind === 'finished' && end.left.length === 0)
-      await new S3CurrentRun(records.s3, records.place).unguard(run);
     if (isRollbackDue(cluster, end)) {
       await report({ kind: 'code', code: 3 });
       progress.isMade = false;

@@ -170,16 +170,3 @@ test('a rollback to a definition that has dropped a slot keeps its successor', a
   expect(await operator.run('rollback')).toMatchObject({ exitCode: 0 });
   expect(findStep.mock.lastCall?.[1]).toEqual({ limit: 1, logicalSlots: { audit: { database: 'shop' } } });
 });
-
-test('an older Moult refuses the recorded definition while it has a logical slot', async () => {
-  const operator = new SimulatedOperator();
-  const versions = [];
-  for (const feed of [{ database: 'shop' }, false as const]) {
-    operator.edit({ clusterSettings: { limit: 1 }, logicalSlots: { feed } });
-    await operator.run('apply');
-    versions.push(
-      JSON.parse(String(operator.account.store.objects.get('moult/prod/consul/definition.json'))),
-    );
-  }
-  expect(versions).toMatchObject([{ version: 2 }, { version: 1 }]);
-});

@@ -7,7 +7,7 @@ import { restoreGuard, setGuard } from '../guard/guard.js';
 import { Cluster } from '../test-support/cluster.js';
 import type { Member } from '../test-support/member.js';
 
-const programs = join(import.meta.dirname, '../../../../images/postgres/shared-1/files/programs');
+const programs = join(import.meta.dirname, '../../../../images/postgres/recipe/files/programs');
 
 async function python(member: Member, code: string): Promise<string> {
   const { exitCode, output } = await member.started.exec(['/usr/bin/python3.11', '-c', code]);

@@ -1,5 +1,5 @@
 import { closeClients, newClients } from '@moult/aws';
-import { accessTo } from '@moult/cli';
+import { accessTo } from '@moult/operator';
 import { expect, test } from 'vitest';
 import { resolveAccountParts } from './account.js';
 

@@ -1,7 +1,7 @@
 import { callerIdentity, type Clients, ensureBucket, thisProcess } from '@moult/aws';
-import { type CloudAccess, CommandFailed, defaultStateBucket, throwawayName } from '@moult/cli';
-import { verifyBucketOwner } from '@moult/operator';
+import { type CloudAccess, defaultStateBucket, throwawayName, verifyBucketOwner } from '@moult/operator';
 import { errorMessage } from '@moult/rolling-upgrade';
+import { CommandFailed } from '@moult/service';
 import { tagBuildResources } from './tag-build-resources.js';
 import { type AccountParts, removeKilledRuns, removeRun } from './remove-run.js';
 import { writeRecord } from './run-record.js';

@@ -1,5 +1,5 @@
 import { type Clients, poll, thisProcess } from '@moult/aws';
-import { resourceLines, listClusterResources, removeEnvironment } from '@moult/cli';
+import { listClusterResources, removeEnvironment, resourceLines } from '@moult/operator';
 import { removeBuiltImages, removeKilledBuilds } from './remove-built-images.js';
 import { removeSnapshots } from './remove-snapshots.js';
 import { isOver, readRecords, removeRecord } from './run-record.js';

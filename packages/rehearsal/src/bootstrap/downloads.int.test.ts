@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { cp, mkdir, mkdtemp, readdir, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findTerraform, Terraform } from '@moult/cli';
+import { findTerraform, Terraform } from '@moult/operator';
 import { formatPlatform, providerVersion, registries } from '@moult/operator/provider-cache';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';

@@ -20,9 +20,9 @@ import {
   tagKeys,
   withTimeout,
 } from '@moult/aws';
-import { type ClusterSession, type SshRouteRequest, sshRoute } from '@moult/cli';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { tagList } from '@moult/image-builder';
+import { type ClusterSession, sshRoute, type SshRouteRequest } from '@moult/operator';
 import type { ClientCredentials, ClusterConnection, WorkloadConnection } from '@moult/service';
 
 /** The addresses and host keys of an instance in the clients' security group. */

@@ -1,4 +1,4 @@
-import type { CloudAccess, ClusterTarget, SshRouteRequest } from '@moult/cli';
+import type { CloudAccess, ClusterTarget, SshRouteRequest } from '@moult/operator';
 import type { HostOrder } from '../host/host-watch.js';
 import type { HostSeen } from '../host/waits.js';
 import type { DescriptionSource } from '../service/load-service.js';

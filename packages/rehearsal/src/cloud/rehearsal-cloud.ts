@@ -1,7 +1,6 @@
-import { accessFrom, accessTo, type CloudAccess } from '@moult/cli';
 import { type Clients, closeClients, newClients } from '@moult/aws';
 import { LocalCloud } from '@moult/local-cloud';
-import type { CopySource } from '@moult/operator';
+import { accessFrom, accessTo, type CloudAccess, type CopySource } from '@moult/operator';
 import { type Account, openAccount } from '../account/account.js';
 import { imageStore, reportsFolder } from './workspace.js';
 

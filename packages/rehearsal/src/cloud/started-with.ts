@@ -1,4 +1,4 @@
-import { childEnvironment } from '@moult/cli';
+import { childEnvironment } from '@moult/operator';
 
 type Variables = Readonly<Record<string, string | undefined>>;
 

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { pathVariable } from '@moult/aws';
+import { variable } from '@moult/aws';
 
 /** The workspace's root folder, or its counterpart in the installed package. */
 export const workspace: string = resolve(import.meta.dirname, '../../../..');
@@ -11,7 +11,7 @@ const isCheckout = existsSync(join(workspace, 'package-lock.json'));
 /** The folder for files that outlive a rehearsal. It is outside an installed package, which npm may replace at any time. */
 export const home: string = isCheckout
   ? join(workspace, '.moult')
-  : resolve(pathVariable(process.env, 'MOULT_HOME') ?? '.moult');
+  : resolve(variable(process.env, 'MOULT_HOME') ?? '.moult');
 
 /** The file in which bootstrap stores the settings that it detected. */
 export const foundFile: string = isCheckout ? join(workspace, '.env.local') : join(home, 'found.env');

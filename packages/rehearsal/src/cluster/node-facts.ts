@@ -1,8 +1,8 @@
 import { DescribeInstancesCommand, type Instance } from '@aws-sdk/client-ec2';
 import { type Clients, tagKeys } from '@moult/aws';
-import type { ServiceReach } from '@moult/cli';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import type { NodeSeen } from '@moult/report';
+import type { ClusterConnection } from '@moult/service';
 import type { RehearsedService } from '../rehearsed-service.js';
 
 /** Timeout (ms) for querying a member's identity. A member that has just passed its health checks responds at once. */
@@ -13,7 +13,7 @@ export interface NodeQuery {
   readonly clients: Clients;
   readonly service: RehearsedService;
   readonly description: ClusterDescription;
-  readonly reach: ServiceReach;
+  readonly reach: ClusterConnection;
 }
 
 /**

@@ -1,7 +1,7 @@
 import { tagKeys } from '@moult/aws';
-import { type ClusterSession, openForObservation, type SshRouteRequest, sshRoute } from '@moult/cli';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import type { WorkloadConnection } from '@moult/service';
+import { type ClusterSession, openForObservation, sshRoute, type SshRouteRequest } from '@moult/operator';
+import { requireCapability, type WorkloadConnection } from '@moult/service';
 import { launchClientsMachine, withApplication } from '../clients/clients-machine.js';
 import type { ClusterRoute } from '../clients/messages.js';
 import type { RehearsedService } from '../rehearsed-service.js';
@@ -61,7 +61,7 @@ export async function watchCluster(
   const asked: SshRouteRequest = {
     cloud: { kind: cloud.kind },
     region,
-    user: service.loginUser,
+    user: requireCapability(service, 'provisioning').loginUser,
     auth: await session.login(),
     ...(via === undefined ? {} : { via }),
   };

@@ -1,4 +1,4 @@
-import type { ClusterSession } from '@moult/cli';
+import type { ClusterSession } from '@moult/operator';
 import type { ClusterCommands } from '@moult/operator/cluster';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { runProgram } from '../rehearse/program.js';

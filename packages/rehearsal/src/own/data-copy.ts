@@ -1,4 +1,4 @@
-import { type InfraRelease, serviceDefinition } from '@moult/cli';
+import type { ClusterRelease } from '@moult/cli';
 import type { CopySource } from '@moult/operator';
 import { requireCapability } from '@moult/service';
 import type { RehearsedService } from '../rehearsed-service.js';
@@ -16,11 +16,8 @@ export const copyLimits = {
  * creating nor upgrading the copied cluster opens a route to production. Pure.
  */
 export function isolateCopy(service: RehearsedService, copy: CopySource): RehearsedService {
-  const { awsCalls = ['ec2', 'ssm'] } = requireCapability(
-    serviceDefinition(service.from.service),
-    'provisioning',
-  );
-  const isolated = (release: InfraRelease): InfraRelease => ({
+  const { awsCalls = ['ec2', 'ssm'] } = requireCapability(service.from.service, 'provisioning');
+  const isolated = (release: ClusterRelease): ClusterRelease => ({
     ...release,
     stack: { ...release.stack, isolation: { endpoints: awsCalls } },
   });

@@ -1,14 +1,14 @@
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { readOwnDescription } from '@moult/cli';
 import {
   type ClusterSession,
   type CommandHints,
   commandHints,
   type KeptEnvironment,
   type OpenThrowaway,
-  readOwnDescription,
   shellWord,
-} from '@moult/cli';
+} from '@moult/operator';
 import { nodeArgumentsFor } from '../cloud/workspace.js';
 import type { RehearsedService } from '../rehearsed-service.js';
 import { formatCommand, type RehearsalRequest, rehearseAs } from '../request/request.js';

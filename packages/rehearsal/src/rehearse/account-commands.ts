@@ -1,15 +1,15 @@
 import { closeClients, newClients } from '@moult/aws';
 import {
   accessFrom,
-  CommandFailed,
   confirmer,
-  findingLine,
   type Finding,
+  findingLine,
   type Interrupts,
   onSignals,
   preflight,
   terminalOf,
-} from '@moult/cli';
+} from '@moult/operator';
+import { CommandFailed } from '@moult/service';
 import { reportsFolder } from '../cloud/workspace.js';
 import { hintsOf } from '../own/own-sessions.js';
 import { configOf } from '../request/config-of.js';

@@ -1,5 +1,5 @@
 import { freemem } from 'node:os';
-import type { InfraRelease } from '@moult/cli';
+import type { ClusterRelease } from '@moult/cli';
 import {
   type BuildEvent,
   BuildRefused,
@@ -22,7 +22,7 @@ export interface BothImages {
   readonly from: BuildResult;
   readonly to: BuildResult;
   /** The release that the cluster is created with, changed to refer to the starting image. */
-  readonly startRelease: InfraRelease;
+  readonly startRelease: ClusterRelease;
 }
 
 /** The part of the images that the creation of the cluster needs. */

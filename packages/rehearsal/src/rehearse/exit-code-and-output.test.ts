@@ -1,5 +1,5 @@
 import type { Operation } from '@moult/history-checker';
-import { CommandFailed } from '@moult/cli';
+import { CommandFailed } from '@moult/service';
 import { expect, test } from 'vitest';
 import { forced, buildJudgedResult } from '../test-support/judged-result.js';
 import { simulateEvidence } from '../test-support/material.js';

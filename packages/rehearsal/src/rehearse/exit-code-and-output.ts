@@ -1,6 +1,6 @@
-import { CommandFailed, type Reason, reasonLines } from '@moult/cli';
 import { noOutcome, type SavedOutcome } from '@moult/operator/errors';
 import { errorMessage } from '@moult/rolling-upgrade';
+import { CommandFailed, type Reason, reasonLines } from '@moult/service';
 import { type Leftovers, describeLeftovers } from '../leftovers/leftovers.js';
 import type { RehearsalOutcome } from '../report/outcome-schema.js';
 import { rehearseAs } from '../request/request.js';

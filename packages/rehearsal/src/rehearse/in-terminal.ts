@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ignoreFolder } from '@moult/aws';
-import { onSignals } from '@moult/cli';
+import { onSignals } from '@moult/operator';
 import { home, reportsFolder } from '../cloud/workspace.js';
 import { requireScenario } from '../scenario/scenarios.js';
 import { loadRehearsal } from '../service/rehearsals.js';

@@ -1,4 +1,4 @@
-import { CommandFailed } from '@moult/cli';
+import { CommandFailed } from '@moult/service';
 import { expect, test } from 'vitest';
 import { forced, buildJudgedResult } from '../test-support/judged-result.js';
 import { type KeptRehearsal, inspectionLines } from './inspection.js';

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { clusterInstances, readHostKeys } from '@moult/aws';
-import { type KeptEnvironment, shellWord } from '@moult/cli';
+import { type KeptEnvironment, shellWord } from '@moult/operator';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import { failureLines } from './exit-code-and-output.js';
 import type { RehearsalResult } from '../report/result.js';

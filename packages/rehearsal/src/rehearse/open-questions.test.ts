@@ -1,4 +1,4 @@
-import { neverInterrupted } from '@moult/cli';
+import { neverInterrupted } from '@moult/operator';
 import { expect, test } from 'vitest';
 import { wrapOptionalQueries } from './open-questions.js';
 

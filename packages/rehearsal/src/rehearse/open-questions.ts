@@ -1,4 +1,4 @@
-import type { ClusterSession } from '@moult/cli';
+import type { ClusterSession } from '@moult/operator';
 import { errorMessage } from '@moult/rolling-upgrade';
 
 /** Runs a query that may fail; null if it did. */

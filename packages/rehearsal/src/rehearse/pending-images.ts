@@ -1,4 +1,5 @@
-import type { InfraRelease, Interrupts, Throwaway } from '@moult/cli';
+import type { ClusterRelease } from '@moult/cli';
+import type { Interrupts, Throwaway } from '@moult/operator';
 import type { ImageFacts } from '@moult/report';
 import { imageFacts } from '../cloud/images.js';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
@@ -9,7 +10,7 @@ import type { provideBothImages, StartingImage } from './both-images.js';
 export interface PendingImages extends AsyncDisposable {
   readonly from: ImageFacts;
   /** The release that creates the cluster from the starting image. */
-  readonly release: InfraRelease;
+  readonly release: ClusterRelease;
   /** Aborted with the error of the target's build, if that fails before disposal. */
   readonly failed: AbortSignal;
   /** Waits for the target image. Rejects if its build has failed. */

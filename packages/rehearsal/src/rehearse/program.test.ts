@@ -1,4 +1,4 @@
-import { CommandFailed } from '@moult/cli';
+import { CommandFailed } from '@moult/service';
 import { expect, test } from 'vitest';
 import { scenarios } from '../scenario/scenarios.js';
 import { outcomeSchema } from '../report/outcome-schema.js';

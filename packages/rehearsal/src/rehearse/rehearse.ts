@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { mkdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { type Interrupts, type OpenThrowaway, openThrowaway } from '@moult/cli';
 import type { LocalCloud } from '@moult/local-cloud';
+import { type Interrupts, type OpenThrowaway, openThrowaway } from '@moult/operator';
 import type { ReportParts, ReportVerdict } from '@moult/report';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { type EndedCloud, listHostLeftovers } from '../leftovers/host-leftovers.js';

@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ClusterSession, readStack, type StackSeen, type Throwaway } from '@moult/cli';
-import { prepareForBackup } from '@moult/operator';
+import { type ClusterSession, prepareForBackup, readStackDescription, type Throwaway } from '@moult/operator';
 import type { NodeFacts, NodeSeen } from '@moult/report';
 import type { ClientsResult } from '../clients/messages.js';
 import { type ClientsProcess, forkClients, trafficKeyPrefix } from '../clients/start-clients.js';
@@ -68,7 +67,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
   const created = await createCluster(parts, session);
   // The build must end before the clients start, because its load would distort their measurements.
   const images = { from: parts.images.from, to: await parts.images.awaitTarget() };
-  const { description } = await readSessionStack(parts, throwaway);
+  const description = await readSessionStack(parts, throwaway);
   await using cluster = await watchWithClients(session, description, service);
   const { reach } = cluster;
   const prefix = keyPrefix(service, description.environment);
@@ -94,8 +93,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
   const run = played.run ?? noRun(created, to.name);
   show.phase('read the data back');
   const { replicas } = service;
-  const resized =
-    run.plan.resize === undefined ? null : (await readSessionStack(parts, throwaway)).description;
+  const resized = run.plan.resize === undefined ? null : await readSessionStack(parts, throwaway);
   await using members = resized && (await watchMembers(session, cluster, resized));
   const last = { ...questions, description: resized ?? description, reach: (members ?? cluster).reach };
   const held = await readData(
@@ -223,9 +221,12 @@ async function runUnderTraffic(
   }
 }
 
-function readSessionStack({ place }: ScenarioParts, { session }: Throwaway): Promise<StackSeen> {
+function readSessionStack(
+  { place }: ScenarioParts,
+  { session }: Throwaway,
+): ReturnType<typeof readStackDescription> {
   const { config, release, stateBucket: bucket } = session;
-  return readStack(place.clients.s3, {
+  return readStackDescription(place.clients.s3, {
     bucket,
     environment: config.environment,
     cluster: config.cluster ?? release.service.name,

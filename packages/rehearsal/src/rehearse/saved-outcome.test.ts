@@ -1,8 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CommandFailed } from '@moult/cli';
 import { outcomeFileVariable, readOutcomeFile, reportOutcome } from '@moult/operator/errors';
+import { CommandFailed } from '@moult/service';
 import { expect, onTestFinished, test } from 'vitest';
 import { buildJudgedResult, forced } from '../test-support/judged-result.js';
 import { type ProgramParts, runProgram } from './program.js';
@@ -13,7 +13,7 @@ const failure = { reasons: ['prerequisite-missing'], message: 'No Docker.', next
 const ignore = () => Promise.resolve();
 
 /** Runs the command, and returns the outcome that it has saved. `repeat` runs it again with the same variables, as sudo does. */
-async function readSaved(
+async function readTextFile(
   choose: (repeat: (parts: Partial<ProgramParts>) => Promise<number>) => Partial<ProgramParts>,
   args: readonly string[] = [],
 ) {
@@ -34,22 +34,22 @@ async function readSaved(
   return readOutcomeFile(file);
 }
 
-test.each<[string, Parameters<typeof readSaved>[0]]>([
+test.each<[string, Parameters<typeof readTextFile>[0]]>([
   ['in the bootstrap', () => ({ prepare: () => Promise.reject(error) })],
   ['in the scenario', () => ({ rehearse: () => Promise.reject(error) })],
   ['under sudo', (repeat) => ({ prepare: () => repeat({ rehearse: () => Promise.reject(error) }) })],
 ])('a failure %s is saved with its reasons, message and next step', async (_, choose) => {
-  expect(await readSaved(choose)).toEqual(failure);
+  expect(await readTextFile(choose)).toEqual(failure);
 });
 
 test('an interruption and an invalid flag are saved with their reasons', async () => {
-  expect(await readSaved(() => ({}))).toMatchObject({ reasons: ['interrupted'] });
-  expect(await readSaved(() => ({}), ['--nonsense'])).toMatchObject({ reasons: ['invalid-input'] });
+  expect(await readTextFile(() => ({}))).toMatchObject({ reasons: ['interrupted'] });
+  expect(await readTextFile(() => ({}), ['--nonsense'])).toMatchObject({ reasons: ['invalid-input'] });
 });
 
 test('a verdict is saved with its report', async () => {
   const result = await buildJudgedResult(forced);
-  expect(await readSaved(() => ({ rehearse: () => Promise.resolve(result) }))).toMatchObject({
+  expect(await readTextFile(() => ({ rehearse: () => Promise.resolve(result) }))).toMatchObject({
     reasons: [],
     report: result.outcome.report.html,
   });
@@ -60,7 +60,7 @@ test("the failed check of an adopted cluster's image is saved", async () => {
     reportOutcome({ say: () => undefined }, { lines: ['no start'], reasons: ['image-check-failed'] });
     return Promise.resolve(4);
   };
-  expect(await readSaved(() => ({ subject: () => Promise.resolve({ kind: 'adopted', check }) }))).toEqual({
+  expect(await readTextFile(() => ({ subject: () => Promise.resolve({ kind: 'adopted', check }) }))).toEqual({
     reasons: ['image-check-failed'],
     message: 'no start',
     next: null,

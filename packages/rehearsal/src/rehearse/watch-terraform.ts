@@ -1,4 +1,4 @@
-import { type ClusterSession, withAppliedChanges } from '@moult/cli';
+import { type ClusterSession, withAppliedChanges } from '@moult/operator';
 import type { TerraformCall } from '@moult/report';
 import type { Evidence } from '../checks/evidence.js';
 

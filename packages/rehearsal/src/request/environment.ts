@@ -1,4 +1,4 @@
-import { type ClusterSession, machineDescription, toolVersions } from '@moult/cli';
+import { type ClusterSession, machineDescription, toolVersions } from '@moult/operator';
 import { defaultSettings, settingsSchema } from '@moult/rolling-upgrade';
 import type { Environment } from '@moult/report';
 import type { Bakes } from '@moult/service';

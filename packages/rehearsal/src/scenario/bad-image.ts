@@ -1,4 +1,4 @@
-import type { ClusterSession } from '@moult/cli';
+import type { ClusterSession } from '@moult/operator';
 import type { Check } from '@moult/report';
 import type { Entry } from '@moult/rolling-upgrade';
 import { runToEnd, describeCommandEnd } from './command-end.js';

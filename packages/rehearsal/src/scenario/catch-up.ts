@@ -23,7 +23,7 @@ export async function waitForCatchUp(
   await using cluster = await watchCluster(session, description);
   const { service } = session.release;
   const rules = service.rules(noMembersSeen, '');
-  const driver = service.driver(rules, cluster.reach, tmpdir());
+  const driver = service.driver({ rules, connection: cluster.reach, snapshots: tmpdir() });
   await poll(
     async () => {
       const seen = await driver.look(cluster.reach.nodes, { stopping: [], returning: [node] });

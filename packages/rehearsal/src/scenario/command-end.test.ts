@@ -1,4 +1,5 @@
-import { CommandFailed, type ClusterSession, neverInterrupted } from '@moult/cli';
+import { type ClusterSession, neverInterrupted } from '@moult/operator';
+import { CommandFailed } from '@moult/service';
 import { expect, test } from 'vitest';
 import { runToEnd } from './command-end.js';
 import { provedCheck } from './upgrade.js';

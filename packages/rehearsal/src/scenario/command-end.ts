@@ -1,5 +1,6 @@
-import { CommandFailed, type ExitCode, type ClusterSession } from '@moult/cli';
+import type { ClusterSession } from '@moult/operator';
 import { errorMessage } from '@moult/rolling-upgrade';
+import { CommandFailed, type ExitCode } from '@moult/service';
 
 /** A command's exit code and error message. */
 export interface CommandEnd {

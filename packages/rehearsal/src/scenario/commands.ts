@@ -1,5 +1,5 @@
-import { type ClusterSession, create, type InfraRelease, rollback, upgrade } from '@moult/cli';
-import type { CopySource } from '@moult/operator';
+import type { ClusterRelease } from '@moult/cli';
+import { type ClusterSession, type CopySource, create, rollback, upgradeWithBackup } from '@moult/operator';
 import type { ClusterCommands } from '@moult/operator/cluster';
 import type { ExitCode } from '@moult/service';
 import type { RehearsedService } from '../rehearsed-service.js';
@@ -42,11 +42,11 @@ export function chooseCreation({ own, from }: RehearsedService, imageId: string)
 /** Chooses the commands that take a rehearsal's cluster from the image `from` to the release `to` with the image `to`. */
 export function chooseCommands(
   service: RehearsedService,
-  to: InfraRelease,
+  to: ClusterRelease,
   images: Readonly<Record<'from' | 'to', { readonly id: string }>>,
 ): RehearsedCommands {
   const { own } = service;
-  if (own === undefined) return { upgrade, rollback };
+  if (own === undefined) return { upgrade: upgradeWithBackup, rollback };
   const start = deriveStart(own, service.from, images.from.id);
   const definition = to === service.neverHealthy ? own.neverHealthy : own.to;
   const target =
@@ -62,7 +62,7 @@ export function chooseCommands(
 
 function deriveStart(
   own: NonNullable<RehearsedService['own']>,
-  from: InfraRelease,
+  from: ClusterRelease,
   imageId: string,
 ): DerivedDefinition {
   const { contents, described } = own;

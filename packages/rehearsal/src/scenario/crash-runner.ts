@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type PollResult, poll } from '@moult/aws';
-import type { ClusterSession } from '@moult/cli';
+import type { ClusterSession } from '@moult/operator';
 import { type Check, type ParsedReport, parseReport } from '@moult/report';
 import type { Entry } from '@moult/rolling-upgrade';
 import { prng } from '@moult/rolling-upgrade/simulator';
@@ -15,6 +15,7 @@ import type { CommandEnd } from './command-end.js';
 import { abortOnExit, followMs, followUntilExit, stalledMs } from './follow-runner.js';
 import { type ScenarioResult, runOf, type Scenario, type ScenarioContext } from './scenario.js';
 import { provedCheck } from './upgrade.js';
+import { rehearsals } from '../service/built-in.js';
 
 /** The steps of the first node's replacement at which the upgrade process may be killed. The random seed chooses one. */
 const killSteps = [
@@ -85,7 +86,7 @@ function startRunner(
   const order = commands.defined === undefined ? null : encodeOrder(commands.defined.target, session);
   const { file, execArgv } = nodeArgumentsFor(
     order === null
-      ? `infra/${release.name.replace('infra-', '')}/src/main`
+      ? (rehearsals.find((one) => one.release === release.name)?.main ?? release.name)
       : 'packages/rehearsal/src/own/runner-main',
   );
   return execa('node', [...execArgv, file, 'upgrade'], {

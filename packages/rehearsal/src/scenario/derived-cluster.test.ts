@@ -1,5 +1,4 @@
-import { commandHints } from '@moult/cli';
-import { definedConfig } from '@moult/operator';
+import { commandHints, definedConfig } from '@moult/operator';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ProjectFolder } from '../test-support/project-folder.js';
 import { deriveCluster, type ThrowawayAccess } from './derived-cluster.js';

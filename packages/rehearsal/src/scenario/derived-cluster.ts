@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
-import { builtInServices, type ClusterSession } from '@moult/cli';
+import { builtInServices } from '@moult/cli';
 import type { StackExtras } from '@moult/cluster-stack';
-import type { ClusterSource, Config, DefinedCluster } from '@moult/operator';
+import type { ClusterSession, ClusterSource, Config, DefinedCluster } from '@moult/operator';
 import { ClusterError } from '@moult/operator/api';
 import { type ClusterCommands, createClusterCommands, processFrontend } from '@moult/operator/cluster';
 import type { ExitCode } from '@moult/service';

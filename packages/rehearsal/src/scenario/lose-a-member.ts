@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { StartInstancesCommand } from '@aws-sdk/client-ec2';
 import { poll } from '@moult/aws';
-import type { ClusterSession } from '@moult/cli';
 import type { LocalCloud } from '@moult/local-cloud';
+import type { ClusterSession } from '@moult/operator';
 import type { Check } from '@moult/report';
 import { type Entry, errorMessage } from '@moult/rolling-upgrade';
 import { faultsSince, machinesCheck } from './api-faults.js';

@@ -1,7 +1,8 @@
-import type { ClusterSession, InfraRelease } from '@moult/cli';
+import type { ClusterRelease } from '@moult/cli';
 import type { LocalCloud } from '@moult/local-cloud';
 import type { Check, ExpectedEnd, ReportParts } from '@moult/report';
 import type { ClusterDescription } from '@moult/cluster-stack';
+import type { ClusterSession } from '@moult/operator';
 import { errorMessage } from '@moult/rolling-upgrade';
 import type { RehearsedCommands } from './commands.js';
 import type { RehearsedService } from '../rehearsed-service.js';
@@ -64,7 +65,7 @@ export interface Scenario {
    */
   readonly leadership?: 'planned';
   /** Overrides the target release. */
-  readonly to?: (service: RehearsedService) => InfraRelease;
+  readonly to?: (service: RehearsedService) => ClusterRelease;
   /**
    * Set if the scenario ends with a rollback. It then starts from the release's own image instead of one with an older Consul, because
    * Consul cannot be downgraded.
@@ -78,7 +79,7 @@ export interface Scenario {
 }
 
 /** The release that a scenario upgrades to. */
-export function releaseTo(scenario: Scenario, service: RehearsedService): InfraRelease {
+export function releaseTo(scenario: Scenario, service: RehearsedService): ClusterRelease {
   return scenario.to?.(service) ?? service.to;
 }
 

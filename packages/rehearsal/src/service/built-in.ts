@@ -6,15 +6,27 @@ export const rehearsals: readonly Rehearsal[] = [
   {
     name: 'consul',
     release: 'infra-v2',
+    main: 'infra/v2/src/main',
     default: true,
     load: async () => (await import('@moult/infra-v2')).infraV2,
     olderImage: async () => (await import('@moult/consul-images/older-image')).olderImage,
   },
-  { name: 'consul-os', release: 'infra-v2', load: async () => (await import('@moult/infra-v2')).infraV2 },
-  { name: 'consul-v3', release: 'infra-v3', load: async () => (await import('@moult/infra-v3')).infraV3 },
+  {
+    name: 'consul-os',
+    release: 'infra-v2',
+    main: 'infra/v2/src/main',
+    load: async () => (await import('@moult/infra-v2')).infraV2,
+  },
+  {
+    name: 'consul-v3',
+    release: 'infra-v3',
+    main: 'infra/examples/releases/v3/src/main',
+    load: async () => (await import('@moult/infra-v3')).infraV3,
+  },
   {
     name: 'consul-tokens',
     release: 'infra-v3',
+    main: 'infra/examples/releases/v3/src/main',
     rebuild: true,
     issueAccess: true,
     load: async () => (await import('@moult/infra-v3')).infraV3,
@@ -22,16 +34,19 @@ export const rehearsals: readonly Rehearsal[] = [
   {
     name: 'etcd',
     release: 'infra-etcd-v2',
+    main: 'infra/examples/releases/etcd-v2/src/main',
     load: async () => (await import('@moult/infra-etcd-v2')).infraEtcdV2,
   },
   {
     name: 'etcd-v3',
     release: 'infra-etcd-v3',
+    main: 'infra/examples/releases/etcd-v3/src/main',
     load: async () => (await import('@moult/infra-etcd-v3')).infraEtcdV3,
   },
   {
     name: 'etcd-login',
     release: 'infra-etcd-v3',
+    main: 'infra/examples/releases/etcd-v3/src/main',
     rebuild: true,
     issueAccess: true,
     load: async () => (await import('@moult/infra-etcd-v3')).infraEtcdV3,
@@ -39,11 +54,13 @@ export const rehearsals: readonly Rehearsal[] = [
   {
     name: 'postgres',
     release: 'infra-postgres-v2',
+    main: 'infra/examples/releases/postgres-v2/src/main',
     load: async () => (await import('@moult/infra-postgres-v2')).infraPostgresV2,
   },
   {
     name: 'postgres-major',
     release: 'infra-postgres-v3',
+    main: 'infra/examples/releases/postgres-v3/src/main',
     maxOutageMs: 45000,
     load: async () => (await import('@moult/infra-postgres-v3')).infraPostgresV3,
   },

@@ -1,4 +1,4 @@
-import { asService, builtInServices, type InfraRelease } from '@moult/cli';
+import { builtInServices, type ClusterRelease } from '@moult/cli';
 import type { LoadedDefinition } from '@moult/image-builder';
 import {
   type ClusterSource,
@@ -57,11 +57,11 @@ export async function loadDefinedService(
   const second = await imageDefinition(change.to, images, { folder, substitute: true });
   const broken = breakService(change.to);
   const unhealthy = await imageDefinition(broken, images, { folder, substitute: true });
-  const release = ({ definition }: ClusterSource, image: LoadedDefinition, name: string): InfraRelease => {
+  const release = ({ definition }: ClusterSource, image: LoadedDefinition, name: string): ClusterRelease => {
     const { previous: _, ...defined } = definedRelease(definition, service, name);
     return {
       ...defined,
-      service: asService(service),
+      service: service,
       image: { name: image.definition.name, version: image.definition.version },
     };
   };

@@ -1,4 +1,4 @@
-import type { InfraRelease } from '@moult/cli';
+import type { ClusterRelease } from '@moult/cli';
 import { type BuildResult, type LoadedDefinition, withServiceVersion } from '@moult/image-builder';
 
 /** Whether this image's service version depends on that of the starting image. */
@@ -10,7 +10,7 @@ export function followsAnother({ definition }: LoadedDefinition): boolean {
 export function limitToOneStep(
   newer: LoadedDefinition,
   older: Pick<BuildResult, 'sources'>,
-  { service }: Pick<InfraRelease, 'service'>,
+  { service }: Pick<ClusterRelease, 'service'>,
 ): LoadedDefinition {
   const from = older.sources.find(({ name }) => name === service.name)?.version;
   const to = newer.definition.sources.find(({ name }) => name === service.name)?.release?.version;

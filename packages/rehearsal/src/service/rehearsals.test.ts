@@ -53,11 +53,12 @@ test('campaigns replace the default rehearsal with the one that needs no older i
 
 test('a service without a workload is refused by naming the capability', async () => {
   const { to } = await loadRehearsal('etcd');
-  // Copy the built-in service with a spread, so that Moult treats it as one that a user implemented. Such a service cannot declare a
-  // rehearsal workload.
-  const load = () => Promise.resolve({ ...to, service: { ...to.service } });
-  await expect(loadRehearsedService({ name: 'own', release: to.name, load })).rejects.toMatchObject({
-    reasons: ['not-supported'],
-    message: expect.stringContaining('"workload"') as string,
-  });
+  const { workload: _workload, ...service } = to.service;
+  const load = () => Promise.resolve({ ...to, service });
+  await expect(loadRehearsedService({ name: 'own', release: to.name, main: '', load })).rejects.toMatchObject(
+    {
+      reasons: ['not-supported'],
+      message: expect.stringContaining('"workload"') as string,
+    },
+  );
 });

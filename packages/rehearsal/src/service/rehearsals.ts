@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { type InfraRelease, serviceDefinition } from '@moult/cli';
+import type { ClusterRelease } from '@moult/cli';
 import { type LoadedDefinition, loadDefinition } from '@moult/image-builder';
 import {
   requireCapability,
@@ -42,7 +42,7 @@ export async function loadWorkload(way: {
   const service =
     way.listedAs === null
       ? await loadService(way.service, way.described)
-      : serviceDefinition((await loadRehearsal(way.listedAs)).from.service);
+      : (await loadRehearsal(way.listedAs)).from.service;
   return { service, workload: service.scriptedWorkload ?? (await requireCapability(service, 'workload')()) };
 }
 
@@ -66,7 +66,7 @@ export async function loadRehearsedService(rehearsal: Rehearsal): Promise<Rehear
     ? [release, withVersion(release, `${version}-next`)]
     : [release.previous, release];
   if (from === undefined) throw new Error(`${release.name} has no previous release to start from`);
-  const service = serviceDefinition(release.service);
+  const service = release.service;
   const { prepare, ...workload } = await requireCapability(service, 'workload')();
   const admit: RehearsedService['admit'] =
     prepare === undefined ? rehearsal.issueAccess && issueAccess : (_, connection) => prepare(connection);
@@ -94,6 +94,6 @@ export async function loadRehearsedService(rehearsal: Rehearsal): Promise<Rehear
   };
 }
 
-function withVersion(release: InfraRelease, version: string): InfraRelease {
+function withVersion(release: ClusterRelease, version: string): ClusterRelease {
   return { ...release, image: { ...release.image, version } };
 }

@@ -1,4 +1,4 @@
-import { leadershipOf, printedPlan } from '@moult/cli';
+import { leadershipOf, printedPlan } from '@moult/operator';
 import { type Fact, nodeOfSubject, type ServiceSeen, type StepName } from '@moult/rolling-upgrade';
 
 /** The steps that appear in the short output, each with a function that formats its line from the step's result text. */

@@ -1,6 +1,5 @@
 import { type RunRecord, S3CurrentRun, S3Journal } from '@moult/aws';
-import type { ClusterSession } from '@moult/cli';
-import { currentRun } from '@moult/operator';
+import { type ClusterSession, currentRun } from '@moult/operator';
 import type { Entry, Plan } from '@moult/rolling-upgrade';
 
 /** A run of a cluster with its whole journal. */

@@ -34,7 +34,7 @@ export interface RunReport {
   readonly checks: readonly Check[];
   /** The checks between nodes. Omitted if the run had none. */
   readonly runChecks?: readonly RunCheck[];
-  /** Omitted in a rehearsal's report. Moult stores it beside `report.json`, in `report.observed.json`. */
+  /** Omitted in a rehearsal's report. */
   readonly observed?: Observed;
   /** Null if there was no client traffic, as in most upgrades outside a rehearsal. */
   readonly traffic: TrafficSeen | null;

@@ -2,7 +2,7 @@ import { isSealed } from '../plan/hash.js';
 import { checked, checksAfter } from './check-progress.js';
 import type { Entry, Fact } from './fact.js';
 import { IllegalFact } from './illegal-fact.js';
-import { decodeMemberMs } from './member-timeout.js';
+import { readMemberMs } from './member-timeout.js';
 import { nextPhase } from './phase-transitions.js';
 import type { Progress } from './progress.js';
 import { effectDone, effectIntended, stepPassed, stepReopened, stepStarted } from './step-transitions.js';
@@ -34,7 +34,7 @@ const transitions: { readonly [Kind in Fact['kind']]: Transition<Kind> } = {
   'step-reopened': stepReopened,
   checked,
   'deadlines-raised': (progress, fact) => {
-    const memberMs = decodeMemberMs(fact);
+    const memberMs = readMemberMs(fact);
     return memberMs === undefined
       ? { ...progress, deadlinesMs: { ...progress.deadlinesMs, ...fact.deadlinesMs } }
       : { ...progress, memberMs: Math.max(memberMs, progress.memberMs ?? 0) };

@@ -44,7 +44,12 @@ export type Fact =
   /** `check` is absent if an operator paused the run. */
   | { readonly kind: 'paused'; readonly because: string; readonly check?: PausingCheck }
   | { readonly kind: 'resumed'; readonly because: string }
-  | { readonly kind: 'deadlines-raised'; readonly deadlinesMs: Deadlines; readonly because: string }
+  | {
+      readonly kind: 'deadlines-raised';
+      readonly deadlinesMs: Deadlines;
+      readonly memberMs?: number;
+      readonly because: string;
+    }
   | { readonly kind: 'aborted'; readonly because: string }
   | { readonly kind: 'finished'; readonly outcome: 'done' | 'aborted'; readonly left: readonly string[] };
 
@@ -89,7 +94,12 @@ const factSchema: z.ZodType<Fact> = z.discriminatedUnion('kind', [
   }),
   z.strictObject({ kind: z.literal('paused'), because, check: pausingCheckSchema.exactOptional() }),
   z.strictObject({ kind: z.literal('resumed'), because }),
-  z.strictObject({ kind: z.literal('deadlines-raised'), deadlinesMs: deadlinesSchema, because }),
+  z.strictObject({
+    kind: z.literal('deadlines-raised'),
+    deadlinesMs: deadlinesSchema,
+    memberMs: z.int().positive().exactOptional(),
+    because,
+  }),
   z.strictObject({ kind: z.literal('aborted'), because }),
   z.strictObject({
     kind: z.literal('finished'),

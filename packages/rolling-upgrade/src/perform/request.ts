@@ -1,6 +1,5 @@
 import { IllegalFact } from '../journal/illegal-fact.js';
 import type { Fact } from '../journal/fact.js';
-import { encodeMemberMs } from '../journal/member-timeout.js';
 import type { Deadlines } from '../model/settings.js';
 import type { Ports } from './ports.js';
 import { Recorder } from './recorder.js';
@@ -56,7 +55,7 @@ function factOf(wish: Ask | DeadlineRequest | MemberTimeoutRequest): Fact {
     case 'raise-deadlines':
       return { kind: 'deadlines-raised', deadlinesMs: wish.deadlinesMs, because };
     case 'raise-member-timeout':
-      return encodeMemberMs(wish.memberMs, because);
+      return { kind: 'deadlines-raised', deadlinesMs: {}, memberMs: wish.memberMs, because };
     case 'pause':
       return { kind: 'paused', because };
     case 'resume':

@@ -71,11 +71,14 @@ test('a higher memberMs lengthens the lease beyond a call of three slow queries'
   });
 });
 
-test('a higher memberMs is stored in a fact that released versions read', async () => {
+test('a higher memberMs is stored in a field, and also read from the reason that earlier versions stored', async () => {
   const { entries } = await createSlowly((scenario) => raise(scenario, 8_000));
   expect(entries.filter(({ by }) => by === 'operator').map(({ fact }) => fact)).toEqual([
-    { kind: 'deadlines-raised', deadlinesMs: {}, because: 'memberMs=8000: load' },
+    { kind: 'deadlines-raised', deadlinesMs: {}, memberMs: 8_000, because: 'load' },
   ]);
+  const fact = { kind: 'deadlines-raised', deadlinesMs: {}, because: 'memberMs=7000: load' } as const;
+  const earlier = entries.map((entry) => (entry.by === 'operator' ? { ...entry, fact } : entry));
+  expect(replay(nothingYet, earlier).memberMs).toBe(7_000);
 });
 
 test("neither a lower value nor the text of a user's reason changes memberMs", async () => {

@@ -1,6 +1,6 @@
 import type { DataInvariant } from '../mutation.js';
 
-const postgresScripts = 'images/postgres/shared-1/files/lib';
+const postgresScripts = 'images/postgres/recipe/files/lib';
 const plantedTests = 'images/postgres/src/planted-files.test.ts';
 const protections = 'packages/operator/src/defined/missing-protections';
 
@@ -32,7 +32,7 @@ export const imageInvariants: readonly DataInvariant[] = [
     rules: [
       {
         rule: 'run-as drops the privileges of root',
-        file: 'images/guest/edition-1/files/lib/run-as',
+        file: 'images/guest/node/files/lib/run-as',
         find: '[ "$(id -un)" != "$user" ] ||',
         put: 'false ||',
         test: [plantedTests, 'an undo renames nothing'],
@@ -97,7 +97,7 @@ export const imageInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'the server metadata is read as consul',
-        file: 'images/consul/shared-1/files/lib/consul-configure',
+        file: 'images/consul/recipe/files/lib/consul-configure',
         find: 'as_consul jq',
         put: 'jq',
         test: ['images/consul/src/configure.test.ts', 'root does not read a file'],
@@ -130,7 +130,7 @@ export const imageInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'a server refuses to register checks',
-        file: 'images/consul/shared-2/files/lib/consul-doors',
+        file: 'images/consul/recipe/files/lib/consul-doors',
         find: '"${registration:-allow}"',
         put: 'allow',
         test: ['images/consul/src/doors.test.ts', 'refuses to register checks'],
@@ -139,7 +139,7 @@ export const imageInvariants: readonly DataInvariant[] = [
     callSites: [
       {
         rule: "Consul's recipe denies the role",
-        file: 'images/consul/shared-1/consul-image.ts',
+        file: 'images/consul/recipe/consul-image.ts',
         find: "...denyRoleFiles('consul'),",
         put: '',
         test: ['packages/cli/src/recipes.test.ts', "denies a user the node's role"],

@@ -32,25 +32,11 @@ export const newerRecordInvariants: readonly DataInvariant[] = [
         test: [awsTest, 'never moves unknown keys'],
       },
       {
-        rule: 'the run of a rotation is guarded',
-        file: `${s3}/current-run.ts`,
-        find: "next.purpose === 'rotation'",
-        put: 'false',
-        test: [awsTest, 'has the guarded intent'],
-      },
-      {
-        rule: 'only the named run is unguarded',
-        file: `${s3}/current-run.ts`,
-        find: 'guarded?.run !== run',
-        put: 'false',
-        test: [awsTest, 'has the guarded intent'],
-      },
-      {
-        rule: 'a fence keeps the guard',
+        rule: 'a fence keeps unknown keys',
         file: `${s3}/current-run.ts`,
         find: '...pointer, fence',
         put: '...after.record, fence',
-        test: [awsTest, 'has the guarded intent'],
+        test: [awsTest, 'keeps unknown keys within a run'],
       },
       {
         rule: 'a log keeps its stored entries',
@@ -58,13 +44,6 @@ export const newerRecordInvariants: readonly DataInvariant[] = [
         find: '...log.entries',
         put: '...after.entries',
         test: [awsTest, 'appending to a log'],
-      },
-      {
-        rule: 'an unfinished change of settings is guarded',
-        file: `${operator}/defined/deployment-record.ts`,
-        find: 'change.length > 0',
-        put: 'false',
-        test: [operatorTest, 'has version 2 only while'],
       },
       {
         rule: 'a recorded definition keeps unknown keys',
@@ -78,8 +57,8 @@ export const newerRecordInvariants: readonly DataInvariant[] = [
       {
         rule: 'definition.json keeps unknown keys',
         file: `${operator}/defined/deployment-record.ts`,
-        find: 'addUnknownKeys(next, stored))',
-        put: 'next)',
+        find: 'addUnknownKeys(record, stored))',
+        put: 'record)',
         test: [operatorTest, 'through a rollback'],
       },
       {

@@ -199,9 +199,9 @@ export const onlyCopyInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'the upgrade of a release takes it',
-        file: `${operator}/compat/session.ts`,
-        find: 'return upgradeWithBackup(',
-        put: 'return operate.upgrade(',
+        file: `${operator}/backup/release-backup.ts`,
+        find: '{ beforeRollout });',
+        put: '{});',
         test: [`${operator}/backup/release-backup.test.ts`, 'takes a backup only if'],
       },
     ],

@@ -44,8 +44,8 @@ export const plantedArchive: Pick<DataInvariant, 'callSites' | 'rules'> = {
     {
       rule: 'the digest of an archive is that of its draft',
       file: `${scripts}/node-files.ts`,
-      find: '  mark_root\n}',
-      put: '  mark_root; saved_digest=$(sha256sum <"$1/${savedFilesName}" | cut -c 1-64)\n}',
+      find: '\n}\nrestore_files()',
+      put: '\n  saved_digest=$(sha256sum <"$1/${savedFilesName}" | cut -c 1-64)\n}\nrestore_files()',
       test: [archiveTest, 'replaced during the stop'],
     },
   ],

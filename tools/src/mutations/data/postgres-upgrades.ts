@@ -1,6 +1,6 @@
 import type { DataInvariant } from '../mutation.js';
 
-const scripts = 'images/postgres/shared-1/files/lib';
+const scripts = 'images/postgres/recipe/files/lib';
 const successor = `${scripts}/successor.sh`;
 const convert = `${scripts}/convert-data`;
 const successorTests = 'images/postgres/src/successor.test.ts';

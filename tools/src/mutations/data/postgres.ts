@@ -1,7 +1,7 @@
 import type { DataInvariant } from '../mutation.js';
 import { operator } from './files.js';
 
-const scripts = 'images/postgres/shared-1/files/lib';
+const scripts = 'images/postgres/recipe/files/lib';
 const script = `${scripts}/go-back.sh`;
 const convert = `${scripts}/convert-data`;
 const patroniState = `${scripts}/patroni-state.sh`;

@@ -1,4 +1,4 @@
-import { debianEtcd } from '@moult/etcd-images/shared-1';
+import { debianEtcd } from '@moult/etcd-images/shared-2';
 import type { ImageDefinitionInput } from '@moult/image-builder';
 
 /**

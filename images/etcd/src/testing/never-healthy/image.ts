@@ -1,5 +1,5 @@
 import type { ImageDefinitionInput } from '@moult/image-builder';
-import { debianEtcd, etcdImage } from '../../../shared-1/index.js';
+import { debianEtcd, etcdImage } from '../../../recipe/index.js';
 
 const good = etcdImage({
   version: 'v2-never-healthy',

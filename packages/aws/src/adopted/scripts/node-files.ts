@@ -13,9 +13,6 @@ export const carryLimits = { files: 200, mebibytes: 2 } as const;
 /** The size limit of an archive (bytes), far above `carryLimits`. It keeps a planted file from filling the root volume. */
 const archiveBytes = 32 * 2 ** 20;
 
-/** A marker file on a root volume to which the node's saved files have already been restored. Only released versions read it. */
-const marker = '/var/lib/moult/has-node-files';
-
 /**
  * Shell functions that list and read the files to copy to the next root volume (`$carried`). Include them after `preamble`.
  *
@@ -115,7 +112,6 @@ set_owner() { chown "$user:$group" "$1" && chmod "$mode" "$1"; }
 place_file() { cp -T --remove-destination --preserve=mode,ownership "$1" "$2" && rm "$1"; }
 awaits_files() { [ -n "$carried" ] && [ -e "$1/${savedFilesName}" ]; }
 saved_here() { [ -n "$root_volume" ] && [ -f "$1/${savedFilesName}" ] && [ "$(head -n 1 "$1/${savedFilesName}")" = "$root_volume" ]; }
-mark_root() { mkdir -p "$(dirname ${marker})" && : >${marker}; }
 create_private_file() { private=$(mktemp) && trap 'rm -f "$private"' EXIT || answer again 'cannot create a temporary file'; }
 digest_private_file() { sha256sum <"$private" | cut -d ' ' -f 1; }
 # Copies the archive on descriptor 3, so that its owner and its content belong together.
@@ -152,7 +148,6 @@ save_files() {
   failure=$({ printf '%s\\n' "$root_volume" && pack_files; } 2>&1 >"$private") && saved_digest=$(digest_private_file) &&
     failure=$({ place_file "$private" "$1/${savedFilesName}.new" && mv -T "$1/${savedFilesName}.new" "$1/${savedFilesName}"; } 2>&1) ||
     answer refused "the node's files could not be saved in $1: $failure"
-  mark_root
 }
 restore_files() {
   awaits_files "$1" || return 0
@@ -164,7 +159,6 @@ restore_files() {
     each_companion stop_unit 3
     failure=$(tail -n +2 "$private" | unpack_files 2>&1) || answer refused "the node's files could not be restored: $failure"
   fi
-  mark_root
   # The files must be on the disk before their only other copy on this machine is deleted.
   sync -f / 2>/dev/null || sync
   rm -f "$1/${savedFilesName}"

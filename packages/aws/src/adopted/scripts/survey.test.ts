@@ -15,7 +15,6 @@ import {
   survey,
   write,
 } from '../../testing/survey-machine.js';
-import { releasedPatterns } from '../compat.js';
 import { surveyArguments } from '../survey.js';
 import { dataGuard } from './data-guard.js';
 import { preamble } from './preamble.js';
@@ -112,8 +111,8 @@ test('a server is found once by its working directory, with its unit’s ports a
   for (const pid of [51, 52]) addToUnit('boss', pid, ['kv'], 'srv/kv');
   addToUnit('exporter', 60, ['kv_exporter'], 'opt');
   const search = {
-    patterns: { ...releasedPatterns, kv },
-    companions: { kv: Object.values(releasedPatterns) },
+    patterns: { ...builtIn.patterns, kv },
+    companions: { kv: Object.values(builtIn.patterns) },
   };
   expect(survey({ ...search, wanted: null }).server).toMatchObject({
     unit: 'boss',

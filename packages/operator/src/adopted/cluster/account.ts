@@ -5,7 +5,6 @@ import {
   closeClients,
   commandEnvironment,
   newClients,
-  pathVariable,
   type SshAuth,
   variable,
 } from '@moult/aws';
@@ -94,7 +93,7 @@ export async function withAccount<Code extends number>(
     try {
       const at = { cloud, clients, ...(await identifyAccount(config, { cloud, clients })) };
       const { identityFile, via } = config;
-      const home = resolve(folder, pathVariable(environment, 'MOULT_HOME') ?? '.moult');
+      const home = resolve(folder, variable(environment, 'MOULT_HOME') ?? '.moult');
       const adoptedFolder = resolve(home, '_adopted');
       await keepOutOfGit(say, home, adoptedFolder);
       return await work({

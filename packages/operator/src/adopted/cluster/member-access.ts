@@ -1,4 +1,4 @@
-import { pathVariable, readParameter, variable } from '@moult/aws';
+import { readParameter, variable } from '@moult/aws';
 import { errorMessage } from '@moult/rolling-upgrade';
 import {
   type AdoptedConnection,
@@ -7,7 +7,7 @@ import {
   CommandFailed,
   type LoginVariables,
 } from '@moult/service';
-import { readSaved } from '../../program/read-saved.js';
+import { readTextFile } from '../../program/read-text-file.js';
 import type { Account } from './account.js';
 
 /**
@@ -69,7 +69,7 @@ export function accessParameter(
   const { value, file, parameter, user } = variables;
   const isElsewhere =
     variable(environment, value) !== undefined ||
-    pathVariable(environment, file) !== undefined ||
+    variable(environment, file) !== undefined ||
     (user !== undefined && variable(environment, user)?.includes(':') === true);
   return isElsewhere ? undefined : variable(environment, parameter);
 }
@@ -130,10 +130,10 @@ function withoutLineEnd(text: string): string {
 }
 
 async function fileOf(name: string, environment: Environment): Promise<string | undefined> {
-  const path = pathVariable(environment, name);
+  const path = variable(environment, name);
   if (path === undefined) return undefined;
   try {
-    return await readSaved(path, longest);
+    return await readTextFile(path, longest);
   } catch (error) {
     throw CommandFailed.of('invalid-input', 1, `${name}: ${errorMessage(error)}.`);
   }

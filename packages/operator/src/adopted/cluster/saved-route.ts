@@ -18,7 +18,7 @@ const routeSchema = z.object({
     .refine((text) => readVia(text) !== null),
 });
 
-/** The S3 location of the saved route. It is separate from `cluster.json`, because earlier Moult versions reject unknown fields there. */
+/** The S3 location of the saved route. It is separate from `cluster.json`, which is never rewritten. */
 function locationOf(
   { stateBucket }: Account,
   name: string,

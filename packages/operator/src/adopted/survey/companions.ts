@@ -12,7 +12,7 @@ export function companionsOf(server: ServerFacts): readonly Companion[] {
   });
 }
 
-/** The record's `user` field. It is left out if the unit names the user, so that released versions can read the record. Pure. */
+/** The record's `user` field. It is left out if the unit names the user. Pure. */
 export function recordedUser({ user = '' }: Pick<ServerFacts, 'user'>): Pick<Companion, 'user'> {
   return user === '' ? {} : { user };
 }

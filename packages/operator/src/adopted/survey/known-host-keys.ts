@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { type HostKey, parseHostKey, pathVariable } from '@moult/aws';
+import { type HostKey, parseHostKey, variable } from '@moult/aws';
 import { childEnvironment } from '../../program/child-environment.js';
 
 const run = promisify(execFile);
@@ -26,7 +26,7 @@ export async function knownHostKeys(
     const { stdout } = await run(program, [...args], { env, timeout: readMs }).catch(() => ({ stdout: '' }));
     return stdout;
   };
-  const files = knownHostsFiles(await words('ssh', ['-G', '--', first]), pathVariable(environment, 'HOME'));
+  const files = knownHostsFiles(await words('ssh', ['-G', '--', first]), variable(environment, 'HOME'));
   const found = await Promise.all(
     files.flatMap((file) => hosts.map((host) => words('ssh-keygen', ['-F', host, '-f', file]))),
   );

@@ -1,6 +1,6 @@
 import { errorMessage } from '@moult/rolling-upgrade';
 import { CommandFailed, type AccessWanted } from '@moult/service';
-import { readSaved } from '../../program/read-saved.js';
+import { readTextFile } from '../../program/read-text-file.js';
 
 /** A parsed `access` request. */
 export type AccessRequest =
@@ -29,7 +29,7 @@ const mostDays = 365;
 /** Reads the file of `--policy`, if there is one. Throws {@link CommandFailed} (1) if it is unreadable. */
 export async function readPolicyFile(path: string | undefined): Promise<string | undefined> {
   if (path === undefined) return undefined;
-  return readSaved(path, 1).catch((error: unknown) => {
+  return readTextFile(path, 1).catch((error: unknown) => {
     throw CommandFailed.of('invalid-input', 1, `--policy: ${errorMessage(error)}`);
   });
 }

@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { S3CurrentRun } from '@moult/aws';
 import type { Fact } from '@moult/rolling-upgrade';
 import type { ExitCode } from '@moult/service';
 import { findBlocker } from '../../operations/admit.js';
@@ -81,7 +80,6 @@ async function abandonRun(session: ClusterSession, request: ControlRequest): Pro
     if ((await journal.append(entry)) === 'taken')
       throw new Error('Another command has changed the journal of the run.');
   }
-  if (left.length === 0) await new S3CurrentRun(records.s3, records.place).unguard(run);
 }
 
 function reportAbandoned(session: ClusterSession, restore: Operation): ExitCode {

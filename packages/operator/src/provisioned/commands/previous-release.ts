@@ -1,7 +1,8 @@
+import { existsSync } from 'node:fs';
 import { copyFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { packageCommand, pathVariable } from '@moult/aws';
+import { packageCommand, variable } from '@moult/aws';
 import { z } from 'zod';
 import type { Config } from '../../config/config.js';
 import { sources } from '../../config/sources.js';
@@ -33,7 +34,7 @@ export async function installRelease(
   release: DesiredDeployment,
   say: (line: string) => void,
 ): Promise<InstalledRelease> {
-  const folder = pathVariable(process.env, 'MOULT_RELEASES');
+  const folder = variable(process.env, 'MOULT_RELEASES');
   return folder === undefined ? installFromRegistry(release, say) : installFromFolder(release, folder, say);
 }
 
@@ -43,10 +44,11 @@ async function installFromFolder(
   folder: string,
   say: (line: string) => void,
 ): Promise<InstalledRelease> {
-  const home = resolve(folder, 'infra', name.replace(/^infra-/, ''));
-  const main = join(home, 'src/main.js');
-  const manifest = await readFile(join(home, 'package.json'), 'utf8').catch(() => null);
-  if (manifest === null) {
+  const homes = ['infra', 'infra/examples/releases'].map((parent) =>
+    resolve(folder, parent, name.replace(/^infra-/, '')),
+  );
+  const home = homes.find((one) => existsSync(join(one, 'package.json')));
+  if (home === undefined) {
     const next = packageCommand(name, process.env);
     throw CommandFailed.of(
       'previous-release-unavailable',
@@ -55,6 +57,8 @@ async function installFromFolder(
       `${next} --help`,
     );
   }
+  const main = join(home, 'src/main.js');
+  const manifest = await readFile(join(home, 'package.json'), 'utf8');
   const { version } = z.object({ version: z.string() }).parse(JSON.parse(manifest));
   const cwd = await mkdtemp(join(tmpdir(), 'moult-previous-'));
   return {

@@ -85,9 +85,6 @@ const sshSessionMs = 3_000;
 /** How long (ms) one EC2 lookup of the nodes' instances is reused, so that parallel queries of all members share it. */
 const sameMomentMs = 300;
 
-/** SSH does not depend on the service, which released programs pass as a legacy `Service`. */
-type SshTarget = Omit<ClusterTarget, 'service'> & { readonly service: unknown };
-
 /** SSH sessions to the machines of a cluster: each is opened when it is first needed, and kept until this is disposed. */
 export class SshPools implements AsyncDisposable {
   readonly #opened = new Map<string, SshPool>();
@@ -99,7 +96,7 @@ export class SshPools implements AsyncDisposable {
   }
 
   /** The pool for one SSH user on one cluster. */
-  to(way: SshTarget): SshPool {
+  to(way: ClusterTarget): SshPool {
     if (this.#shared !== undefined) return this.#shared.to(way);
     const key = `${clusterPrefix(way.description)} ${way.login.user}`;
     const opened = this.#opened.get(key) ?? createSshPool(way);
@@ -241,7 +238,13 @@ function connectCluster(way: ClusterTarget, readMemberMs = () => way.memberMs) {
   return { parts: { ec2, ec2Reads, site, now }, sshPool, observer, reach, clock, deadlines, close };
 }
 
-function createSshPool({ clients, description, stateBucket: bucket, login, reachedAt }: SshTarget): SshPool {
+function createSshPool({
+  clients,
+  description,
+  stateBucket: bucket,
+  login,
+  reachedAt,
+}: ClusterTarget): SshPool {
   const pins = new S3Pins(clients.s3, { bucket, prefix: `${clusterPrefix(description)}pins/` });
   return new SshPool({ ec2Reads: clients.ec2Reads, pins, login, hostOf: hostOf(reachedAt) });
 }

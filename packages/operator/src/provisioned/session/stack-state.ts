@@ -27,8 +27,6 @@ export interface StackState {
   /** Names of the instance role and of its profile; null where the state has none. */
   readonly role: string | null;
   readonly profile: string | null;
-  /** A digest of each resource's attributes, by Terraform address. Only the deprecated `stackChanges` compares them. */
-  readonly digests: ReadonlyMap<string, string>;
   /** A digest of the whole state file. It changes with every write, because the state has a serial number. */
   readonly revision: string;
   /** The resources that Terraform refreshes before it plans. */
@@ -83,14 +81,6 @@ function stateSeen(
     profile: nameOf('aws_iam_instance_profile'),
     ids: new Set(addresses.keys()),
     addresses,
-    digests: new Map(
-      resources
-        .filter(({ mode }) => mode === 'managed')
-        .map(({ type, name, instances }) => [
-          `${type}.${name}`,
-          digestOf(instances.map(({ attributes }) => attributes)),
-        ]),
-    ),
     resources: resources.flatMap(({ mode, type, instances }) =>
       instances.map(({ attributes }) => ({
         type: mode === 'managed' ? type : `${mode}.${type}`,
@@ -98,10 +88,6 @@ function stateSeen(
       })),
     ),
   };
-}
-
-function digestOf(value: unknown): string {
-  return createHash('sha256').update(JSON.stringify(value)).digest('hex');
 }
 
 /** Maps the Terraform resource address of each data volume to its EBS volume id. Pure. */

@@ -1,4 +1,4 @@
-import { pathVariable, variable } from '@moult/aws';
+import { variable } from '@moult/aws';
 import { CommandFailed } from '@moult/service';
 import type { Config } from '../../config/config.js';
 import { readSettings } from '../../account/command-setup.js';
@@ -25,11 +25,6 @@ export interface Invocation {
   readonly serviceNames?: readonly string[];
   /** Settings that the command supplies itself, overriding the user's. */
   readonly fixed?: Readonly<Partial<Config>>;
-  /** For programs that use `releaseInvocation`: a defined cluster's settings and hints, which replace those from flags and variables. */
-  readonly defined?: Pick<SessionOptions, 'checks' | 'config' | 'typed'> & {
-    /** Derives the command's session, for example from the definition that the environment runs. */
-    readonly session: (opened: ClusterSession) => Promise<ClusterSession>;
-  };
   /** `to-last`: the command makes changes for minutes, so its credentials must not expire half-way. */
   readonly credentials?: 'to-last';
   /** `unsaid`: Ctrl-C is the normal way to exit, so no notice is printed. */
@@ -41,9 +36,7 @@ export async function withSession<Code extends number>(
   invocation: Invocation,
   work: (session: ClusterSession) => Promise<Code>,
 ): Promise<Code> {
-  return withSessionOptions(invocation, (parts) =>
-    withOpenSession(parts, async (session) => work((await invocation.defined?.session(session)) ?? session)),
-  );
+  return withSessionOptions(invocation, (parts) => withOpenSession(parts, work));
 }
 
 /** Like `withSession`, but opens no session, for commands that create their own environment. */
@@ -56,13 +49,11 @@ export async function withSessionOptions<Code extends number>(
   const through = environment['MOULT_NX'] === undefined ? 'bin' : 'nx';
   const [scope] = /^@[^/]+\//.exec(release.package.name) ?? [];
   const starter = variable(environment, 'MOULT_COMMAND');
-  const typed =
-    invocation.defined?.typed ??
-    commandHints(release.name, command, through, { ...typedOptions(invocation), scope, starter });
-  const { config, checks } = invocation.defined ?? (await readSettings(invocation));
+  const typed = commandHints(release.name, command, through, { ...typedOptions(invocation), scope, starter });
+  const { config, checks } = await readSettings(invocation);
   refuseReservedName(config, invocation);
   // The local folder for logs and Terraform's working files. All durable state is in the state bucket.
-  const home = pathVariable(environment, 'MOULT_HOME') ?? '.moult';
+  const home = variable(environment, 'MOULT_HOME') ?? '.moult';
   const { credentials, interrupts } = invocation;
   const frontend = processFrontend();
   return withStartedCommand(

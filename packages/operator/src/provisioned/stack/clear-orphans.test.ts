@@ -71,7 +71,6 @@ const state = (...known: (readonly [id: string, address: string])[]): StackState
   addresses: new Map(known),
   role: known.find(([, address]) => address.startsWith('aws_iam_role.'))?.[0] ?? null,
   profile: null,
-  digests: new Map(),
   revision: '',
   resources: [],
 });

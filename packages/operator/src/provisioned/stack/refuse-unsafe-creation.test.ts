@@ -3,7 +3,8 @@ import { CommandFailed, requireCapability } from '@moult/service';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import * as volumes from '../../backup/discard-volumes.js';
 import * as restores from '../../backup/restore.js';
-import { backup } from '../../compat/session.js';
+import { manageBackups } from '../../backup/backup.js';
+import { parseBackupCommand } from '../../backup/backup-request.js';
 import * as changes from '../../defined/provisioned-change.js';
 import { deployedSession } from '../../defined/sessions.js';
 import { BackupAccount } from '../../testing/backup-account.js';
@@ -97,7 +98,10 @@ test("a restore marks the session in which it creates a definition's cluster", a
 test("a restore marks the session in which it creates a release's cluster", async () => {
   const account = new BackupAccount();
   const confirm = () => Promise.resolve(true);
-  await backup(account.session, { operands: [], keepDays: undefined, confirm, answer: () => undefined });
+  await manageBackups(account.session, parseBackupCommand([], undefined), {
+    confirm,
+    answer: () => undefined,
+  });
   account.running = 0;
   const create = vi.spyOn(creation, 'create').mockResolvedValue(1);
   vi.spyOn(volumes, 'replaceVolumes').mockResolvedValue();

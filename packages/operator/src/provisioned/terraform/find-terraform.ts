@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { pathVariable } from '@moult/aws';
+import { variable } from '@moult/aws';
 import { z } from 'zod';
 import { oldestTerraform } from './explain.js';
 
@@ -14,12 +14,10 @@ export interface TerraformFinding {
  * PATH. A configuration file that does not exist is omitted, because Terraform would complain about it.
  */
 export function findTerraform(environment: Readonly<Record<string, string | undefined>>): TerraformFinding {
-  const named = ['MOULT_TF_CLI_CONFIG_FILE', 'TF_CLI_CONFIG_FILE'].map((name) =>
-    pathVariable(environment, name),
-  );
+  const named = ['MOULT_TF_CLI_CONFIG_FILE', 'TF_CLI_CONFIG_FILE'].map((name) => variable(environment, name));
   const file = named.find((path) => path !== undefined && existsSync(path)) ?? '';
   return {
-    binary: pathVariable(environment, 'MOULT_TERRAFORM') ?? 'terraform',
+    binary: variable(environment, 'MOULT_TERRAFORM') ?? 'terraform',
     env: { TF_CLI_CONFIG_FILE: file },
   };
 }

@@ -1,2 +1,0 @@
-export { consulImage, type ConsulImageOptions } from './consul-image.js';
-export { hashicorpRelease } from './hashicorp-release.js';

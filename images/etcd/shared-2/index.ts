@@ -1,1 +1,0 @@
-export { etcdImage, type EtcdImageOptions } from './etcd-image.js';

@@ -1,3 +1,0 @@
-import { publishedPackage } from '../../eslint.config.mjs';
-
-export default await publishedPackage();

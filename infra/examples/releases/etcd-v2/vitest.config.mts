@@ -1,0 +1,3 @@
+import { unitTests } from '../../../../vitest.shared.mjs';
+
+export default unitTests(import.meta.dirname);

@@ -1,0 +1,3 @@
+import { campaigns } from '../../../../vitest.shared.mjs';
+
+export default campaigns(import.meta.dirname);

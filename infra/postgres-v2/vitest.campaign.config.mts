@@ -1,3 +1,0 @@
-import { campaigns } from '../../vitest.shared.mjs';
-
-export default campaigns(import.meta.dirname);

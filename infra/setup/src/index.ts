@@ -1,1 +1,0 @@
-export { setup, type SetupParts } from '@moult/cli';

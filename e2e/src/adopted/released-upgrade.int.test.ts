@@ -1,21 +1,14 @@
-import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ListBucketsCommand } from '@aws-sdk/client-s3';
 import { S3CurrentRun, S3Journal } from '@moult/aws';
 import { nothingYet, type Progress, replay } from '@moult/rolling-upgrade';
 import { nodeArgumentsFor, workspace } from '@moult/rehearsal';
+import { adoptingCommits } from '@moult/tools';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { OwnersCluster } from './owners-cluster.js';
 import { OwnersTraffic } from './owners-traffic.js';
-
-const fixtures = join(workspace, 'tools/testdata/released');
-
-/** The commits of earlier Moult versions that already had the `adopt` command. */
-const commits = readdirSync(fixtures).filter((commit) =>
-  readFileSync(join(fixtures, commit, 'commands.json'), 'utf8').includes('"moult adopt"'),
-);
 
 const prefix = 'moult/_adopted/kv/';
 
@@ -73,7 +66,7 @@ async function etcdVersion(address: string): Promise<string> {
   return z.object({ etcdserver: z.string() }).parse(await response.json()).etcdserver;
 }
 
-test.each(commits)(
+test.each(adoptingCommits)(
   'an upgrade of an adopted cluster that %s began and was killed in is finished by today’s code',
   async (commit) => {
     const folder = await runRecorder(['checkout', commit]);

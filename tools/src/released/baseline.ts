@@ -10,6 +10,9 @@ const fixturesFolder = join(root, 'tools/testdata/released');
 /** Abbreviated hashes of the commits that count as released. */
 export const releasedCommits: readonly string[] = readdirSync(fixturesFolder);
 
+/** The released commits that have the `adopt` command. */
+export const adoptingCommits: readonly string[] = releasedCommits.filter((commit) => commit !== 'b7c8857');
+
 /** The released commits that can define clusters in `moult.config.ts`. */
 export const definingCommits: readonly string[] = releasedCommits.filter(
   (commit) => commit !== 'b7c8857' && commit !== '8a8bce09',

@@ -15,7 +15,7 @@ import {
 import { readStackDescription } from '@moult/operator';
 import { nothingYet, type Progress, replay } from '@moult/rolling-upgrade';
 import { afterAll, describe, expect, test } from 'vitest';
-import { definingCommits, releasedCommits } from './baseline.js';
+import { adoptingCommits, definingCommits, releasedCommits } from './baseline.js';
 import type { FixturePrefix } from './record-cloud.js';
 import { storedClients, storedObjects } from './stored.js';
 
@@ -25,9 +25,6 @@ const prefixes = {
   'adopted-': 'moult/_adopted/kv/',
   'defined-': 'moult/dev/etcd/',
 } as const;
-
-/** The released commits that have the `adopt` command, which is all but b7c8857. */
-const adoptingCommits = releasedCommits.filter((commit) => commit !== 'b7c8857');
 
 /** Opens the stored records of a cluster whose upgrade was killed while its first node was down. */
 function openRecords(commit: string, kind: FixturePrefix) {
